@@ -1,7 +1,10 @@
 package flare.http.server;
 
+import flare.http.socket.Listener;
+import flare.http.socket.OpenSocket;
 import flare.http.tls.PortTls;
 import flare.http.tls.TlsStage;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,9 +32,8 @@ import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
-import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.RunnableGraph;
 import org.apache.pekko.stream.javadsl.TLSPlacebo;
-import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.util.ByteString;
 import scala.jdk.javaapi.DurationConverters;
 
@@ -40,7 +42,7 @@ import scala.jdk.javaapi.DurationConverters;
  * layers are put together here:
  *
  * <pre>
- *   handler ◄─► Http.serverLayer ◄─► idle timeout ◄─► RequestGuard ◄─► (TlsStage) ◄─► kill switch ◄─► TCP
+ *   handler ◄─► Http.serverLayer ◄─► idle timeout ◄─► RequestGuard ◄─► (TlsStage) ◄─► kill switch ◄─► socket
  * </pre>
  *
  * What a port's correctness rests on is set here, whatever the configuration says: the raw request target is kept (keys
@@ -65,12 +67,12 @@ public final class HttpServer {
     private static final Duration DRAIN_POLL = Duration.ofMillis(20);
 
     private final ActorSystem<?> system;
-    private final Tcp.ServerBinding binding;
+    private final Listener listener;
     private final Port port;
 
-    private HttpServer(ActorSystem<?> system, Tcp.ServerBinding binding, Port port) {
+    private HttpServer(ActorSystem<?> system, Listener listener, Port port) {
         this.system = system;
-        this.binding = binding;
+        this.listener = listener;
         this.port = port;
     }
 
@@ -162,20 +164,19 @@ public final class HttpServer {
                 new Drain(),
                 KillSwitches.shared("connections"));
         Materializer materializer = Materializer.createMaterializer(system);
-        return Tcp.get(system)
-                .bind(
-                        address.getHostString(),
-                        address.getPort(),
-                        settings.getBacklog(),
-                        settings.getSocketOptions(),
-                        true,
-                        Optional.empty())
-                .mapAsyncUnordered(
-                        settings.getMaxConnections() + REFUSED_AT_ONCE,
-                        connection -> serve(system, materializer, port, connection, handler))
-                .to(Sink.ignore())
-                .run(materializer)
-                .thenApply(binding -> new HttpServer(system, binding, port));
+        Listener.Rules rules = new Listener.Rules(
+                settings.getBacklog(),
+                settings.getMaxConnections() + REFUSED_AT_ONCE,
+                listening.limits().idleTimeout(),
+                settings.getSocketOptions());
+        try {
+            Listener listener =
+                    Listener.bind(address, rules, socket -> accept(system, materializer, port, socket, handler));
+            system.getWhenTerminated().whenComplete((ended, failure) -> listener.close());
+            return CompletableFuture.completedFuture(new HttpServer(system, listener, port));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     static ServerSettings configured(ActorSystem<?> system) {
@@ -198,16 +199,37 @@ public final class HttpServer {
                         .withMaxUriLength(MAX_TARGET_LENGTH));
     }
 
-    /** Completes when the client has ended its side. */
-    private static CompletionStage<Done> serve(
+    /** Counted in the order in which they come; made into a stream beside the port's thread, which all connections wait for. */
+    private static void accept(
             ActorSystem<?> system,
             Materializer materializer,
             Port port,
-            Tcp.IncomingConnection connection,
+            OpenSocket connection,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         OpenConnections.Connection opened = port.open().add();
         boolean tooMany = port.open().count() > port.settings().getMaxConnections();
         RequestGuard guard = new RequestGuard(port.drain(), port.patience().head(), tooMany);
+        system.executionContext().execute(() -> {
+            try {
+                served(system, port, guard, connection, opened, handler)
+                        .run(materializer)
+                        .whenComplete((done, broken) -> opened.readToItsEnd(broken == null));
+            } catch (RuntimeException e) {
+                connection.abort();
+                opened.neverBegan();
+                throw e;
+            }
+        });
+    }
+
+    /** What it runs to completes when the client has ended its side. */
+    private static RunnableGraph<CompletionStage<Done>> served(
+            ActorSystem<?> system,
+            Port port,
+            RequestGuard guard,
+            OpenSocket connection,
+            OpenConnections.Connection opened,
+            Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         Turns turns = new Turns();
         AtomicBoolean secure = new AtomicBoolean(port.tls().isPresent());
         Flow<HttpRequest, HttpResponse, NotUsed> answers = Flow.of(HttpRequest.class)
@@ -227,19 +249,14 @@ public final class HttpServer {
                         }));
         return layers(system, port, guard, connection, opened, secure)
                 .join(connection.flow().watchTermination(Keep.right()), Keep.right())
-                .join(answers)
-                .run(materializer)
-                .handle((done, broken) -> {
-                    opened.readToItsEnd(broken == null);
-                    return Done.getInstance();
-                });
+                .join(answers);
     }
 
     private static BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers(
             ActorSystem<?> system,
             Port port,
             RequestGuard guard,
-            Tcp.IncomingConnection connection,
+            OpenSocket connection,
             OpenConnections.Connection opened,
             AtomicBoolean secure) {
         Duration idle =
@@ -282,7 +299,7 @@ public final class HttpServer {
 
     /** The port that is bound, also where any free one was asked for. */
     public int port() {
-        return binding.localAddress().getPort();
+        return listener.port();
     }
 
     /** Those that count towards the bound. */
@@ -293,14 +310,11 @@ public final class HttpServer {
     /**
      * Accepts nothing more, ends each connection behind the answer under way, and cuts those left after {@code limit}.
      * Completes when all are closed.
-     *
-     * <p>Pekko's stream of accepted connections tells nothing of that: it lives on for seconds if one was on its way to us
-     * when it was to end. Such a connection is opened with the drain, or the cut, behind it, and closes at once.
      */
     public CompletionStage<Done> stop(Duration limit) {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
-        return binding.unbind()
-                .thenCompose(unbound -> {
+        return listener.unbind()
+                .thenComposeAsync(unbound -> {
                     port.drain().begin();
                     return await(() -> {
                         long now = System.nanoTime();

@@ -130,6 +130,11 @@ final class OpenConnections {
             forgetIfOver();
         }
 
+        /** No stream was made of it. */
+        void neverBegan() {
+            connections.remove(this);
+        }
+
         private void forgetIfOver() {
             if (written && read && connections.remove(this) && endedEarly && answerBytes > WINDOW_BYTES) {
                 unprovenNanos.accumulateAndGet(lastSentNanos, (a, b) -> a - b > 0 ? a : b);
