@@ -7,6 +7,7 @@ import flare.model.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Scheduler;
@@ -20,10 +21,13 @@ public final class ActorPlacement implements Placement {
 
     private final ActorRef<PlacementActor.Command> actor;
     private final Scheduler scheduler;
+    /** Of the actor: left to Pekko, each answer would wake a thread of the JVM's common pool. */
+    private final Executor dispatcher;
 
     public ActorPlacement(ActorRef<PlacementActor.Command> actor, ActorSystem<?> system) {
         this.actor = actor;
         this.scheduler = system.scheduler();
+        this.dispatcher = system.executionContext();
     }
 
     @Override
@@ -33,12 +37,14 @@ public final class ActorPlacement implements Placement {
                         replyTo -> new PlacementActor.Place(chunk, copies, barred, replyTo),
                         ASK_TIMEOUT,
                         scheduler)
-                .handle((placed, failure) -> {
-                    if (placed == null) {
-                        throw new FlareException(
-                                Fault.UNAVAILABLE, "no placement for chunk " + chunk + " was given", failure);
-                    }
-                    return placed.nodes();
-                });
+                .handleAsync(
+                        (placed, failure) -> {
+                            if (placed == null) {
+                                throw new FlareException(
+                                        Fault.UNAVAILABLE, "no placement for chunk " + chunk + " was given", failure);
+                            }
+                            return placed.nodes();
+                        },
+                        dispatcher);
     }
 }

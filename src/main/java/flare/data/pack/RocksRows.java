@@ -40,6 +40,9 @@ public final class RocksRows implements IndexRows {
     /** Of 30 bytes a row; a start after a crash reads what this holds from the packs again. */
     private static final long WRITE_BUFFER_BYTES = 8L * 1024 * 1024;
 
+    /** Of the write buffer, for a filter of what is in it: each new chunk is looked for several times in vain. */
+    private static final double MEMORY_FILTER_SHARE = 0.02;
+
     private static final long CACHE_BYTES = 32L * 1024 * 1024;
     /** A file in which this many of so many consecutive keys are deletes is compacted soon: an inventory must not wade. */
     private static final long DELETES_WINDOW = 16_384;
@@ -70,6 +73,8 @@ public final class RocksRows implements IndexRows {
         options.setCreateIfMissing(true)
                 .setParanoidChecks(true)
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
+                .setMemtableWholeKeyFiltering(true)
+                .setMemtablePrefixBloomSizeRatio(MEMORY_FILTER_SHARE)
                 .setMaxBackgroundJobs(2)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)
