@@ -13,6 +13,7 @@ import java.util.List;
  * @param maxConnections accepted by one node's port, from all processes
  * @param maxCalls under way from this process to one node, each on its own connection
  * @param packs whether new small chunks lie together in files; those that do already stay
+ * @param directWrites whether large chunks are written past the page cache
  * @param readErrorLimit files that can't be read within {@code readErrorWindow} before the disk counts as failed
  */
 public record DataSettings(
@@ -29,7 +30,8 @@ public record DataSettings(
         int maxCalls,
         int readErrorLimit,
         Duration readErrorWindow,
-        boolean packs) {
+        boolean packs,
+        boolean directWrites) {
 
     public DataSettings {
         Allowed.port("port", port);

@@ -12,6 +12,9 @@ import java.util.function.Consumer;
  */
 public interface Disk {
 
+    /** What is written past the page cache begins and ends at a multiple of this, in the file and in memory. */
+    int BLOCK_BYTES = 4096;
+
     /** Makes a directory; its name is durable after {@link #syncDirectory} of its parent. Fine if there is one. */
     void createDirectory(Path directory) throws IOException;
 
@@ -20,6 +23,14 @@ public interface Disk {
 
     /** A new, empty file, to be written and read; refused if anything has that name. */
     DiskFile create(Path file) throws IOException;
+
+    /**
+     * The same for a file that is large, and written in large pieces: whole blocks of direct buffers may go past the page cache.
+     * They are no more durable for that.
+     */
+    default DiskFile createLarge(Path file) throws IOException {
+        return create(file);
+    }
 
     /**
      * A file to be read. Throws {@link java.nio.file.NoSuchFileException}, {@link java.nio.file.AccessDeniedException},

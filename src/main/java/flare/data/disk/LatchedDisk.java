@@ -87,6 +87,13 @@ public final class LatchedDisk implements Disk {
     }
 
     @Override
+    public DiskFile createLarge(Path file) {
+        DiskFile[] created = new DiskFile[1];
+        change("create", file, () -> created[0] = disk.createLarge(file));
+        return new LatchedFile(created[0], file);
+    }
+
+    @Override
     public DiskFile open(Path file) throws IOException {
         return new LatchedFile(reading(file, () -> disk.open(file)), file);
     }

@@ -20,6 +20,8 @@ import java.util.function.Consumer;
 /** The disk of this machine. */
 public final class LocalDisk implements Disk {
 
+    private final PastCache pastCache = new PastCache();
+
     @Override
     public void createDirectory(Path directory) throws IOException {
         try {
@@ -42,6 +44,15 @@ public final class LocalDisk implements Disk {
     public DiskFile create(Path file) throws IOException {
         return new LocalFile(FileChannel.open(
                 file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.READ));
+    }
+
+    @Override
+    public DiskFile createLarge(Path file) throws IOException {
+        DiskFile plain = create(file);
+        return pastCache
+                .open(file)
+                .<DiskFile>map(direct -> new LargeFile(plain, direct, pastCache, System::nanoTime))
+                .orElse(plain);
     }
 
     @Override

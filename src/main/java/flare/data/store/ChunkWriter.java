@@ -39,6 +39,9 @@ final class ChunkWriter {
     /** Bytes worth a system call; the buffer takes this and the piece that exceeded it. */
     static final int WRITE_BYTES = 256 * 1024;
 
+    /** Whole blocks of the disk's, and it begins at one in memory: so it may be written past the page cache. */
+    private static final int BUFFER_BYTES = 2 * WRITE_BYTES + 64 * 1024;
+
     /**
      * At most one a thread of the disk's; the one used last is used next, whichever thread comes: what is copied into it
      * is then in the processor's cache for checksum and write. One fixed to each thread never is, as threads take turns.
@@ -56,6 +59,9 @@ final class ChunkWriter {
     private int blocks;
     private int bytesInBlock;
     private long length;
+    /** What lay behind the last whole block of the disk's: checksummed, and written before what comes next. */
+    private byte[] carried = new byte[0];
+
     private Disk.@Nullable DiskFile file;
     /** Named once a file is needed: there may be one from then on. */
     private @Nullable Path temporary;
@@ -80,6 +86,9 @@ final class ChunkWriter {
         /** Takes chunks that are small enough into packs; empty if there are none. */
         Optional<PackPlacing> packs();
 
+        /** Whether the file is to be written past the page cache. */
+        boolean isPastCache();
+
         /** Gives the synced file its name, durably, unless the same copy stands there already. */
         CompletionStage<Void> place(Path temporary, Arrival arrival);
 
@@ -102,7 +111,7 @@ final class ChunkWriter {
         try {
             Disk.DiskFile out = opened(buffer);
             appendTo(out, buffer, pieces);
-            drain(out, buffer);
+            drainWholeBlocks(out, buffer);
         } catch (IOException | RuntimeException e) {
             abort();
             throw asRefusal(e);
@@ -166,7 +175,9 @@ final class ChunkWriter {
 
     private static ByteBuffer takeBuffer() {
         ByteBuffer idle = IDLE_BUFFERS.pollFirst();
-        return idle == null ? ByteBuffer.allocateDirect(2 * WRITE_BYTES) : idle.clear();
+        return idle == null
+                ? ByteBuffer.allocateDirect(BUFFER_BYTES + Disk.BLOCK_BYTES).alignedSlice(Disk.BLOCK_BYTES)
+                : idle.clear();
     }
 
     /** Removes what was written; nothing if the copy is complete. */
@@ -197,10 +208,11 @@ final class ChunkWriter {
     private Disk.DiskFile opened(ByteBuffer buffer) {
         if (file == null) {
             temporary = temporaries.get();
-            file = disk.create(temporary);
+            file = placing.isPastCache() ? disk.createLarge(temporary) : disk.create(temporary);
             CHUNK_TEMPORARY_CREATED.reached();
             buffer.put(header.encode());
         }
+        buffer.put(carried);
         return file;
     }
 
@@ -266,6 +278,13 @@ final class ChunkWriter {
 
     private BlockCrcs table() {
         return new BlockCrcs(Arrays.copyOf(crcs, blocks));
+    }
+
+    private void drainWholeBlocks(Disk.DiskFile out, ByteBuffer buffer) throws IOException {
+        carried = new byte[buffer.position() % Disk.BLOCK_BYTES];
+        int whole = buffer.position() - carried.length;
+        buffer.get(whole, carried);
+        drain(out, buffer.position(whole));
     }
 
     private static void drain(Disk.DiskFile out, ByteBuffer buffer) throws IOException {

@@ -23,6 +23,9 @@ import org.apache.pekko.util.ByteString;
 /** The writes under way: so many at once, no two of one chunk, and none for which there is no room. */
 final class ChunkWrites {
 
+    /** Smaller chunks gain little by it, and are the ones that are read soon after they were written. */
+    private static final long PAST_CACHE_BYTES = 4 * 1024 * 1024;
+
     private final LatchedDisk disk;
     private final StoreDirectory directory;
     private final SpaceGauge space;
@@ -106,6 +109,11 @@ final class ChunkWrites {
             return copies.readyPacks()
                     .filter(ready -> settings.packs())
                     .map(packs -> (small, arrival) -> copies.place(packs, small, arrival));
+        }
+
+        @Override
+        public boolean isPastCache() {
+            return settings.directWrites() && promisedBytes >= PAST_CACHE_BYTES;
         }
 
         @Override

@@ -139,6 +139,11 @@ final class ChunkStoreBench {
                 WriteOrder.upload(CHUNK_BYTES),
                 new ChunkWriter.Placing() {
                     @Override
+                    public boolean isPastCache() {
+                        return true;
+                    }
+
+                    @Override
                     public Optional<ChunkWriter.PackPlacing> packs() {
                         return Optional.empty();
                     }

@@ -10,6 +10,7 @@ import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNode.DiskState;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
+import flare.data.disk.Disk;
 import flare.data.disk.LocalDisk;
 import flare.data.disk.UnprivilegedDisk;
 import flare.data.store.ChunkStore.WriteOrder;
@@ -93,6 +94,26 @@ class LocalDiskStoreTest {
     @AfterAll
     void closeFixture() {
         fixture.close();
+    }
+
+    @Test
+    void holdsLargeChunksWhoseBlocksGoPastThePageCacheWhereverPiecesAndChunksEnd() throws IOException {
+        Random random = new Random(2);
+        int least = 4 * 1024 * 1024;
+        int[] lengths = {
+            least, least + 1, least + Disk.BLOCK_BYTES - ChunkFile.HEADER_BYTES, least + random.nextInt(least)
+        };
+        int[] pieces = {Disk.BLOCK_BYTES, 2_000_000, 272 * 1024, 1 + random.nextInt(200_000)};
+        for (int i = 0; i < lengths.length; i++) {
+            byte[] content = bytes(random, lengths[i]);
+            await(StoreFixture.source(content, pieces[i])
+                    .runWith(store.write(chunk(i), WriteOrder.upload(content.length)), fixture.system));
+
+            byte[] file = Files.readAllBytes(layout.file(chunk(i)));
+            assertThat(Arrays.copyOfRange(file, ChunkFile.HEADER_BYTES, ChunkFile.HEADER_BYTES + content.length))
+                    .isEqualTo(content);
+            assertThat(await(store.verify(chunk(i))).crc32c()).isEqualTo(StoreFixture.crc32c(content));
+        }
     }
 
     @Test
