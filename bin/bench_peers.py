@@ -6,54 +6,21 @@ folder of this run by micromamba. Load and servers share the machine, so ratios 
 
 from __future__ import annotations
 
-import concurrent.futures
 import http.client
 import os
-import re
 import shutil
 import statistics
 import subprocess
 import time
-from collections.abc import Callable
-from dataclasses import dataclass, field
 from typing import Any
 
 import bench_s3
+from bench_load import KIB, LISTED, MIB, PAGE, PAIR, ROOT, Figures, Load, Row
 
-KIB, MIB = 1 << 10, 1 << 20
 PACKAGES = ("minio-server", "seaweedfs", "garage")
-# Garage wants its key pairs to look so, and the others take them.
-PAIR = ("GK" + "0123456789ab" * 2, "0123456789abcdef" * 4)
-BUCKET = "bench"
-LISTED = 10_000
-PAGE = 1_000
-SECONDS = 8
+SECONDS = 6
 FIRST_SECONDS = 10
 TRANSFERS = 500
-
-
-@dataclass(frozen=True)
-class Row:
-    """What is measured: a method with objects of a size, or a listing."""
-
-    method: str
-    size: int
-    connections: int
-    objects: int
-
-    @property
-    def name(self) -> str:
-        if self.size == 0:
-            return f"LIST {LISTED:,} keys, {self.connections} connections"
-        size = f"{self.size // MIB} MiB" if self.size >= MIB else f"{self.size // KIB} KiB"
-        return f"{self.method} {size}, {self.connections} connections"
-
-    @property
-    def unit(self) -> tuple[str, float]:
-        """Its name, and how many of them a request is."""
-        if self.size == 0:
-            return "keys/s", PAGE
-        return ("MiB/s", self.size / MIB) if self.size >= MIB else ("/s", 1)
 
 
 ROWS = (
@@ -69,34 +36,7 @@ ROWS = (
     Row("GET", 4 * KIB, 32, 1000),
     Row("GET", 0, 4, LISTED // PAGE),
 )
-
-
-@dataclass(frozen=True)
-class Sample:
-    """Of one row on one server: in its unit a second, seconds of a request, CPU seconds a second."""
-
-    rate: float
-    median: float
-    slow: float
-    cpu: float
-
-
-@dataclass
-class Figures:
-    samples: dict[tuple[str, Row], list[Sample]] = field(default_factory=dict)
-
-    def add(self, server: str, row: Row, sample: Sample) -> None:
-        self.samples.setdefault((server, row), []).append(sample)
-
-    def median(self, server: str, row: Row, of: Callable[[Sample], float]) -> float:
-        return statistics.median(of(sample) for sample in self.samples[server, row])
-
-    def ratio(self, server: str, others: list[str], row: Row) -> float:
-        """The median over the rounds: a slow minute hits all."""
-        rounds = range(len(self.samples[server, row]))
-        return statistics.median(
-            self.samples[server, row][i].rate / max(self.samples[other, row][i].rate for other in others) for i in rounds
-        )
+WANTED = {64 * MIB: "≥ 1.1", MIB: "≥ 1.1", 0: "≥ 1.1", 64 * KIB: "≥ 1.5", 16 * KIB: "≥ 1.5"}
 
 
 class Cleaner:
@@ -104,13 +44,29 @@ class Cleaner:
 
     def __init__(self, folder: str) -> None:
         self.pids = os.path.join(folder, "pids")
-        open(self.pids, "w").close()
-        script = 'cat >/dev/null; for pid in $(cat "$1/pids"); do kill -9 "$pid" 2>/dev/null; done; rm -rf "$1"'
+        self.files = os.path.join(folder, "files")
+        for path in (self.pids, self.files):
+            open(path, "w").close()
+        script = (
+            'cat >/dev/null; for pid in $(cat "$1/pids"); do kill -9 "$pid" 2>/dev/null; done; '
+            'for file in $(cat "$1/files"); do rm -f "$file"; done; rm -rf "$1"'
+        )
         self.process = subprocess.Popen(["sh", "-c", script, "sh", folder], stdin=subprocess.PIPE, start_new_session=True)
 
     def knows(self, pid: int) -> None:
         with open(self.pids, "a") as out:
             out.write(f"{pid}\n")
+
+    def forgets(self, pid: int) -> None:
+        """Of one that has ended: its number may be given to another."""
+        with open(self.pids) as known:
+            left = [line for line in known if int(line) != pid]
+        with open(self.pids, "w") as out:
+            out.writelines(left)
+
+    def knows_files(self, pattern: str) -> None:
+        with open(self.files, "a") as out:
+            out.write(pattern + "\n")
 
     def clean(self) -> None:
         assert self.process.stdin
@@ -182,6 +138,9 @@ class Peers:
         # A bucket takes several volumes, and by default there is room for few.
         room = ["-master.volumeSizeLimitMB=1024", "-volume.max=100"]
         command = ["weed", "server", "-s3", f"-s3.config={config}", *local, *room, *ports]
+        # Whatever it is told, it makes a socket in /tmp for some of its ports.
+        for number in range(port, port + 9):
+            self.cleaner.knows_files(f"/tmp/seaweedfs-*-{number}.sock")
         server = self.run("SeaweedFS", command, f"http://127.0.0.1:{port + 6}")
         # Without this rule an answered write may be in the page cache only.
         shell = [os.path.join(self.programs, "bin", "weed"), "shell", f"-master=127.0.0.1:{port}.{port + 1}"]
@@ -218,119 +177,6 @@ class Peers:
         return server
 
 
-SCRIPT = """
-local signatures = {{ {signatures} }}
-local dates = {{ {dates} }}
-local paths = {{ {paths} }}
-local threads = 0
-function setup(thread) thread:set("place", threads); threads = threads + 1 end
-function init(args)
-  at = place * math.floor(#paths / 2)
-  if {size} > 0 and "{method}" == "PUT" then
-    local file = io.open("{body}", "rb"); body = file:read({size}); file:close()
-  end
-end
-wrk.headers["x-amz-content-sha256"] = "UNSIGNED-PAYLOAD"
-function request()
-  at = at % #paths + 1
-  wrk.headers["Authorization"] = signatures[at]
-  wrk.headers["x-amz-date"] = dates[at]
-  return wrk.format("{method}", paths[at], nil, body)
-end
-"""
-
-
-class Load:
-    """Signed requests to a server, by wrk."""
-
-    def __init__(self, work: str, bench: Any) -> None:
-        self.work, self.bench = work, bench
-        self.body = os.path.join(work, "body")
-        with open(self.body, "wb") as out:
-            out.write(os.urandom(64 * MIB))
-
-    def signed(self, server: Any, method: str, path: str, query: str = "") -> dict[str, str]:
-        return bench_s3.signed(method, server, path, {}, "UNSIGNED-PAYLOAD", query, PAIR)
-
-    def ask(self, server: Any, method: str, path: str, body: bytes = b"") -> int:
-        connection = http.client.HTTPConnection(server.url.removeprefix("http://"), timeout=60)
-        connection.request(method, path, body, self.signed(server, method, path))
-        answer = connection.getresponse()
-        answer.read()
-        connection.close()
-        return answer.status
-
-    def put(self, server: Any, path: str, body: bytes) -> None:
-        """A server may answer before it can keep anything."""
-        deadline = time.time() + 60
-        while (status := self.ask(server, "PUT", path, body)) >= 300:
-            if time.time() > deadline:
-                raise SystemExit(f"bench: {server.name} answered PUT {path} with {status}")
-            time.sleep(1)
-
-    def prepare(self, server: Any) -> None:
-        """Makes the bucket, the keys that are listed, and all that is read."""
-        self.ask(server, "PUT", f"/{BUCKET}")
-        self.put(server, f"/{BUCKET}/list/000000", b"x")
-        with open(self.body, "rb") as source:
-            content = source.read()
-        paths = {f"/{BUCKET}/list/{i:06d}": 1 for i in range(LISTED)}
-        for row in ROWS:
-            if row.size:
-                paths |= {path: row.size for path, _ in self.targets(row)}
-        with concurrent.futures.ThreadPoolExecutor(16) as pool:
-            list(pool.map(lambda path: self.put(server, path, content[: paths[path]]), paths))
-
-    def targets(self, row: Row) -> list[tuple[str, str]]:
-        """Paths and queries."""
-        if row.size:
-            return [(f"/{BUCKET}/{row.size}/{i:06d}", "") for i in range(row.objects)]
-        keys = (f"list%2F{i * PAGE:06d}" for i in range(row.objects))
-        return [(f"/{BUCKET}", f"list-type=2&max-keys={PAGE}&prefix=list%2F&start-after={key}") for key in keys]
-
-    def run(self, server: Any, row: Row, seconds: int, connections: int = 0) -> Sample:
-        signed = [(self.signed(server, row.method, *target), target) for target in self.targets(row)]
-        script = os.path.join(self.work, "signed.lua")
-        with open(script, "w") as out:
-            out.write(
-                SCRIPT.format(
-                    signatures=",\n".join(f'"{headers["authorization"]}"' for headers, _ in signed),
-                    paths=",\n".join(f'"{path}{"?" if query else ""}{query}"' for _, (path, query) in signed),
-                    dates=", ".join(f'"{headers["x-amz-date"]}"' for headers, _ in signed),
-                    method=row.method,
-                    size=row.size,
-                    body=self.body,
-                )
-            )
-        threads = 1 if row.size >= 64 * MIB else 2
-        command = ["wrk", f"-t{threads}", f"-c{connections or row.connections}", f"-d{seconds}s", "--latency", "--timeout", "60s"]
-        before = self.bench.cpu_seconds(server.pids())
-        out_text = subprocess.run([*command, "-s", script, server.url], capture_output=True, text=True, check=True).stdout
-        used = self.bench.cpu_seconds(server.pids()) - before
-        if "Non-2xx" in out_text or "Socket errors" in out_text:
-            raise SystemExit(f"bench: {server.name} did not take {row.name}:\n{out_text}")
-        requests = float(found(r"Requests/sec: +([0-9.]+)", out_text))
-        return Sample(
-            requests * row.unit[1],
-            span(found(r"50% +(\S+)", out_text)),
-            span(found(r"99% +(\S+)", out_text)),
-            used / seconds,
-        )
-
-
-def found(pattern: str, text: str) -> str:
-    match = re.search(pattern, text)
-    if not match:
-        raise SystemExit(f"bench: wrk printed no {pattern}:\n{text}")
-    return match[1]
-
-
-def span(text: str) -> float:
-    """Seconds, from wrk's way to write them."""
-    number, unit = re.fullmatch(r"([0-9.]+)(us|ms|s|m)", text).groups()  # type: ignore[union-attr]
-    return float(number) * {"us": 1e-6, "ms": 1e-3, "s": 1.0, "m": 60.0}[unit]
-
-
 def resident(server: Any) -> float:
     """MiB of memory that the server's processes have."""
     total = 0
@@ -340,24 +186,27 @@ def resident(server: Any) -> float:
     return total / 1024
 
 
-def start_flare(work: str, bench: Any, cleaner: Cleaner) -> Any:
-    env = {"FLARE_ROOT_ACCESS_KEY": PAIR[0], "FLARE_ROOT_SECRET_KEY": PAIR[1]}
-    server = bench.start_flare(work, "flare", [bench.TRASH], env)
+def start_flare(work: str, bench: Any, cleaner: Cleaner, warm_up: str = "never") -> Any:
+    server = bench.start_flare(work, "flare", [bench.TRASH], ROOT | {"FLARE_WARM_UP": warm_up})
     server.name = "Flare"
-    for pid in server.pids():
-        cleaner.knows(pid)
+    cleaner.knows(server.processes[0].pid)
     return server
 
 
-def first_seconds(work: str, bench: Any, cleaner: Cleaner, load: Load) -> dict[Row, float]:
-    """What a server does in its first seconds, started anew for each row."""
+def stop(server: Any, cleaner: Cleaner) -> None:
+    server.stop()
+    cleaner.forgets(server.processes[0].pid)
+
+
+def first_seconds(work: str, bench: Any, cleaner: Cleaner, load: Load, warm_up: str) -> dict[Row, tuple[float, float]]:
+    """What a server does in its first seconds, started anew for each row, and how long the start took."""
     rates = {}
     for row in ROWS:
-        server = start_flare(work, bench, cleaner)
+        server = start_flare(work, bench, cleaner, warm_up)
         try:
-            rates[row] = load.run(server, row, FIRST_SECONDS).rate
+            rates[row] = (load.run(server, row, FIRST_SECONDS).rate, server.ready_after)
         finally:
-            server.stop()
+            stop(server, cleaner)
     return rates
 
 
@@ -376,7 +225,7 @@ def measure(work: str, table: Any, rounds: int, bench: Any, cleaner: Cleaner) ->
     try:
         idle = {server.name: resident(server) for server in servers}
         for server in servers:
-            load.prepare(server)
+            load.prepare(server, ROWS)
         for number in range(rounds + 1):
             for row in ROWS:
                 for server in servers:
@@ -389,30 +238,32 @@ def measure(work: str, table: Any, rounds: int, bench: Any, cleaner: Cleaner) ->
             busy[server.name] = resident(server)
     finally:
         for server in servers:
-            server.stop()
-    first = first_seconds(work, bench, cleaner, load)
-    report(table, figures, [server.name for server in servers], first)
+            stop(server, cleaner)
+    report(table, figures, [server.name for server in servers])
+    for warm_up, title in (("never", "without a warm-up"), ("start", "after a warm-up")):
+        first = first_seconds(work, bench, cleaner, load, warm_up)
+        took = statistics.median(seconds for _, seconds in first.values())
+        table.fact(f"Flare's first {FIRST_SECONDS} s, {title}", f"ready after {took:.0f} s")
+        for row, (rate, _) in first.items():
+            share = rate / figures.median("Flare", row, lambda sample: sample.rate)
+            table.rows.append((f"  {row.name}", f"{rate:,.0f} {row.unit[0]}", f"{share:.2f} of its steady rate", "", "≥ 0.7"))
     for server in servers:
         memory = f"{idle[server.name]:,.0f} MiB; {busy[server.name]:,.0f} MiB"
         table.fact(f"{server.name}: memory after its start; after {TRANSFERS} transfers at once", memory)
 
 
-def report(table: Any, figures: Figures, names: list[str], first: dict[Row, float]) -> None:
+def report(table: Any, figures: Figures, names: list[str]) -> None:
     own, others = names[0], names[1:]
     for row in ROWS:
-        unit = row.unit[0]
         for name in names:
             rate = figures.median(name, row, lambda sample: sample.rate)
-            times = [figures.median(name, row, of) * 1000 for of in (lambda s: s.median, lambda s: s.slow)]
-            ratio = ""
-            if name == own:
-                ratio = f"{figures.ratio(own, others, row):.2f} of the best peer; {first[row] / rate:.2f} in the first {FIRST_SECONDS} s"
+            middle, slow = (figures.median(name, row, of) * 1000 for of in (lambda s: s.median, lambda s: s.slow))
             table.rows.append(
                 (
                     f"{row.name}: {name}" if name == own else f"  {name}",
-                    f"{rate:,.0f} {unit}",
-                    ratio or f"50 %: {times[0]:.1f} ms, 99 %: {times[1]:.1f} ms",
+                    f"{rate:,.0f} {row.unit[0]}; p50 {middle:.1f} ms, p99 {slow:.1f} ms",
+                    f"{figures.ratio(own, others, row):.2f} of the best peer" if name == own else "",
                     f"{figures.median(name, row, lambda sample: sample.cpu):.2f} s/s",
-                    f"50 %: {times[0]:.1f} ms, 99 %: {times[1]:.1f} ms" if name == own else "",
+                    WANTED.get(row.size, "") if name == own else "",
                 )
             )

@@ -98,6 +98,9 @@ def large(work, table, rounds, bench, plain, keyed):
     for _ in range(rounds):
         table.measure("plain PUT", plain, gib, lambda: bench.curl_puts(plain, files, objects))
         table.measure("signed PUT", keyed, gib, lambda: signed_puts(bench, keyed, chunked, objects))
+        # Into the page cache, which the PUTs went past.
+        bench.curl_gets(plain, objects)
+        signed_gets(bench, keyed, objects)
         table.measure("plain GET", plain, gib, lambda: bench.curl_gets(plain, objects))
         table.measure("signed GET", keyed, gib, lambda: signed_gets(bench, keyed, objects))
     table.add("64 MiB, 4 connections, etag md5: PUT, unsigned", "plain PUT", "MiB/s", "s/GiB")

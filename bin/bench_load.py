@@ -1,0 +1,207 @@
+"""Signed requests of one kind to one server, by wrk, and the figures of several such runs."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import http.client
+import os
+import re
+import statistics
+import subprocess
+import time
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
+from typing import Any
+
+import bench_s3
+
+KIB, MIB = 1 << 10, 1 << 20
+# Garage wants its key pairs to look so, and the others take them.
+PAIR = ("GK" + "0123456789ab" * 2, "0123456789abcdef" * 4)
+BUCKET = "bench"
+LISTED = 10_000
+PAGE = 1_000
+ROOT = {"FLARE_ROOT_ACCESS_KEY": PAIR[0], "FLARE_ROOT_SECRET_KEY": PAIR[1]}
+
+
+@dataclass(frozen=True)
+class Row:
+    """What is measured: a method with objects of a size, or a listing."""
+
+    method: str
+    size: int
+    connections: int
+    objects: int
+    encrypted: bool = False
+
+    @property
+    def headers(self) -> dict[str, str]:
+        return {"x-amz-server-side-encryption": "AES256"} if self.encrypted else {}
+
+    @property
+    def name(self) -> str:
+        if self.size == 0:
+            return f"LIST {LISTED:,} keys, {self.connections} connections"
+        size = f"{self.size // MIB} MiB" if self.size >= MIB else f"{self.size // KIB} KiB"
+        return f"{self.method} {size}, {self.connections} connections"
+
+    @property
+    def unit(self) -> tuple[str, float]:
+        """Its name, and how many of them a request is."""
+        if self.size == 0:
+            return "keys/s", PAGE
+        return ("MiB/s", self.size / MIB) if self.size >= MIB else ("/s", 1)
+
+
+@dataclass(frozen=True)
+class Sample:
+    """Of one row on one server: in its unit a second, seconds of a request, CPU seconds a second."""
+
+    rate: float
+    median: float
+    slow: float
+    cpu: float
+
+
+@dataclass
+class Figures:
+    samples: dict[tuple[str, Row], list[Sample]] = field(default_factory=dict)
+
+    def add(self, server: str, row: Row, sample: Sample) -> None:
+        self.samples.setdefault((server, row), []).append(sample)
+
+    def median(self, server: str, row: Row, of: Callable[[Sample], float]) -> float:
+        return statistics.median(of(sample) for sample in self.samples[server, row])
+
+    def ratio(self, server: str, others: list[str], row: Row) -> float:
+        """The median over the rounds: a slow minute hits all."""
+        rounds = range(len(self.samples[server, row]))
+        return statistics.median(
+            self.samples[server, row][i].rate / max(self.samples[other, row][i].rate for other in others) for i in rounds
+        )
+
+
+SCRIPT = """
+local signatures = {{ {signatures} }}
+local dates = {{ {dates} }}
+local paths = {{ {paths} }}
+local threads = 0
+local requests = {{}}
+function setup(thread) thread:set("place", threads); threads = threads + 1 end
+function init(args)
+  at = place * math.floor(#paths / 2)
+  local body
+  if {size} > 0 and "{method}" == "PUT" then
+    local file = io.open("{body}", "rb"); body = file:read({size}); file:close()
+  end
+  wrk.headers["x-amz-content-sha256"] = "UNSIGNED-PAYLOAD"
+  if "{encryption}" ~= "" then wrk.headers["x-amz-server-side-encryption"] = "{encryption}" end
+  -- Made once: the load shares the processors with the server.
+  for i = 1, #paths do
+    wrk.headers["Authorization"] = signatures[i]
+    wrk.headers["x-amz-date"] = dates[i]
+    requests[i] = wrk.format("{method}", paths[i], nil, body)
+  end
+end
+function request()
+  at = at % #requests + 1
+  return requests[at]
+end
+"""
+
+
+class Load:
+    """Signed requests to a server, by wrk."""
+
+    def __init__(self, work: str, bench: Any) -> None:
+        self.work, self.bench = work, bench
+        self.body = os.path.join(work, "body")
+        with open(self.body, "wb") as out:
+            out.write(os.urandom(64 * MIB))
+
+    def ask(self, server: Any, path: str, body: bytes, headers: dict[str, str]) -> int:
+        connection = http.client.HTTPConnection(server.url.removeprefix("http://"), timeout=60)
+        connection.request("PUT", path, body, sign(server, "PUT", (path, ""), headers))
+        answer = connection.getresponse()
+        answer.read()
+        connection.close()
+        return answer.status
+
+    def put(self, server: Any, path: str, body: bytes, headers: dict[str, str]) -> None:
+        """A server may answer before it can keep anything."""
+        deadline = time.time() + 60
+        while (status := self.ask(server, path, body, headers)) >= 300:
+            if time.time() > deadline:
+                raise SystemExit(f"bench: {server.name} answered PUT {path} with {status}")
+            time.sleep(1)
+
+    def prepare(self, server: Any, rows: Iterable[Row]) -> None:
+        """Makes the bucket, and all that the rows read and list."""
+        self.ask(server, f"/{BUCKET}", b"", {})
+        self.put(server, f"/{BUCKET}/list/000000", b"x", {})
+        with open(self.body, "rb") as source:
+            content = source.read()
+        paths: dict[str, Row] = {}
+        for row in rows:
+            if row.size:
+                paths |= {path: row for path, _ in self.targets(row)}
+            else:
+                paths |= {f"/{BUCKET}/list/{i:06d}": row for i in range(LISTED)}
+        with concurrent.futures.ThreadPoolExecutor(16) as pool:
+            list(pool.map(lambda path: self.put(server, path, content[: paths[path].size or 1], paths[path].headers), paths))
+
+    def targets(self, row: Row) -> list[tuple[str, str]]:
+        """Paths and queries."""
+        if row.size:
+            folder = f"{row.size}-encrypted" if row.encrypted else row.size
+            return [(f"/{BUCKET}/{folder}/{i:06d}", "") for i in range(row.objects)]
+        keys = (f"list%2F{i * PAGE:06d}" for i in range(row.objects))
+        return [(f"/{BUCKET}", f"list-type=2&max-keys={PAGE}&prefix=list%2F&start-after={key}") for key in keys]
+
+    def run(self, server: Any, row: Row, seconds: int, connections: int = 0) -> Sample:
+        asked = row.headers if row.method == "PUT" else {}
+        signed = [(sign(server, row.method, target, asked), target) for target in self.targets(row)]
+        script = os.path.join(self.work, "signed.lua")
+        with open(script, "w") as out:
+            out.write(
+                SCRIPT.format(
+                    signatures=",\n".join(f'"{headers["authorization"]}"' for headers, _ in signed),
+                    paths=",\n".join(f'"{path}{"?" if query else ""}{query}"' for _, (path, query) in signed),
+                    dates=", ".join(f'"{headers["x-amz-date"]}"' for headers, _ in signed),
+                    method=row.method,
+                    size=row.size,
+                    encryption="".join(asked.values()),
+                    body=self.body,
+                )
+            )
+        threads = 1 if row.size >= 64 * MIB else 2
+        command = ["wrk", f"-t{threads}", f"-c{connections or row.connections}", f"-d{seconds}s", "--latency", "--timeout", "60s"]
+        before = self.bench.cpu_seconds(server.pids())
+        out_text = subprocess.run([*command, "-s", script, server.url], capture_output=True, text=True, check=True).stdout
+        used = self.bench.cpu_seconds(server.pids()) - before
+        if "Non-2xx" in out_text or "Socket errors" in out_text:
+            raise SystemExit(f"bench: {server.name} did not take {row.name}:\n{out_text}")
+        requests = float(found(r"Requests/sec: +([0-9.]+)", out_text))
+        return Sample(
+            requests * row.unit[1],
+            span(found(r"50% +(\S+)", out_text)),
+            span(found(r"99% +(\S+)", out_text)),
+            used / seconds,
+        )
+
+
+def sign(server: Any, method: str, target: tuple[str, str], headers: dict[str, str]) -> dict[str, str]:
+    return bench_s3.signed(method, server, target[0], headers, "UNSIGNED-PAYLOAD", target[1], PAIR)
+
+
+def found(pattern: str, text: str) -> str:
+    match = re.search(pattern, text)
+    if not match:
+        raise SystemExit(f"bench: wrk printed no {pattern}:\n{text}")
+    return match[1]
+
+
+def span(text: str) -> float:
+    """Seconds, from wrk's way to write them."""
+    number, unit = re.fullmatch(r"([0-9.]+)(us|ms|s|m)", text).groups()  # type: ignore[union-attr]
+    return float(number) * {"us": 1e-6, "ms": 1e-3, "s": 1.0, "m": 60.0}[unit]
