@@ -47,6 +47,7 @@ class Server:
             FLARE_ADMIN_PORT=str(first + 1),
             FLARE_RAFT_PORT=str(first + 2),
             FLARE_DATA_PORT=str(first + 3),
+            FLARE_WARM_UP="never",
             FLARE_ROOT_ACCESS_KEY=ACCESS_KEY,
             FLARE_ROOT_SECRET_KEY=SECRET_KEY,
             **({"FLARE_TLS_CERTIFICATE": certificate, "FLARE_TLS_KEY": key} if certificate else {}),

@@ -63,6 +63,7 @@ export class Server {
       cwd: this.directory,
       env: {
         // Of a server that runs for minutes, the better half of the compiler's work never pays.
+        FLARE_WARM_UP: 'never',
         FLARE_JAVA_OPTS: '-Xmx1g -XX:TieredStopAtLevel=1',
         ...process.env,
         FLARE_DATA_DIR: join(this.directory, 'data'),

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -46,15 +47,21 @@ final class Node implements AutoCloseable {
      * @param onFailure told when this process can't go on: nothing that it knows can be trusted from then on
      */
     static Node start(Settings settings, Closing closing, Consumer<Throwable> onFailure) {
+        return start(settings, closing, onFailure, metrics -> {});
+    }
+
+    /** @param warmUp of an API node, called once all is there; it is not ready before this returns */
+    static Node start(Settings settings, Closing closing, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
         try {
-            return wire(settings, closing, onFailure);
+            return wire(settings, closing, onFailure, warmUp);
         } catch (RuntimeException | Error e) {
             closing.close();
             throw e;
         }
     }
 
-    private static Node wire(Settings settings, Closing closing, Consumer<Throwable> onFailure) {
+    private static Node wire(
+            Settings settings, Closing closing, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
         DataDirectory.create(settings.node().dataDir());
         Secrets.Loaded secret = Secrets.load(settings);
         Metrics metrics = new Metrics();
@@ -88,13 +95,16 @@ final class Node implements AutoCloseable {
             return new Node(closing, Optional.empty(), adminPort, data.urls());
         }
         ApiRole api = new ApiRole(system, settings, metrics, tls, closing);
-        AdminOperations starting = LocalProcess.starting(api::step);
+        AtomicBoolean warming = new AtomicBoolean();
+        AdminOperations starting = LocalProcess.starting(() -> warming.get() ? "warms up" : api.step());
         URI adminPort = admin.open(
                 starting,
                 Examination.ofProcess(system, settings, secret, tls, data, starting),
                 data.disks(),
                 api.certificate());
         ApiRole.Started started = api.start(data, secret, cluster, clients, onFailure);
+        warming.set(true);
+        warmUp.accept(metrics);
         admin.serve(started.admin(), started.doctor());
         admin.serveConsole(started, cluster::get, secret.secret(), closing);
         closing.add("readiness", admin::stopping);

@@ -58,7 +58,8 @@ final class ServerCommand implements Callable<Integer> {
             // Before the start, which may wait for other processes for hours.
             Runtime.getRuntime().addShutdownHook(stop);
             try {
-                Node node = Node.start(settings, closing, ServerCommand::halt);
+                Node node = Node.start(
+                        settings, closing, ServerCommand::halt, metrics -> WarmUp.begin(settings, metrics, closing));
                 greet(out, settings, node, Duration.ofNanos(System.nanoTime() - begin));
             } catch (RuntimeException | Error e) {
                 if (isCalledOff(stop)) {

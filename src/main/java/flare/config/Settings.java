@@ -28,6 +28,7 @@ public record Settings(
         LogSettings log,
         NodeTlsSettings nodesTls,
         EncryptionSettings encryption,
+        WarmUpSettings warmUp,
         Config config) {
 
     private static final String ROOT = "flare";
@@ -97,6 +98,7 @@ public record Settings(
                 block.log,
                 block.nodesTls,
                 block.encryption,
+                block.warmUp,
                 config);
     }
 
@@ -134,5 +136,6 @@ public record Settings(
             LifecycleSettings lifecycle,
             LogSettings log,
             NodeTlsSettings nodesTls,
-            EncryptionSettings encryption) {}
+            EncryptionSettings encryption,
+            WarmUpSettings warmUp) {}
 }

@@ -7,14 +7,12 @@ import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.jul.LevelChangePropagator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import flare.config.LogSettings;
-import java.net.BindException;
 import java.time.Duration;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -52,6 +50,7 @@ public final class Logging {
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(level.levelInt == Level.INFO_INT ? Level.WARN : level);
         context.getLogger("flare").setLevel(level);
         ConsoleAppender<ILoggingEvent> log = appender(context, "log", encoder(context, settings), target);
+        log.addFilter(new WithoutUnlogged());
         if (settings.level() != LogSettings.Level.DEBUG) {
             log.addFilter(new Repetitions(REPEAT_AFTER));
         }
@@ -82,18 +81,15 @@ public final class Logging {
         appender.setName(name);
         appender.setTarget(target);
         appender.setEncoder(encoder);
-        appender.addFilter(new PortsInUse());
         appender.start();
         return appender;
     }
 
-    /** A port that can't be bound is told, in a sentence, by whoever wanted it: Pekko's stack trace adds nothing. */
-    private static final class PortsInUse extends Filter<ILoggingEvent> {
+    private static final class WithoutUnlogged extends Filter<ILoggingEvent> {
 
         @Override
         public FilterReply decide(ILoggingEvent event) {
-            IThrowableProxy thrown = event.getThrowableProxy();
-            return thrown != null && thrown.getClassName().equals(BindException.class.getName())
+            return Unlogged.isThisThread() && !event.getLevel().isGreaterOrEqual(Level.WARN)
                     ? FilterReply.DENY
                     : FilterReply.NEUTRAL;
         }

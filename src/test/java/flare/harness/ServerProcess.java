@@ -246,6 +246,11 @@ final class ServerProcess implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + ports.admin() + path);
     }
 
+    /** Of all its lives. */
+    String log() throws IOException {
+        return Files.readString(log);
+    }
+
     ServerProcess logTo(Path file) {
         log = file;
         return this;

@@ -1,0 +1,129 @@
+package flare.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A server warms up, and nothing of that shows in its store, its figures or its log but the two lines that say so. */
+@Tag("long")
+class WarmUpTest {
+
+    private static final Pattern ENDED = Pattern.compile("Warm-up ended after \\d+ s and [1-9]\\d+ requests");
+    private static final Duration SOON = Duration.ofSeconds(90);
+
+    private final HttpClient http = HttpClient.newHttpClient();
+
+    @TempDir
+    Path directory;
+
+    private Path scratch;
+
+    @BeforeEach
+    void needsRoom() throws IOException {
+        FileStore disk = Files.getFileStore(directory);
+        assumeTrue(disk.getUsableSpace() - disk.getTotalSpace() / 20 > 5L << 30, "a warm-up needs 4 GiB of disk");
+        scratch = directory.resolve("server/.warm-up-scratch");
+    }
+
+    private ServerProcess server() {
+        return new ServerProcess("server", directory.resolve("server")).jvm("-Xmx768m");
+    }
+
+    @Test
+    void beforeItIsReadyWithSignedRequestsAndInNoPlaceOfTheServers() throws Exception {
+        Path disk = directory.resolve("disk");
+        try (ServerProcess server = server()) {
+            server.set("flare.warm-up.when", "start")
+                    .set("flare.warm-up.limit", "4s")
+                    .set("flare.data.dirs.0", disk)
+                    .set("flare.s3.root-access-key", "root")
+                    .set("flare.s3.root-secret-key", "a secret of the test")
+                    .start();
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(() -> get(server.admin("/health/ready")).contains("it warms up"));
+            server.awaitReady();
+
+            String log = server.log();
+            assertThat(log).containsPattern(ENDED).doesNotContain("WARN", "ERROR");
+            assertThat(log.lines().filter(line -> line.contains("feature level 4 now")))
+                    .hasSize(1);
+            assertThat(scratch).doesNotExist();
+            assertThat(get(server.admin("/metrics"))).doesNotContain("PutObject", "warm-up");
+            try (Stream<Path> files = Files.walk(disk)) {
+                assertThat(files.filter(Files::isRegularFile))
+                        .noneMatch(file -> file.startsWith(disk.resolve("chunks"))
+                                || file.toString().endsWith(".pack"));
+            }
+        }
+    }
+
+    @Test
+    void meanwhileItServesStopsAndIsKilledAsAtAnyTime() throws Exception {
+        try (ServerProcess server = server()) {
+            server.start().awaitReady();
+            ObjectClient client = new ObjectClient(() -> server.object("/"));
+            byte[] kept = new Body(1, 20_000).bytes();
+            assertThat(client.put("kept", kept)).isEqualTo(200);
+            await().atMost(SOON).until(() -> Files.exists(scratch.resolve("data-1/packs")));
+            assertThat(client.get("kept")).contains(kept);
+
+            assertThat(server.stop()).isZero();
+            assertThat(scratch).doesNotExist();
+            assertThat(server.log()).doesNotContain("given up", "ERROR");
+
+            server.start().awaitReady();
+            await().atMost(SOON).until(() -> Files.exists(scratch.resolve("meta")));
+            server.kill();
+            server.set("flare.warm-up.when", "never").start().awaitReady();
+
+            await().atMost(SOON).until(() -> !Files.exists(scratch));
+            assertThat(client.get("kept")).contains(kept);
+        }
+    }
+
+    @Test
+    void notWhileAnUploadIsUnderWay() throws Exception {
+        try (ServerProcess server = server()) {
+            server.set("flare.warm-up.limit", "1s").start();
+            URI object = server.object("/");
+            await().atMost(SOON)
+                    .pollInterval(Duration.ofMillis(20))
+                    .ignoreExceptions()
+                    .until(() -> !get(object).isEmpty());
+            try (Socket upload = new Socket(object.getHost(), object.getPort())) {
+                upload.getOutputStream()
+                        .write("PUT /object/slow HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000\r\n\r\nx"
+                                .getBytes(StandardCharsets.US_ASCII));
+                await().during(Duration.ofSeconds(6))
+                        .atMost(SOON)
+                        .until(() -> !server.log().contains("Warming up"));
+            }
+
+            await().atMost(SOON).until(() -> ENDED.matcher(server.log()).find());
+        }
+    }
+
+    private String get(URI url) throws Exception {
+        return http.send(HttpRequest.newBuilder(url).build(), HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+}
