@@ -2,6 +2,7 @@ package flare.s3;
 
 import flare.http.GuardHeaders;
 import flare.http.Headers;
+import flare.http.server.AnswerEnd;
 import flare.http.server.HttpServer;
 import flare.model.Origin;
 import flare.s3.route.Operation;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
@@ -153,16 +153,7 @@ final class Exchange {
     }
 
     private Source<ByteString, ?> counted(HttpResponse response, Source<ByteString, ?> body) {
-        AtomicLong sent = new AtomicLong();
-        return body.map(piece -> {
-                    sent.addAndGet(piece.size());
-                    return piece;
-                })
-                .watchTermination((before, ended) -> {
-                    ended.whenComplete(
-                            (done, failure) -> record(response.status().intValue(), code(response), sent.get()));
-                    return before;
-                });
+        return body.via(new AnswerEnd(sent -> record(response.status().intValue(), code(response), sent)));
     }
 
     private static String code(HttpResponse response) {

@@ -52,11 +52,8 @@ final class Turns {
     }
 
     private static HttpResponse watched(HttpResponse response, CompletableFuture<Done> sent) {
-        Flow<ByteString, ByteString, NotUsed> watching = Flow.of(ByteString.class)
-                .watchTermination((none, ended) -> {
-                    ended.whenComplete((done, broken) -> sent.complete(Done.getInstance()));
-                    return none;
-                });
+        Flow<ByteString, ByteString, NotUsed> watching =
+                Flow.fromGraph(new AnswerEnd(bytes -> sent.complete(Done.getInstance())));
         ResponseEntity entity = response.entity();
         // Of a known length it stays so.
         return entity.getContentLengthOption().isPresent()
