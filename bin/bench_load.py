@@ -190,6 +190,35 @@ class Load:
         )
 
 
+# wrk knows no number of requests, and makes one request that it never sends. So keys go round until all were answered.
+PUT_ALL = """
+local body, sent, answered = string.rep("x", {size}), 0, 0
+function request()
+  sent = sent + 1
+  local n = sent % {count}
+  return wrk.format("PUT", string.format({path}), nil, body)
+end
+function response(status)
+  if status ~= 200 then print("a PUT was answered " .. status); os.exit(1) end
+  answered = answered + 1
+  if answered == {count} + 1000 then os.exit(0) end
+end
+"""
+
+
+def put_all(work: str, server: Any, path: str, count: int, size: int) -> float:
+    """Writes so many objects, unsigned, and answers how many that were a second. path: Lua's arguments to format that of number n."""
+    script = os.path.join(work, "all.lua")
+    with open(script, "w") as out:
+        out.write(PUT_ALL.format(size=size, count=count, path=path))
+    began = time.time()
+    command = ["wrk", "-t1", "-c64", "-d2h", "--timeout", "60s", "-s", script, server.url]
+    done = subprocess.run(command, capture_output=True, text=True)
+    if done.returncode or "requests in" in done.stdout:
+        raise SystemExit(f"bench: not all objects were stored:\n{done.stdout}{done.stderr}")
+    return count / (time.time() - began)
+
+
 def sign(server: Any, method: str, target: tuple[str, str], headers: dict[str, str]) -> dict[str, str]:
     return bench_s3.signed(method, server, target[0], headers, "UNSIGNED-PAYLOAD", target[1], PAIR)
 

@@ -7,39 +7,12 @@ from __future__ import annotations
 
 import os
 import subprocess
-import time
 from typing import Any
+
+from bench_load import put_all
 
 OBJECTS = 1_000_000
 SIZE = 16 * 1024
-CONNECTIONS = 64
-
-# wrk knows no number of requests, and makes one request that it never sends. So keys go round until all were answered.
-SCRIPT = """
-local body, sent, answered = string.rep("x", {size}), 0, 0
-function request()
-  sent = sent + 1
-  return wrk.format("PUT", string.format("/object/%07d", sent % {count} * {step}), nil, body)
-end
-function response(status)
-  if status ~= 200 then print("a PUT was answered " .. status); os.exit(1) end
-  answered = answered + 1
-  if answered == {count} + 1000 then os.exit(0) end
-end
-"""
-
-
-def put(work: str, server: Any, step: int) -> float:
-    """Writes one of each so many keys; answers how many that were a second."""
-    script = os.path.join(work, "packs.lua")
-    with open(script, "w") as out:
-        out.write(SCRIPT.format(size=SIZE, count=OBJECTS // step, step=step))
-    began = time.time()
-    command = ["wrk", "-t1", f"-c{CONNECTIONS}", "-d2h", "--timeout", "60s", "-s", script, server.url]
-    done = subprocess.run(command, capture_output=True, text=True)
-    if done.returncode or "requests in" in done.stdout:
-        raise SystemExit(f"bench: not all objects were stored:\n{done.stdout}{done.stderr}")
-    return OBJECTS // step / (time.time() - began)
 
 
 def taken(directory: str) -> int:
@@ -51,7 +24,7 @@ def bench(work: str, table: Any, bench: Any) -> None:
     server = bench.start_flare(work, "packs")
     try:
         for name, step, wanted in ((f"{OBJECTS:,} objects of 16 KiB", 1, ""), ("  every second one overwritten", 2, "≤ 2")):
-            rate = put(work, server, step)
+            rate = put_all(work, server, f'"/object/%07d", n * {step}', OBJECTS // step, SIZE)
             share = taken(os.path.join(work, "packs")) / (OBJECTS * SIZE)
             table.rows.append((name, f"{rate:,.0f}/s", f"{share:.2f} times their bytes on disk", "", wanted))
     finally:
