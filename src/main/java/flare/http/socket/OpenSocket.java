@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An accepted connection, between its stream and the port's thread. Nothing here waits, and nothing is read before the stream asks.
+ * An accepted connection, between its stream and the port's thread. Nothing here waits, and nothing is read before the stage asks.
  *
  * <p>The stream reads and writes as long as the socket lets it. What it has to wait for is read by the port's thread, which can so
  * go on watching the socket: a request and its answer then take no system call but the read and the write.
@@ -71,9 +71,12 @@ public final class OpenSocket {
         return remoteAddress;
     }
 
-    /** Takes what is to be sent and gives what comes; to be run once. */
+    /**
+     * Takes what is to be sent and gives what comes; to be run once. It reads one piece ahead, which is how it notices a client that
+     * leaves while its request is worked on.
+     */
     public Flow<ByteString, ByteString, NotUsed> flow() {
-        return Flow.fromGraph(new SocketStage(this, patience));
+        return Flow.fromGraph(new SocketStage(this, patience)).detach();
     }
 
     /** @param events is told on the port's thread */

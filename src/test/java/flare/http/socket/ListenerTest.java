@@ -182,7 +182,22 @@ class ListenerTest {
     }
 
     @Test
-    void readsNothingThatNobodyAsksFor() throws Exception {
+    void aResetIsNoticedThoughNobodyAsksForMore() throws Exception {
+        CompletionStage<Done> read;
+        try (Socket socket = connect()) {
+            read = Source.<ByteString>never()
+                    .via(accepted.take().flow())
+                    .watchTermination((none, ended) -> ended)
+                    .to(Sink.never())
+                    .run(SYSTEM);
+            socket.setSoLinger(true, 0);
+        }
+
+        assertThatThrownBy(() -> read.toCompletableFuture().get()).hasCauseInstanceOf(StreamTcpException.class);
+    }
+
+    @Test
+    void readsLittleThatNobodyAsksFor() throws Exception {
         try (SocketChannel client = SocketChannel.open(new InetSocketAddress(LOOPBACK, listener.port()))) {
             Source.<ByteString>never().via(accepted.take().flow()).runWith(Sink.never(), SYSTEM);
             client.configureBlocking(false);
