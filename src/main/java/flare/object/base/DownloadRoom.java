@@ -12,8 +12,11 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class DownloadRoom {
 
-    /** Of one download, by measurement; and of one that wants next to nothing. */
-    static final long MOST_BYTES = 1024 * 1024;
+    /**
+     * Of one download: a piece that waits for the socket, two that were read ahead, and its stream. And of one that wants next to
+     * nothing.
+     */
+    static final long MOST_BYTES = (3 * 256 + 64) * 1024;
 
     static final long LEAST_BYTES = 128 * 1024;
 

@@ -20,8 +20,17 @@ class DownloadRoomTest {
 
     @Test
     void largeReadsThatFillTheirRoomLeaveSomeForManySmallOnes() {
-        assertThat(fill(LARGE)).hasSize(225);
-        assertThat(fill(SMALL)).hasSizeGreaterThan(180);
+        assertThat(fill(LARGE)).hasSize(284);
+        assertThat(fill(SMALL)).hasSizeGreaterThan(140);
+    }
+
+    @Test
+    void theDefaultHeapHasRoomFor500LargeReadsAtOnce() {
+        DownloadRoom half = new DownloadRoom(ByteSize.mebibytes(455));
+        for (int i = 0; i < 500; i++) {
+            half.take(LARGE);
+        }
+        assertThat(half.takenBytes()).isLessThan(ByteSize.mebibytes(455).bytes());
     }
 
     @Test
