@@ -55,12 +55,13 @@ class Row:
 
 @dataclass(frozen=True)
 class Sample:
-    """Of one row on one server: in its unit a second, seconds of a request, CPU seconds a second."""
+    """Of one row on one server: in its unit a second, seconds of a request, CPU seconds a second, requests without success."""
 
     rate: float
     median: float
     slow: float
     cpu: float
+    refused: int
 
 
 @dataclass
@@ -158,7 +159,7 @@ class Load:
         keys = (f"list%2F{i * PAGE:06d}" for i in range(row.objects))
         return [(f"/{BUCKET}", f"list-type=2&max-keys={PAGE}&prefix=list%2F&start-after={key}") for key in keys]
 
-    def run(self, server: Any, row: Row, seconds: int, connections: int = 0) -> Sample:
+    def run(self, server: Any, row: Row, seconds: int, may_refuse: bool = False) -> Sample:
         asked = row.headers if row.method == "PUT" else {}
         signed = [(sign(server, row.method, target, asked), target) for target in self.targets(row)]
         script = os.path.join(self.work, "signed.lua")
@@ -175,11 +176,12 @@ class Load:
                 )
             )
         threads = 1 if row.size >= 64 * MIB else 2
-        command = ["wrk", f"-t{threads}", f"-c{connections or row.connections}", f"-d{seconds}s", "--latency", "--timeout", "60s"]
+        command = ["wrk", f"-t{threads}", f"-c{row.connections}", f"-d{seconds}s", "--latency", "--timeout", "60s"]
         before = self.bench.cpu_seconds(server.pids())
         out_text = subprocess.run([*command, "-s", script, server.url], capture_output=True, text=True, check=True).stdout
         used = self.bench.cpu_seconds(server.pids()) - before
-        if "Non-2xx" in out_text or "Socket errors" in out_text:
+        refused = re.search(r"Non-2xx or 3xx responses: (\d+)", out_text)
+        if (refused or "Socket errors" in out_text) and not may_refuse:
             raise SystemExit(f"bench: {server.name} did not take {row.name}:\n{out_text}")
         requests = float(found(r"Requests/sec: +([0-9.]+)", out_text))
         return Sample(
@@ -187,6 +189,7 @@ class Load:
             span(found(r"50% +(\S+)", out_text)),
             span(found(r"99% +(\S+)", out_text)),
             used / seconds,
+            int(refused[1]) if refused else 0,
         )
 
 

@@ -18,7 +18,7 @@ import bench_s3
 from bench_load import KIB, LISTED, MIB, PAGE, PAIR, ROOT, Figures, Load, Row
 
 PACKAGES = ("minio-server", "seaweedfs", "garage")
-SECONDS = 6
+SECONDS = 4
 FIRST_SECONDS = 10
 TRANSFERS = 500
 
@@ -36,6 +36,8 @@ ROWS = (
     Row("GET", 4 * KIB, 32, 1000),
     Row("GET", 0, 4, LISTED // PAGE),
 )
+# Each warm-up takes a minute.
+WARMED = tuple(row for row in ROWS if row.size in (MIB, 16 * KIB))
 WANTED = {64 * MIB: "≥ 1.1", MIB: "≥ 1.1", 0: "≥ 1.1", 64 * KIB: "≥ 1.5", 16 * KIB: "≥ 1.5"}
 
 
@@ -198,13 +200,14 @@ def stop(server: Any, cleaner: Cleaner) -> None:
     cleaner.forgets(server.processes[0].pid)
 
 
-def first_seconds(work: str, bench: Any, cleaner: Cleaner, load: Load, warm_up: str) -> dict[Row, tuple[float, float]]:
-    """What a server does in its first seconds, started anew for each row, and how long the start took."""
+def first_seconds(work: str, bench: Any, cleaner: Cleaner, load: Load, warm_up: str) -> dict[Row, tuple[float, float, float]]:
+    """What a server does in its first seconds, started anew for each row, how long the start took, and its memory then."""
     rates = {}
-    for row in ROWS:
+    for row in ROWS if warm_up == "never" else WARMED:
         server = start_flare(work, bench, cleaner, warm_up)
         try:
-            rates[row] = (load.run(server, row, FIRST_SECONDS).rate, server.ready_after)
+            memory = resident(server)
+            rates[row] = (load.run(server, row, FIRST_SECONDS).rate, server.ready_after, memory)
         finally:
             stop(server, cleaner)
     return rates
@@ -221,7 +224,8 @@ def bench(work: str, table: Any, rounds: int, bench: Any) -> None:
 def measure(work: str, table: Any, rounds: int, bench: Any, cleaner: Cleaner) -> None:
     peers, load, figures = Peers(work, bench, cleaner), Load(work, bench), Figures()
     peers.install()
-    servers = [start_flare(work, bench, cleaner), peers.minio(), peers.seaweedfs(), peers.garage()]
+    # Rows are short, and it is the steady rates that are compared.
+    servers = [start_flare(work, bench, cleaner, "start"), peers.minio(), peers.seaweedfs(), peers.garage()]
     try:
         idle = {server.name: resident(server) for server in servers}
         for server in servers:
@@ -234,21 +238,21 @@ def measure(work: str, table: Any, rounds: int, bench: Any, cleaner: Cleaner) ->
                         figures.add(server.name, row, sample)
         busy = {}
         for server in servers:
-            load.run(server, Row("GET", MIB, TRANSFERS, 64), SECONDS)
-            busy[server.name] = resident(server)
+            refused = load.run(server, Row("GET", MIB, TRANSFERS, 64), SECONDS, may_refuse=True).refused
+            busy[server.name] = f"{resident(server):,.0f} MiB" + (f", {refused:,} requests refused" if refused else "")
     finally:
         for server in servers:
             stop(server, cleaner)
     report(table, figures, [server.name for server in servers])
     for warm_up, title in (("never", "without a warm-up"), ("start", "after a warm-up")):
         first = first_seconds(work, bench, cleaner, load, warm_up)
-        took = statistics.median(seconds for _, seconds in first.values())
-        table.fact(f"Flare's first {FIRST_SECONDS} s, {title}", f"ready after {took:.0f} s")
-        for row, (rate, _) in first.items():
+        took, memory = (statistics.median(start[i] for start in first.values()) for i in (1, 2))
+        table.fact(f"Flare's first {FIRST_SECONDS} s, {title}", f"ready after {took:.0f} s, with {memory:,.0f} MiB")
+        for row, (rate, _, _) in first.items():
             share = rate / figures.median("Flare", row, lambda sample: sample.rate)
             table.rows.append((f"  {row.name}", f"{rate:,.0f} {row.unit[0]}", f"{share:.2f} of its steady rate", "", "≥ 0.7"))
     for server in servers:
-        memory = f"{idle[server.name]:,.0f} MiB; {busy[server.name]:,.0f} MiB"
+        memory = f"{idle[server.name]:,.0f} MiB; {busy[server.name]}"
         table.fact(f"{server.name}: memory after its start; after {TRANSFERS} transfers at once", memory)
 
 
