@@ -28,6 +28,8 @@ class SlowClientsTest {
     private static final Duration TURN = Duration.ofSeconds(1);
     private static final long CALM_MILLIS = 8_000;
     private static final int HEAP_MIB = 512;
+    /** Half of the heap is for downloads, and each is reckoned with 832 KiB. */
+    private static final int MOST_READERS = HEAP_MIB / 2 * 1024 / 832;
     private static final int MIB = 1024 * 1024;
     private static final int SPARE_DESCRIPTORS = 10;
     private static final Duration GIVE_UP = Duration.ofMinutes(3);
@@ -71,7 +73,7 @@ class SlowClientsTest {
         String request = "GET /object/large HTTP/1.1\r\nHost: localhost\r\n\r\n";
         Seen seen = attack("readers", Crowd.Manner.slowRead(request, TURN, 512));
         assertThat(seen.answers).containsOnlyKeys("HTTP/1.1 200 OK", "HTTP/1.1 503 Service Unavailable");
-        assertThat(seen.answers.getOrDefault("HTTP/1.1 200 OK", 0)).isLessThanOrEqualTo(HEAP_MIB / 2);
+        assertThat(seen.answers.getOrDefault("HTTP/1.1 200 OK", 0)).isLessThanOrEqualTo(MOST_READERS);
         assertThat(seen.failedReads).isEmpty();
         assertThat(seen.failedWrites).isEmpty();
     }
