@@ -256,7 +256,10 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
         private void endInput() {
             boolean ended = tls.isInboundDone() || (isClosed(cipherIn) && starved);
             if (ended && !tls.isHandshaken()) {
-                end(ByteString.emptyByteString());
+                // A hello may be refused before the socket has asked for anything: the alert waits for that.
+                if (tls.status() != HandshakeStatus.NEED_WRAP || isClosed(cipherOut)) {
+                    end(ByteString.emptyByteString());
+                }
             } else if (ended && decrypted.isEmpty() && !isClosed(plainOut)) {
                 complete(plainOut);
             }
