@@ -30,6 +30,7 @@ class SlowClientsTest {
     private static final int HEAP_MIB = 512;
     /** Half of the heap is for downloads, and each is reckoned with 832 KiB. */
     private static final int MOST_READERS = HEAP_MIB / 2 * 1024 / 832;
+
     private static final int MIB = 1024 * 1024;
     private static final int SPARE_DESCRIPTORS = 10;
     private static final Duration GIVE_UP = Duration.ofMinutes(3);
