@@ -29,9 +29,11 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.RequestEntity;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.StreamSubscriptionTimeoutTerminationMode;
 import org.apache.pekko.stream.UniqueKillSwitch;
 import org.apache.pekko.stream.javadsl.AsPublisher;
 import org.apache.pekko.stream.javadsl.Flow;
@@ -56,6 +58,13 @@ final class HttpDataNode implements DataNode {
     private static final int MAX_PIECE_BYTES = 512 * 1024;
 
     private static final Attributes PIECES_AHEAD = Attributes.inputBuffer(2, 4);
+
+    /**
+     * Pekko drops a body that nobody has begun to read after 5 s, which a busy process can need for a connection. The call's own
+     * limits end it instead.
+     */
+    private static final Attributes PATIENT =
+            ActorAttributes.streamSubscriptionTimeout(Duration.ZERO, StreamSubscriptionTimeoutTerminationMode.noop());
 
     private final ActorSystem system;
     private final UUID uuid;
@@ -91,7 +100,7 @@ final class HttpDataNode implements DataNode {
         return Flow.of(ByteString.class)
                 .backpressureTimeout(stall)
                 .viaMat(KillSwitches.single(), Keep.right())
-                .toMat(Sink.asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.both())
+                .toMat(Sink.<ByteString>asPublisher(AsPublisher.WITHOUT_FANOUT).addAttributes(PATIENT), Keep.both())
                 .mapMaterializedValue(
                         running -> send(new NodeCall.Put(chunk), length, running.second(), running.first()));
     }

@@ -3,6 +3,7 @@ package flare.s3.op;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.s3.wire.RequestContent;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -14,7 +15,10 @@ import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.Multipart;
 import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
+import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.StreamSubscriptionTimeoutTerminationMode;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -36,6 +40,10 @@ record FormUpload(
     private static final int MAX_FIELDS = 100;
     /** <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/RESTObjectPOST.html">POST Object</a> allows 20 KB. */
     private static final int MAX_FIELD_BYTES = 20 * 1024;
+
+    /** For the file to be asked for. Pekko's 5 s are over before the metadata has a new leader, who is asked first. */
+    private static final Attributes PATIENT = ActorAttributes.streamSubscriptionTimeout(
+            Duration.ofMinutes(2), StreamSubscriptionTimeoutTerminationMode.cancel());
 
     /** What a form consists of, in the order received; then, fields collected, what its consumer sees. */
     private sealed interface Piece {
@@ -77,7 +85,7 @@ record FormUpload(
                                     + FlareException.unwrap(failure).getMessage(),
                             failure);
                 })
-                .thenCompose(form -> opened(form).runWith(Sink.head(), materializer));
+                .thenCompose(form -> opened(form).addAttributes(PATIENT).runWith(Sink.head(), materializer));
     }
 
     private static Source<FormUpload, ?> opened(Multipart.FormData form) {

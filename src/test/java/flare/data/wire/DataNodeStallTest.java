@@ -16,7 +16,10 @@ import flare.model.ChunkId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
@@ -43,6 +46,19 @@ class DataNodeStallTest {
         CopyContent content = get(node.get(CHUNK, 0, Integer.MAX_VALUE));
         Thread.sleep(port.settings.stallTimeout().plusMillis(700).toMillis());
         assertThat(all(content)).isEqualTo(bytes);
+    }
+
+    @Test
+    void keepsABodyForACallThatIsSlowToBegin() {
+        try (NodePort slow = new NodePort("pekko.stream.materializer.subscription-timeout.timeout = 50ms")) {
+            slow.fake.healthTold =
+                    new CompletableFuture<Done>().completeOnTimeout(Done.getInstance(), 700, TimeUnit.MILLISECONDS);
+            ByteString bytes = random(BLOCK);
+
+            get(Source.single(bytes).runWith(slow.client().put(CHUNK, BLOCK), slow.system));
+
+            assertThat(slow.fake.bytes(CHUNK)).isEqualTo(bytes);
+        }
     }
 
     @Test

@@ -42,6 +42,7 @@ final class FakeDataNode implements DataNode {
     volatile @Nullable DataNodeException failure;
     volatile boolean silent;
     volatile long clockOffsetMillis;
+    volatile CompletableFuture<Done> healthTold = CompletableFuture.completedFuture(Done.getInstance());
     volatile Source<ByteString, NotUsed> appended = Source.empty();
 
     @Nullable
@@ -198,7 +199,7 @@ final class FakeDataNode implements DataNode {
 
     @Override
     public CompletionStage<NodeHealth> health() {
-        return CompletableFuture.completedFuture(new NodeHealth(
+        return healthTold.thenApply(now -> new NodeHealth(
                 uuid,
                 Optional.empty(),
                 3,

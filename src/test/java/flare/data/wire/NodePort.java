@@ -46,7 +46,7 @@ final class NodePort implements AutoCloseable {
         this.system = ActorSystem.create(
                 Behaviors.<Void>empty(),
                 "nodeport",
-                ConfigFactory.parseString("pekko.loglevel = WARNING")
+                ConfigFactory.parseString("pekko.loglevel = WARNING\n" + overrides)
                         .withFallback(ConfigFactory.parseResources("flare-pekko.conf"))
                         .withFallback(ConfigFactory.load()));
         this.server = bind(0);
