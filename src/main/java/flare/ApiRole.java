@@ -50,7 +50,9 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.stream.Materializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +62,7 @@ final class ApiRole {
 
     private static final Logger LOG = LoggerFactory.getLogger(ApiRole.class);
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
     private static final Duration READY_LIMIT = Duration.ofSeconds(15);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(20);
     private static final Duration KEYS_LIMIT = Duration.ofSeconds(10);
@@ -202,7 +205,9 @@ final class ApiRole {
                         nodes.probing()),
                 new Repair.Choices(settings.repair(), settings.session(), settings.scrub(), settings.lifecycle()),
                 metrics.registry());
-        system.systemActorOf(repair.coordinator(), "coordinator", Props.empty());
+        var coordinator = Adapter.toClassic(system.systemActorOf(repair.coordinator(), "coordinator", Props.empty()));
+        // Before the metadata, or each step under way would be logged as failed.
+        closing.add("background work", () -> Await.stopped(Patterns.gracefulStop(coordinator, STOP_LIMIT), STOP_LIMIT));
         return repair;
     }
 
