@@ -33,6 +33,9 @@ public record ObjectSettings(
     public static final ByteSize MIN_UPLOAD_MEMORY = ByteSize.mebibytes(16);
     public static final ByteSize MIN_DOWNLOAD_MEMORY = ByteSize.mebibytes(32);
 
+    /** Of the heap, for the server itself and for some thousand connections. */
+    private static final ByteSize BESIDE_TRANSFERS = ByteSize.mebibytes(192);
+
     public enum Etag {
         MD5,
         FAST
@@ -77,6 +80,13 @@ public record ObjectSettings(
     public ByteSize roomForUploads() {
         long quarter = Runtime.getRuntime().maxMemory() / 4;
         return uploadMemory.bytes() > 0 ? uploadMemory : new ByteSize(Math.max(MIN_UPLOAD_MEMORY.bytes(), quarter));
+    }
+
+    /** For uploads and downloads together: three quarters of the heap, less of a small one, and always more than downloads have. */
+    public ByteSize roomForTransfers() {
+        long heap = Runtime.getRuntime().maxMemory();
+        long share = Math.min(heap / 4 * 3, heap - BESIDE_TRANSFERS.bytes());
+        return new ByteSize(Math.max(share, roomForDownloads().bytes() + MIN_UPLOAD_MEMORY.bytes()));
     }
 
     /** {@code download-memory}, or half of the heap. */

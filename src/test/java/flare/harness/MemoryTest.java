@@ -27,6 +27,7 @@ class MemoryTest {
     private static final int OBJECT_BYTES = Integer.getInteger("storm.transfer-mebibytes", 64) * MIB;
     private static final int CLIENTS = 200;
     private static final int COPIED_CLIENTS = 50;
+    private static final int CROWD = 500;
     private static final long RESIDENT_LIMIT = 1_100L * MIB;
 
     @TempDir
@@ -37,7 +38,8 @@ class MemoryTest {
         try (ServerProcess server = new ServerProcess("memory", directory.resolve("data")).jvm("-Xmx512m")) {
             server.set("flare.etag", "fast").start().awaitReady();
             AtomicLong moved = new AtomicLong();
-            assertThat(all(CLIENTS, i -> upload(server, i, moved))).isEmpty();
+            assertThat(all(CLIENTS, i -> upload(server, i, OBJECT_BYTES, moved)))
+                    .isEmpty();
             assertThat(all(CLIENTS, i -> download(server, i, moved))).isEmpty();
             long resident = server.peakResidentBytes();
             Results.of("F4 memory")
@@ -46,6 +48,21 @@ class MemoryTest {
                     .with("peak resident (MiB)", resident / MIB)
                     .record();
             assertThat(resident).isLessThanOrEqualTo(RESIDENT_LIMIT);
+        }
+    }
+
+    /** With the heap that the launcher gives a machine with 1 GiB. */
+    @Test
+    void aCrowdThatASmallHeapHasNoRoomForIsAskedToSlowDown() throws Exception {
+        try (ServerProcess server = new ServerProcess("small", directory.resolve("data")).jvm("-Xmx400m")) {
+            server.set("flare.etag", "fast").start().awaitReady();
+            AtomicLong moved = new AtomicLong();
+
+            List<String> failures = all(CROWD, i -> upload(server, i, 4 * MIB, moved));
+
+            assertThat(failures).hasSizeLessThan(CROWD - 100).allMatch(failure -> failure.contains("SlowDown"));
+            upload(server, CROWD, OBJECT_BYTES, moved);
+            download(server, CROWD, moved);
         }
     }
 
@@ -58,7 +75,8 @@ class MemoryTest {
             api.jvm("-Xmx512m").set("flare.etag", "fast").set("flare.data-nodes.2", slow.url());
             topology.start();
             AtomicLong moved = new AtomicLong();
-            assertThat(all(COPIED_CLIENTS, i -> upload(api, i, moved))).isEmpty();
+            assertThat(all(COPIED_CLIENTS, i -> upload(api, i, OBJECT_BYTES, moved)))
+                    .isEmpty();
             long resident = api.peakResidentBytes();
             Results.of("F4 memory, 3 copies, one throttled")
                     .with("uploads at once", COPIED_CLIENTS)
@@ -100,14 +118,14 @@ class MemoryTest {
         }
     }
 
-    private static void upload(ServerProcess server, int number, AtomicLong moved) throws IOException {
+    private static void upload(ServerProcess server, int number, int bytes, AtomicLong moved) throws IOException {
         HttpURLConnection connection = connection(server, number);
         connection.setRequestMethod("PUT");
         connection.setDoOutput(true);
-        connection.setFixedLengthStreamingMode(OBJECT_BYTES);
+        connection.setFixedLengthStreamingMode(bytes);
         byte[] piece = piece(number);
         try (var out = connection.getOutputStream()) {
-            for (int sent = 0; sent < OBJECT_BYTES; sent += piece.length) {
+            for (int sent = 0; sent < bytes; sent += piece.length) {
                 out.write(piece);
                 moved.addAndGet(piece.length);
             }

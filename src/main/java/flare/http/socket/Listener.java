@@ -40,6 +40,7 @@ public final class Listener {
     private final int port;
     private final Rules rules;
     private final Consumer<OpenSocket> accepted;
+    private final ReadSizes sizes = new ReadSizes();
     private final Set<OpenSocket> open = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Done> unbound = new CompletableFuture<>();
 
@@ -179,7 +180,8 @@ public final class Listener {
         try {
             connection.configureBlocking(false);
             rules.options.forEach(option -> option.afterConnect(connection.socket()));
-            socket = new OpenSocket(connection, connection.register(selector, 0), rules.patience, this::closed);
+            socket = new OpenSocket(
+                    connection, connection.register(selector, 0), rules.patience, sizes.another(), this::closed);
         } catch (IOException | RuntimeException e) {
             LOG.debug("a connection to port {} ended before it was taken", port, e);
             connection.close();

@@ -27,17 +27,15 @@ public final class OpenSocket {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenSocket.class);
 
-    /** Of one read or write. A small object that comes with its head in one piece is stored without a stream. */
-    private static final int PIECE_BYTES = (256 + 16) * 1024;
-
     /** Used for one call at a time, so that a connection that waits has none. */
     private static final ThreadLocal<ByteBuffer> BUFFER =
-            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(PIECE_BYTES));
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(ReadSizes.LARGE_BYTES));
 
     private final SocketChannel channel;
     private final SelectionKey key;
     private final InetSocketAddress remoteAddress;
     private final Duration patience;
+    private final ReadSizes.OfSocket sizes;
     private final Consumer<OpenSocket> closed;
 
     private volatile @Nullable Consumer<Event> stream;
@@ -57,8 +55,14 @@ public final class OpenSocket {
         WRITABLE
     }
 
-    OpenSocket(SocketChannel channel, SelectionKey key, Duration patience, Consumer<OpenSocket> closed)
+    OpenSocket(
+            SocketChannel channel,
+            SelectionKey key,
+            Duration patience,
+            ReadSizes.OfSocket sizes,
+            Consumer<OpenSocket> closed)
             throws IOException {
+        this.sizes = sizes;
         this.patience = patience;
         this.channel = channel;
         this.key = key;
@@ -87,6 +91,7 @@ public final class OpenSocket {
     /** What has come; null if that is told later. Not to be asked again before. */
     @Nullable
     Event next() {
+        sizes.holds(0);
         synchronized (this) {
             if (isWatched(SelectionKey.OP_READ)) {
                 awaited = true;
@@ -150,7 +155,7 @@ public final class OpenSocket {
     }
 
     private @Nullable Event read() {
-        ByteBuffer buffer = BUFFER.get().clear();
+        ByteBuffer buffer = BUFFER.get().clear().limit(sizes.next());
         try {
             int count = channel.read(buffer);
             if (count <= 0) {
@@ -158,9 +163,18 @@ public final class OpenSocket {
             }
             byte[] bytes = new byte[count];
             buffer.get(0, bytes);
+            hold(count);
             return new Came(ByteString.fromArrayUnsafe(bytes));
         } catch (IOException e) {
             return new Broke(e);
+        }
+    }
+
+    private void hold(int bytes) {
+        sizes.holds(bytes);
+        // Its stream may have closed it while the port's thread read.
+        if (!channel.isOpen()) {
+            sizes.holds(0);
         }
     }
 
@@ -220,6 +234,7 @@ public final class OpenSocket {
         } catch (IOException e) {
             LOG.debug("the connection of {} was not closed well", remoteAddress, e);
         }
+        sizes.holds(0);
         closed.accept(this);
     }
 }

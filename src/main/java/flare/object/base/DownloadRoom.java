@@ -1,5 +1,8 @@
 package flare.object.base;
 
+import static flare.object.base.TransferRoom.CROWDED_SHARE;
+import static flare.object.base.TransferRoom.LIKE_IT;
+
 import flare.model.ByteSize;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -20,13 +23,13 @@ public final class DownloadRoom {
 
     static final long LEAST_BYTES = 128 * 1024;
 
-    private static final int LIKE_IT = 32;
-    private static final double CROWDED_SHARE = 0.75;
-
     private final long bytes;
+    private final TransferRoom all;
     private final AtomicLong taken = new AtomicLong();
 
-    public DownloadRoom(ByteSize size) {
+    /** @param all what they take is taken there too */
+    public DownloadRoom(ByteSize size, TransferRoom all) {
+        this.all = all;
         this.bytes = size.bytes();
     }
 
@@ -46,16 +49,23 @@ public final class DownloadRoom {
                             + " bytes that download-memory allows, which leaves no room for " + LIKE_IT
                             + " like this one");
         }
+        try {
+            all.take(share);
+        } catch (FlareException e) {
+            taken.addAndGet(-share);
+            throw e;
+        }
         return share;
     }
 
     public void giveBack(long share) {
         taken.addAndGet(-share);
+        all.giveBack(share);
     }
 
     /** Whether there is soon no room for a large one. */
     public boolean isCrowded() {
-        return taken.get() > CROWDED_SHARE * (bytes - (LIKE_IT - 1) * MOST_BYTES);
+        return all.isCrowded() || taken.get() > CROWDED_SHARE * (bytes - (LIKE_IT - 1) * MOST_BYTES);
     }
 
     long takenBytes() {

@@ -18,6 +18,7 @@ import flare.object.base.Failures;
 import flare.object.base.KeyRing;
 import flare.object.base.ObjectEnvironment;
 import flare.object.base.ObjectMetrics;
+import flare.object.base.TransferRoom;
 import flare.object.crypt.Sealed;
 import flare.object.crypt.SealedRun;
 import flare.object.crypt.SecretKey256;
@@ -64,13 +65,18 @@ public final class ReadPath {
     private final KeyRing keys;
 
     public ReadPath(
-            ObjectEnvironment environment, ObjectMetrics metrics, Buckets buckets, DamageReport damage, KeyRing keys) {
+            ObjectEnvironment environment,
+            ObjectMetrics metrics,
+            Buckets buckets,
+            DamageReport damage,
+            KeyRing keys,
+            TransferRoom transfers) {
         this.keys = keys;
         this.environment = environment;
         this.metrics = metrics;
         this.buckets = buckets;
         this.damage = damage;
-        this.room = new DownloadRoom(environment.settings().roomForDownloads());
+        this.room = new DownloadRoom(environment.settings().roomForDownloads(), transfers);
         metrics.watch(room);
         this.reader = new CopyReader(environment, new Hedging(environment, metrics));
     }

@@ -19,6 +19,7 @@ import flare.object.base.Failures;
 import flare.object.base.KeyRing;
 import flare.object.base.ObjectEnvironment;
 import flare.object.base.ObjectMetrics;
+import flare.object.base.TransferRoom;
 import flare.object.read.CopyDropper;
 import flare.object.read.DamageReport;
 import flare.object.read.ReadPath;
@@ -52,9 +53,10 @@ public final class StreamingObjectService implements ObjectService {
         this.metrics = new ObjectMetrics(environment.meters());
         this.buckets = new Buckets(environment.metadata());
         this.keys = new KeyRing(environment.metadata(), environment.encryption(), Clock.systemUTC());
-        this.writes = new WritePath(environment, metrics, buckets, keys);
+        TransferRoom room = new TransferRoom(environment.settings().roomForTransfers());
+        this.writes = new WritePath(environment, metrics, buckets, keys, room);
         this.damage = new CopyDropper(environment, metrics);
-        this.reads = new ReadPath(environment, metrics, buckets, damage, keys);
+        this.reads = new ReadPath(environment, metrics, buckets, damage, keys, room);
     }
 
     @Override

@@ -21,6 +21,7 @@ import flare.object.base.Failures;
 import flare.object.base.KeyRing;
 import flare.object.base.ObjectEnvironment;
 import flare.object.base.ObjectMetrics;
+import flare.object.base.TransferRoom;
 import flare.object.crypt.SecretKey256;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,8 +45,11 @@ public final class WritePath {
     private final Buckets buckets;
     private final OutstandingBytes outstanding;
     private final KeyRing keys;
+    private final TransferRoom room;
 
-    public WritePath(ObjectEnvironment environment, ObjectMetrics metrics, Buckets buckets, KeyRing keys) {
+    public WritePath(
+            ObjectEnvironment environment, ObjectMetrics metrics, Buckets buckets, KeyRing keys, TransferRoom room) {
+        this.room = room;
         this.keys = keys;
         this.environment = environment;
         this.metrics = metrics;
@@ -188,18 +192,11 @@ public final class WritePath {
      */
     private <T> CompletionStage<T> bounded(
             UploadBody body, Runnable discard, Function<Runnable, CompletionStage<T>> act) {
-        Optional<FlareException> refusal = refusal(body);
+        long share = TransferRoom.shareOfUpload(body.length());
+        Optional<FlareException> refusal = refusal(body).or(() -> enter(share));
         if (refusal.isPresent()) {
             discard.run();
             return CompletableFuture.failedFuture(refusal.get());
-        }
-        int maxUploads = environment.settings().maxUploads();
-        if (metrics.uploads.incrementAndGet() > maxUploads) {
-            metrics.uploads.decrementAndGet();
-            discard.run();
-            return CompletableFuture.failedFuture(new FlareException(
-                    Fault.SLOW_DOWN,
-                    "there are " + maxUploads + " uploads under way already, the most that max-uploads allows"));
         }
         AtomicBoolean taken = new AtomicBoolean();
         return act.apply(() -> taken.set(true))
@@ -208,13 +205,35 @@ public final class WritePath {
                         discard.run();
                     }
                 })
-                .whenComplete((info, failure) -> metrics.uploads.decrementAndGet())
+                .whenComplete((info, failure) -> {
+                    metrics.uploads.decrementAndGet();
+                    room.giveBack(share);
+                })
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.named(failure)));
+    }
+
+    /** Counts one more upload, unless it answers why not. */
+    private Optional<FlareException> enter(long share) {
+        int maxUploads = environment.settings().maxUploads();
+        try {
+            if (metrics.uploads.incrementAndGet() > maxUploads) {
+                throw new FlareException(
+                        Fault.SLOW_DOWN,
+                        "there are " + maxUploads + " uploads under way already, the most that max-uploads allows");
+            }
+            room.take(share);
+            return Optional.empty();
+        } catch (FlareException refusal) {
+            metrics.uploads.decrementAndGet();
+            return Optional.of(refusal);
+        }
     }
 
     /** Whether there are soon too many uploads. */
     public boolean isCrowded() {
-        return metrics.uploads.get() > CROWDED_SHARE * environment.settings().maxUploads();
+        return room.isCrowded()
+                || metrics.uploads.get()
+                        > CROWDED_SHARE * environment.settings().maxUploads();
     }
 
     private Optional<FlareException> refusal(UploadBody request) {
@@ -244,7 +263,7 @@ public final class WritePath {
                                 .metadata()
                                 .read(new Query.RoomFor(
                                         id, request.key(), request.length().get())))
-                        .thenApply(room -> bucket);
+                        .thenApply(enough -> bucket);
     }
 
     public CompletionStage<BucketId> admitted(BucketId bucket, ObjectKey key, WriteCondition condition) {

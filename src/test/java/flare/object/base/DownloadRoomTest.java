@@ -16,7 +16,7 @@ class DownloadRoomTest {
     private static final long LARGE = 1L << 30;
     private static final long SMALL = 16 * 1024;
 
-    private final DownloadRoom room = new DownloadRoom(HALF_OF_A_SMALL_HEAP);
+    private final DownloadRoom room = new DownloadRoom(HALF_OF_A_SMALL_HEAP, new TransferRoom(ByteSize.mebibytes(384)));
 
     @Test
     void largeReadsThatFillTheirRoomLeaveSomeForManySmallOnes() {
@@ -26,7 +26,7 @@ class DownloadRoomTest {
 
     @Test
     void theDefaultHeapHasRoomFor500LargeReadsAtOnce() {
-        DownloadRoom half = new DownloadRoom(ByteSize.mebibytes(455));
+        DownloadRoom half = new DownloadRoom(ByteSize.mebibytes(455), new TransferRoom(ByteSize.mebibytes(682)));
         for (int i = 0; i < 500; i++) {
             half.take(LARGE);
         }
