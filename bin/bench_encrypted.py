@@ -14,6 +14,8 @@ ROWS = (
     Row("GET", 64 * MIB, 4, 8),
 )
 SECONDS = 3
+# Only requests that end count, and one of these takes most of a second.
+LARGE_PUT_SECONDS = 10
 WARM_UP_ROUNDS = 3
 
 
@@ -32,7 +34,8 @@ def bench(work: str, table: Any, rounds: int, bench: Any) -> None:
                         load.run(server, which, 1)
                 # Who goes second meets what the first left to be reclaimed.
                 for name, which in turns if number % 2 else reversed(turns):
-                    sample = load.run(server, which, SECONDS)
+                    is_long = row.method == "PUT" and row.size >= MIB and number >= 0
+                    sample = load.run(server, which, LARGE_PUT_SECONDS if is_long else SECONDS)
                     if number >= 0:
                         figures.add(name, row, sample)
     finally:

@@ -4,9 +4,9 @@ import flare.config.Settings;
 import flare.config.WarmUpSettings.When;
 import flare.model.ByteSize;
 import flare.model.FlareException;
+import flare.object.crypt.CipherWarmUp;
 import flare.telemetry.Metrics;
 import flare.telemetry.Unlogged;
-import flare.warm.Ciphers;
 import flare.warm.Progress;
 import flare.warm.Traffic;
 import io.micrometer.core.instrument.Counter;
@@ -102,7 +102,7 @@ final class WarmUp {
                         "Warming up on a scratch store{}",
                         isBeforeReady() ? "" : ", whenever clients leave time for it");
                 long beganNanos = System.nanoTime();
-                Ciphers.exercise();
+                CipherWarmUp.begin();
                 onScratchStore();
                 LOG.info(
                         "Warm-up ended after {} s and {} requests",

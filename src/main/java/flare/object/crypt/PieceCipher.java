@@ -40,6 +40,7 @@ public final class PieceCipher {
     }
 
     static Cipher cipher() {
+        CipherWarmUp.begin();
         try {
             return Cipher.getInstance(GCM);
         } catch (GeneralSecurityException e) {
