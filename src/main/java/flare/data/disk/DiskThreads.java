@@ -26,6 +26,7 @@ public final class DiskThreads implements Executor, AutoCloseable {
 
     private final Pool pool;
     private final Pool beside;
+    private final Lane lane;
 
     public DiskThreads(String name, int threads) {
         this(name, threads, System::nanoTime);
@@ -34,6 +35,7 @@ public final class DiskThreads implements Executor, AutoCloseable {
     public DiskThreads(String name, int threads, LongSupplier nanoTime) {
         pool = new Pool(name, threads, nanoTime);
         beside = new Pool(name + "-beside", 1, nanoTime);
+        lane = new Lane(pool);
     }
 
     private static final class Pool extends ThreadPoolExecutor {
@@ -81,6 +83,16 @@ public final class DiskThreads implements Executor, AutoCloseable {
         return call(work, pool);
     }
 
+    /** For the writes that go into one pack, and so wait for each other anyway. */
+    public <T> CompletionStage<T> callInLane(Supplier<T> work) {
+        return call(work, lane);
+    }
+
+    /** As {@link Lane#behindOrNow}. */
+    public void behindLaneOrNow(Runnable work) {
+        lane.behindOrNow(work);
+    }
+
     /**
      * Past all that waits: a disk that is busy is not one that is dead. While the disk hangs, behind it, so that whoever asks
      * gets no answer from a node that could do nothing.
@@ -89,7 +101,7 @@ public final class DiskThreads implements Executor, AutoCloseable {
         return call(work, pool.hangs() ? pool : beside);
     }
 
-    private static <T> CompletionStage<T> call(Supplier<T> work, Pool on) {
+    private static <T> CompletionStage<T> call(Supplier<T> work, Executor on) {
         try {
             return CompletableFuture.supplyAsync(work, on)
                     .exceptionallyCompose(failure -> CompletableFuture.failedStage(FlareException.unwrap(failure)));

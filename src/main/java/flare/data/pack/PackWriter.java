@@ -61,7 +61,7 @@ final class PackWriter {
      * Who writes the groups.
      *
      * @param disk those that come while another one is written
-     * @param first the one that comes when none is: the thread that brings a record, so that the disk has it at once, or
+     * @param first the one that comes when none is: the thread that brings a record, once it has brought all that it has, or
      *     another one, so that more come meanwhile
      */
     record Threads(Executor disk, Executor first) {}

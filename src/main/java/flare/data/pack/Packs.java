@@ -18,7 +18,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -51,7 +50,7 @@ public final class Packs implements AutoCloseable {
     private final IndexRows.Source rows;
     private final PackLimits limits;
     private final Claims claims;
-    private final Executor threads;
+    private final DiskThreads threads;
     private final Store store;
     private final OpenPacks open;
     /** For what may take long: reading packs at a start, and compaction. */
@@ -70,7 +69,7 @@ public final class Packs implements AutoCloseable {
     private volatile @Nullable PackSet set;
     private volatile String notReady = "the packs are being read";
 
-    private Packs(Home home, LatchedDisk disk, Claims claims, Executor threads, Store store) throws IOException {
+    private Packs(Home home, LatchedDisk disk, Claims claims, DiskThreads threads, Store store) throws IOException {
         this.disk = disk;
         this.claims = claims;
         this.threads = threads;
@@ -111,7 +110,7 @@ public final class Packs implements AutoCloseable {
     }
 
     /** Opens the packs. If reading them takes long, it goes on behind the scenes. */
-    public static Packs open(Home home, LatchedDisk disk, Claims claims, Executor threads, Store store)
+    public static Packs open(Home home, LatchedDisk disk, Claims claims, DiskThreads threads, Store store)
             throws IOException {
         Packs packs = new Packs(home, disk, claims, threads, store);
         CompletableFuture<Void> started = packs.own
@@ -367,7 +366,12 @@ public final class Packs implements AutoCloseable {
                 index,
                 open,
                 new PackWriter(
-                        disk, folder, index, limits, new PackWriter.Threads(threads, Runnable::run), indexFailed),
+                        disk,
+                        folder,
+                        index,
+                        limits,
+                        new PackWriter.Threads(threads, threads::behindLaneOrNow),
+                        indexFailed),
                 new PackWriter(disk, folder, index, limits, new PackWriter.Threads(threads, threads), indexFailed));
         set = made[0];
     }

@@ -6,6 +6,8 @@ import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.DiskThreads;
 import flare.data.disk.LatchedDisk;
+import flare.data.pack.PackedChunk;
+import flare.data.pack.Packs;
 import flare.data.store.ChunkFile.Header;
 import flare.data.store.ChunkStore.WriteOrder;
 import flare.model.ChunkId;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -61,7 +64,29 @@ final class ChunkWrites {
 
     /** Takes a copy that is all here. */
     CompletionStage<CopyReceipt> write(ChunkId chunk, WriteOrder order, ByteString whole) {
-        return threads.call(() -> begin(chunk, order).commit(List.of(whole))).thenCompose(Function.identity());
+        if (whole.size() > PackedChunk.MAX_LENGTH || packs().isEmpty()) {
+            return threads.call(() -> begin(chunk, order).commit(List.of(whole)))
+                    .thenCompose(Function.identity());
+        }
+        ChunkWriter writer;
+        try {
+            // Here, so that the bound on writes holds for those that wait in the lane too.
+            writer = begin(chunk, order);
+        } catch (DataNodeException e) {
+            return CompletableFuture.failedStage(e);
+        }
+        return threads.callInLane(() -> writer.commit(List.of(whole)))
+                .whenComplete((placing, failure) -> {
+                    if (failure != null) {
+                        writer.abort();
+                    }
+                })
+                .thenCompose(Function.identity());
+    }
+
+    /** Where small chunks go now, unless that is into files. */
+    private Optional<Packs> packs() {
+        return copies.readyPacks().filter(ready -> settings.packs());
     }
 
     private ChunkWriter begin(ChunkId chunk, WriteOrder order) {
@@ -106,9 +131,7 @@ final class ChunkWrites {
 
         @Override
         public Optional<ChunkWriter.PackPlacing> packs() {
-            return copies.readyPacks()
-                    .filter(ready -> settings.packs())
-                    .map(packs -> (small, arrival) -> copies.place(packs, small, arrival));
+            return ChunkWrites.this.packs().map(packs -> (small, arrival) -> copies.place(packs, small, arrival));
         }
 
         @Override

@@ -1,0 +1,59 @@
+package flare.data.disk;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs work in the order in which it came, one piece at a time, on a thread that it borrows for as long as there is any. For many
+ * small pieces that would each wake a thread of their own, which costs more than they do.
+ */
+public final class Lane implements Executor {
+
+    private final Executor threads;
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private boolean running;
+    private volatile @Nullable Thread borrowed;
+
+    public Lane(Executor threads) {
+        this.threads = threads;
+    }
+
+    /** Throws what the threads throw when they take no more work. */
+    @Override
+    public synchronized void execute(Runnable work) {
+        if (!running) {
+            threads.execute(this::runAll);
+            running = true;
+        }
+        waiting.add(work);
+    }
+
+    /** Called by work in this lane, it runs behind all that waits now; called elsewhere, at once on that thread. */
+    public void behindOrNow(Runnable work) {
+        if (Thread.currentThread().equals(borrowed)) {
+            execute(work);
+        } else {
+            work.run();
+        }
+    }
+
+    private void runAll() {
+        for (Runnable work = next(); work != null; work = next()) {
+            try {
+                work.run();
+            } catch (RuntimeException | Error e) {
+                Thread thread = Thread.currentThread();
+                thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+            }
+        }
+    }
+
+    private synchronized @Nullable Runnable next() {
+        Runnable work = waiting.poll();
+        running = work != null;
+        borrowed = running ? Thread.currentThread() : null;
+        return work;
+    }
+}
