@@ -36,8 +36,6 @@ ROWS = (
     Row("GET", 4 * KIB, 32, 1000),
     Row("GET", 0, 4, LISTED // PAGE),
 )
-# Each warm-up takes a minute.
-WARMED = tuple(row for row in ROWS if row.size in (MIB, 16 * KIB))
 WANTED = {64 * MIB: "≥ 1.1", MIB: "≥ 1.1", 0: "≥ 1.1", 64 * KIB: "≥ 1.5", 16 * KIB: "≥ 1.5"}
 
 
@@ -203,7 +201,7 @@ def stop(server: Any, cleaner: Cleaner) -> None:
 def first_seconds(work: str, bench: Any, cleaner: Cleaner, load: Load, warm_up: str) -> dict[Row, tuple[float, float, float]]:
     """What a server does in its first seconds, started anew for each row, how long the start took, and its memory then."""
     rates = {}
-    for row in ROWS if warm_up == "never" else WARMED:
+    for row in ROWS:
         server = start_flare(work, bench, cleaner, warm_up)
         try:
             memory = resident(server)
