@@ -3,6 +3,7 @@ package flare.data.disk;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * small pieces that would each wake a thread of their own, which costs more than they do.
  */
 public final class Lane implements Executor {
+
+    /** Then other work gets its turn, of which there may be some that waits for this very thread. */
+    static final int AT_A_STRETCH = 256;
 
     private final Executor threads;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
@@ -40,13 +44,32 @@ public final class Lane implements Executor {
     }
 
     private void runAll() {
+        int done = 0;
         for (Runnable work = next(); work != null; work = next()) {
-            try {
-                work.run();
-            } catch (RuntimeException | Error e) {
-                Thread thread = Thread.currentThread();
-                thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+            run(work);
+            if (++done % AT_A_STRETCH == 0 && gaveWay()) {
+                return;
             }
+        }
+    }
+
+    private static void run(Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException | Error e) {
+            Thread thread = Thread.currentThread();
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+        }
+    }
+
+    /** False once the threads take no more: what waits is still done. */
+    private boolean gaveWay() {
+        borrowed = null;
+        try {
+            threads.execute(this::runAll);
+            return true;
+        } catch (RejectedExecutionException closing) {
+            return false;
         }
     }
 

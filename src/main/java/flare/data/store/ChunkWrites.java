@@ -72,7 +72,7 @@ final class ChunkWrites {
         try {
             // Here, so that the bound on writes holds for those that wait in the lane too.
             writer = begin(chunk, order);
-        } catch (DataNodeException e) {
+        } catch (RuntimeException e) {
             return CompletableFuture.failedStage(e);
         }
         return threads.callInLane(() -> writer.commit(List.of(whole)))

@@ -30,6 +30,18 @@ class LaneTest {
     }
 
     @Test
+    void itGivesItsThreadBackNowAndThen() {
+        for (int i = 0; i <= Lane.AT_A_STRETCH; i++) {
+            lane.execute(() -> done.add("one"));
+        }
+
+        borrowings.remove().run();
+        assertThat(done).hasSize(Lane.AT_A_STRETCH);
+        borrowings.remove().run();
+        assertThat(done).hasSize(Lane.AT_A_STRETCH + 1);
+    }
+
+    @Test
     void whatItsWorkBringsGoesBehindWhatWaitsAndAllElseRunsAtOnce() {
         lane.execute(() -> lane.behindOrNow(() -> done.add("brought")));
         lane.execute(() -> done.add("waited"));
