@@ -4,7 +4,7 @@ import flare.config.Settings;
 import flare.config.WarmUpSettings.When;
 import flare.model.ByteSize;
 import flare.model.FlareException;
-import flare.object.crypt.CipherWarmUp;
+import flare.object.Encryption;
 import flare.telemetry.Metrics;
 import flare.telemetry.Unlogged;
 import flare.warm.Progress;
@@ -102,7 +102,7 @@ final class WarmUp {
                         "Warming up on a scratch store{}",
                         isBeforeReady() ? "" : ", whenever clients leave time for it");
                 long beganNanos = System.nanoTime();
-                CipherWarmUp.begin();
+                Encryption.warmUp();
                 onScratchStore();
                 LOG.info(
                         "Warm-up ended after {} s and {} requests",

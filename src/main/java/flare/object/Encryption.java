@@ -1,6 +1,7 @@
 package flare.object;
 
 import flare.model.WrappedKey;
+import flare.object.crypt.CipherWarmUp;
 import java.util.Optional;
 
 /**
@@ -14,5 +15,10 @@ public record Encryption(Optional<CustomerKey> key) {
 
     public WrappedKey.Mode mode() {
         return key.isPresent() ? WrappedKey.Mode.SSE_C : WrappedKey.Mode.SSE_S3;
+    }
+
+    /** Has the JVM compile the cipher, which HTTPS uses too, before it is first needed. Returns at once. */
+    public static void warmUp() {
+        CipherWarmUp.begin();
     }
 }
