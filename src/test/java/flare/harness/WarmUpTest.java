@@ -63,7 +63,7 @@ class WarmUpTest {
             server.awaitReady();
 
             String log = server.log();
-            assertThat(log).containsPattern(ENDED).doesNotContain("given up", "A step of", "cleanly", "ERROR");
+            assertThat(log).containsPattern(ENDED).doesNotContain("WARN", "ERROR");
             assertThat(log.lines().filter(line -> line.contains("feature level 4 now")))
                     .hasSize(1);
             assertThat(scratch).doesNotExist();

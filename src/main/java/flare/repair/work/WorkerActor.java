@@ -7,6 +7,7 @@ import flare.repair.work.RepairWorker.Step;
 import flare.repair.work.RepairWorker.Tally;
 import flare.telemetry.Marks;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -52,6 +53,9 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     /** How much a new measurement of the rate counts against those before. */
     private static final double SMOOTHING = 0.2;
 
+    /** The metadata is out of reach for a moment at each start and election, which is no news. */
+    private static final Duration UNTOLD_OUTAGE = Duration.ofSeconds(10);
+
     private final TimerScheduler<Command> timers;
     private final RepairWorker worker;
     private final Pace pace;
@@ -62,6 +66,8 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private long lastDone;
     private long lastNanos;
     private long startedNanos;
+    /** When the first of the steps began that have failed in a row. */
+    private OptionalLong failingSinceNanos = OptionalLong.empty();
 
     private WorkerActor(
             ActorContext<Command> context,
@@ -120,6 +126,8 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private Behavior<Command> ended(Ended ended) {
         measure(ended.tally);
         Step step = ended.step;
+        failingSinceNanos =
+                step == null ? OptionalLong.of(failingSinceNanos.orElse(startedNanos)) : OptionalLong.empty();
         if (step == null) {
             tell(ended.failure);
             publish(State.FAILING, ended.tally, String.valueOf(ended.failure));
@@ -142,7 +150,11 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     /** Without a leader each step fails, of which a stack trace says nothing. */
     private void tell(@Nullable Throwable failure) {
         if (failure instanceof FlareException known && known.fault() == Fault.UNAVAILABLE) {
-            getContext().getLog().warn(Marks.REPEATING, "A step of {} failed: {}", worker.name(), known.getMessage());
+            if (nanoTime.getAsLong() - failingSinceNanos.orElseThrow() >= UNTOLD_OUTAGE.toNanos()) {
+                getContext()
+                        .getLog()
+                        .warn(Marks.REPEATING, "A step of {} failed: {}", worker.name(), known.getMessage());
+            }
         } else {
             getContext().getLog().warn("A step of {} failed", worker.name(), failure);
         }

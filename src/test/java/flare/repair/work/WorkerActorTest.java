@@ -2,11 +2,15 @@ package flare.repair.work;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.model.Fault;
+import flare.model.FlareException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -41,8 +45,36 @@ class WorkerActorTest {
         assertThat(nowNanos.get()).isPositive();
     }
 
+    @Test
+    void warnsOfMetadataThatIsOutOfReachOnlyOnceThatLasts() {
+        Supplier<RepairWorker.Step> failing = () -> {
+            steps.ref().tell("step");
+            throw new FlareException(Fault.UNAVAILABLE, "no session at " + nowNanos.get());
+        };
+        LoggingTestKit.warn("no session at 0").withOccurrences(0).expect(kit.system(), () -> {
+            start(failing, new WorkerActor.Pace(1, Duration.ofMillis(20)));
+            return steps.receiveSeveralMessages(3);
+        });
+
+        LoggingTestKit.warn("A step of heal failed")
+                .withCheckExcess(false)
+                .expect(
+                        kit.system(),
+                        () -> nowNanos.addAndGet(Duration.ofSeconds(10).toNanos()));
+    }
+
     /** Of steps that move as many bytes as an hour allows, and take so long. */
     private void start(Duration taken) {
+        start(
+                () -> {
+                    nowNanos.addAndGet(taken.toNanos());
+                    steps.ref().tell("step");
+                    return new RepairWorker.Step.Busy(3_600);
+                },
+                PACE);
+    }
+
+    private void start(Supplier<RepairWorker.Step> step, WorkerActor.Pace pace) {
         RepairWorker worker = new RepairWorker() {
             @Override
             public String name() {
@@ -51,9 +83,7 @@ class WorkerActorTest {
 
             @Override
             public Step step() {
-                nowNanos.addAndGet(taken.toNanos());
-                steps.ref().tell("step");
-                return new Step.Busy(3_600);
+                return step.get();
             }
 
             @Override
@@ -61,6 +91,6 @@ class WorkerActorTest {
                 return new Tally(0, 0, "", Optional.empty());
             }
         };
-        kit.spawn(WorkerActor.create(worker, PACE, new ProgressBoard(new SimpleMeterRegistry()), nowNanos::get));
+        kit.spawn(WorkerActor.create(worker, pace, new ProgressBoard(new SimpleMeterRegistry()), nowNanos::get));
     }
 }
