@@ -7,12 +7,12 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs work in the order in which it came, one piece at a time, on a thread that it borrows for as long as there is any. For many
+ * Runs work in the order in which it came, one piece at a time, on a thread that it borrows while there is some. For many
  * small pieces that would each wake a thread of their own, which costs more than they do.
  */
 public final class Lane implements Executor {
 
-    /** Then other work gets its turn, of which there may be some that waits for this very thread. */
+    /** After so many pieces the thread is given back: other work may be waiting for it. */
     static final int AT_A_STRETCH = 256;
 
     private final Executor threads;
