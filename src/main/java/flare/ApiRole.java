@@ -15,6 +15,7 @@ import flare.http.server.HttpServer;
 import flare.http.tls.ServedCertificate;
 import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
+import flare.model.HeapRoom;
 import flare.object.EncryptionKeys;
 import flare.object.EncryptionSource;
 import flare.object.UserService;
@@ -151,7 +152,8 @@ final class ApiRole {
         });
         nodes.refresh();
 
-        ObjectEnvironment environment = environment(local, secret, cluster, nodes);
+        HeapRoom heap = new HeapRoom(settings.object().roomForClients());
+        ObjectEnvironment environment = environment(local, secret, cluster, nodes, heap);
         StreamingObjectService objects = new StreamingObjectService(environment);
         followKeys(objects.keys());
         UserService users = new MetadataUserService(metadata, settings.object().commitTimeout());
@@ -163,7 +165,7 @@ final class ApiRole {
                 root,
                 telemetry,
                 Materializer.matFromSystem(system.classicSystem()));
-        int bound = bind(port, telemetry);
+        int bound = bind(port, telemetry, heap);
         ApiProcess admin = admin(
                 metadata,
                 nodes::health,
@@ -212,7 +214,7 @@ final class ApiRole {
     }
 
     private ObjectEnvironment environment(
-            DataRole local, Secrets.Loaded secret, ClusterIdentity cluster, KnownNodes nodes) {
+            DataRole local, Secrets.Loaded secret, ClusterIdentity cluster, KnownNodes nodes, HeapRoom heap) {
         Metadata metadata = opened.metadata();
         return new ObjectEnvironment(
                 metadata,
@@ -222,6 +224,7 @@ final class ApiRole {
                 nodes.reads(),
                 nodes.writes(),
                 settings.object(),
+                heap,
                 settings.session(),
                 nodes::choices,
                 new EncryptionSource(
@@ -269,7 +272,7 @@ final class ApiRole {
         return new RequestTelemetry(new RequestIds(), Clock.systemUTC(), finished);
     }
 
-    private int bind(ObjectPort port, RequestTelemetry telemetry) {
+    private int bind(ObjectPort port, RequestTelemetry telemetry, HeapRoom heap) {
         HttpServer server = OwnPort.OBJECTS.bound(
                 settings.http().port(),
                 HttpServer.bind(
@@ -278,8 +281,9 @@ final class ApiRole {
                                 new InetSocketAddress(
                                         settings.node().bind(), settings.http().port()),
                                 new HttpServer.Limits(
-                                        settings.http().maxConnections(),
-                                        settings.http().idleTimeout()),
+                                                settings.http().maxConnections(),
+                                                settings.http().idleTimeout())
+                                        .within(heap),
                                 ObjectPortSettings.of(ServerSettings.create(system.classicSystem()), telemetry),
                                 https.certificate()),
                         port),

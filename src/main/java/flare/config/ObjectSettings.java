@@ -33,8 +33,8 @@ public record ObjectSettings(
     public static final ByteSize MIN_UPLOAD_MEMORY = ByteSize.mebibytes(16);
     public static final ByteSize MIN_DOWNLOAD_MEMORY = ByteSize.mebibytes(32);
 
-    /** Of the heap, for the server itself and for some thousand connections. */
-    private static final ByteSize BESIDE_TRANSFERS = ByteSize.mebibytes(192);
+    /** Of the heap, for the server itself. */
+    private static final ByteSize BESIDE_CLIENTS = ByteSize.mebibytes(48);
 
     public enum Etag {
         MD5,
@@ -82,16 +82,19 @@ public record ObjectSettings(
         return uploadMemory.bytes() > 0 ? uploadMemory : new ByteSize(Math.max(MIN_UPLOAD_MEMORY.bytes(), quarter));
     }
 
-    /** For uploads and downloads together: three quarters of the heap, less of a small one, and always more than downloads have. */
-    public ByteSize roomForTransfers() {
-        long heap = Runtime.getRuntime().maxMemory();
-        long share = Math.min(heap / 4 * 3, heap - BESIDE_TRANSFERS.bytes());
-        return new ByteSize(Math.max(share, roomForDownloads().bytes() + MIN_UPLOAD_MEMORY.bytes()));
+    /** For connections, uploads and downloads together: always more than downloads have. */
+    public ByteSize roomForClients() {
+        return new ByteSize(Math.max(heapForClients(), roomForDownloads().bytes() + MIN_UPLOAD_MEMORY.bytes()));
     }
 
-    /** {@code download-memory}, or half of the heap. */
+    /** {@code download-memory}, or five eighths of the heap; less of a small one. */
     public ByteSize roomForDownloads() {
-        long half = Runtime.getRuntime().maxMemory() / 2;
-        return downloadMemory.bytes() > 0 ? downloadMemory : new ByteSize(Math.max(MIN_DOWNLOAD_MEMORY.bytes(), half));
+        long share = Math.min(Runtime.getRuntime().maxMemory() / 8 * 5, heapForClients() - MIN_UPLOAD_MEMORY.bytes());
+        return downloadMemory.bytes() > 0 ? downloadMemory : new ByteSize(Math.max(MIN_DOWNLOAD_MEMORY.bytes(), share));
+    }
+
+    /** Three quarters of the heap are what the collector has for all that lives long. */
+    private static long heapForClients() {
+        return Runtime.getRuntime().maxMemory() / 4 * 3 - BESIDE_CLIENTS.bytes();
     }
 }

@@ -28,8 +28,8 @@ class SlowClientsTest {
     private static final Duration TURN = Duration.ofSeconds(1);
     private static final long CALM_MILLIS = 8_000;
     private static final int HEAP_MIB = 512;
-    /** Half of the heap is for downloads, and each is reckoned with 832 KiB. */
-    private static final int MOST_READERS = HEAP_MIB / 2 * 1024 / 832;
+    /** Five eighths of the heap at most are for downloads, and each holds four pieces of 256 KiB. */
+    private static final int MOST_READERS = HEAP_MIB / 8 * 5 * 1024 / 1056;
 
     private static final int MIB = 1024 * 1024;
     private static final int SPARE_DESCRIPTORS = 10;

@@ -18,6 +18,7 @@ import flare.model.ByteSize;
 import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.HeapRoom;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.ObjectAttributes;
@@ -152,6 +153,7 @@ public final class ObjectFixture implements AutoCloseable {
                 readPace,
                 writePace,
                 settings,
+                new HeapRoom(settings.roomForClients()),
                 session,
                 () -> cluster,
                 new EncryptionSource(keyFile(), List.of(), EncryptionKeys.Others.NONE),

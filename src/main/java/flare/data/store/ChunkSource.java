@@ -134,6 +134,8 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
 
         @Override
         public void postStop() {
+            // A stage that has ended stays in memory while a timer of its stream waits, which in a crowd may be long.
+            ready.clear();
             if (!reading) {
                 reader.close();
                 return;

@@ -4,6 +4,7 @@ import flare.http.socket.Listener;
 import flare.http.socket.OpenSocket;
 import flare.http.tls.PortTls;
 import flare.http.tls.TlsStage;
+import flare.model.HeapRoom;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -18,8 +19,10 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.headers.Connection;
 import org.apache.pekko.http.javadsl.model.headers.ProductVersion;
 import org.apache.pekko.http.javadsl.model.headers.Server;
@@ -61,9 +64,6 @@ public final class HttpServer {
     /** Longest request target: a key of 1,024 bytes takes three times that in percent-encoding, and a query follows. */
     private static final int MAX_TARGET_LENGTH = 8 * 1024;
 
-    /** Connections beyond the bound that are told so at once; more wait to be accepted. */
-    private static final int REFUSED_AT_ONCE = 64;
-
     private static final Duration DRAIN_POLL = Duration.ofMillis(20);
 
     private final ActorSystem<?> system;
@@ -83,8 +83,9 @@ public final class HttpServer {
      * @param idleTimeout a connection that moves no byte in either direction for this long is closed, a request under way
      *     or not
      * @param silence so long a connection may take to its first byte
+     * @param heap that the connections take from; where it has too little left, a first request is refused too
      */
-    public record Limits(int maxConnections, Duration idleTimeout, Duration silence) {
+    public record Limits(int maxConnections, Duration idleTimeout, Duration silence, HeapRoom heap) {
 
         public Limits {
             if (maxConnections < 1 || idleTimeout.isNegative() || idleTimeout.isZero()) {
@@ -93,9 +94,17 @@ public final class HttpServer {
             }
         }
 
+        public Limits(int maxConnections, Duration idleTimeout, Duration silence) {
+            this(maxConnections, idleTimeout, silence, HeapRoom.unbounded());
+        }
+
         /** For clients that may connect ahead of their first request, as browsers and Go's do. */
         public Limits(int maxConnections, Duration idleTimeout) {
             this(maxConnections, idleTimeout, idleTimeout);
+        }
+
+        public Limits within(HeapRoom room) {
+            return new Limits(maxConnections, idleTimeout, silence, room);
         }
     }
 
@@ -116,13 +125,19 @@ public final class HttpServer {
     public record Listening(
             InetSocketAddress address, Limits limits, ServerSettings choices, Optional<? extends PortTls> tls) {}
 
-    /** What the connections of one port share. */
+    /**
+     * What the connections of one port share.
+     *
+     * @param http Pekko's parser and renderer: a plan, which costs more to make than all else of a connection
+     */
     private record Port(
             ServerSettings settings,
+            BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> http,
             Optional<? extends PortTls> tls,
             Duration silence,
             Patience patience,
             OpenConnections open,
+            Admission admission,
             Drain drain,
             SharedKillSwitch cut) {}
 
@@ -157,16 +172,25 @@ public final class HttpServer {
         ServerSettings settings = settings(listening.choices(), listening.limits());
         Port port = new Port(
                 settings,
+                Http.get(system)
+                        .serverLayer(settings)
+                        .atop(withoutTls())
+                        .atop(BidiFlow.<ByteString, ByteString>bidirectionalIdleTimeout(
+                                listening.limits().idleTimeout())),
                 listening.tls(),
                 listening.limits().silence(),
                 patience,
                 new OpenConnections(patience.linger()),
+                new Admission(
+                        listening.limits().maxConnections(),
+                        listening.limits().heap(),
+                        listening.tls().isPresent()),
                 new Drain(),
                 KillSwitches.shared("connections"));
         Materializer materializer = Materializer.createMaterializer(system);
         Listener.Rules rules = new Listener.Rules(
                 settings.getBacklog(),
-                settings.getMaxConnections() + REFUSED_AT_ONCE,
+                port.admission()::accepts,
                 listening.limits().idleTimeout(),
                 settings.getSocketOptions());
         try {
@@ -187,7 +211,7 @@ public final class HttpServer {
         return choices.withMaxConnections(limits.maxConnections())
                 .withPipeliningLimit(1)
                 .withRawRequestUriHeader(true)
-                .withRemoteAddressAttribute(true)
+                .withRemoteAddressAttribute(false)
                 .withTransparentHeadRequests(false)
                 .withEnableHttp2(false)
                 .withServerHeader(Optional.of(Server.create(ProductVersion.create("Flare", ""))))
@@ -206,12 +230,14 @@ public final class HttpServer {
             Port port,
             OpenSocket connection,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
-        OpenConnections.Connection opened = port.open().add();
-        boolean tooMany = port.open().count() > port.settings().getMaxConnections();
-        RequestGuard guard = new RequestGuard(port.drain(), port.patience().head(), tooMany);
+        OpenConnections.Connection opened = port.open().add(port.admission().another());
+        RequestGuard guard = new RequestGuard(
+                port.drain(),
+                port.patience().head(),
+                port.admission().refusal(port.open().count()));
         system.executionContext().execute(() -> {
             try {
-                served(system, port, guard, connection, opened, handler)
+                served(port, guard, connection, opened, handler)
                         .run(materializer)
                         .whenComplete((done, broken) -> opened.readToItsEnd(broken == null));
             } catch (RuntimeException e) {
@@ -224,7 +250,6 @@ public final class HttpServer {
 
     /** What it runs to completes when the client has ended its side. */
     private static RunnableGraph<CompletionStage<Done>> served(
-            ActorSystem<?> system,
             Port port,
             RequestGuard guard,
             OpenSocket connection,
@@ -232,12 +257,14 @@ public final class HttpServer {
             Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         Turns turns = new Turns();
         AtomicBoolean secure = new AtomicBoolean(port.tls().isPresent());
+        RemoteAddress client = RemoteAddress.create(connection.remoteAddress());
         Flow<HttpRequest, HttpResponse, NotUsed> answers = Flow.of(HttpRequest.class)
                 .mapAsync(
                         1,
                         request -> turns.next(request, () -> {
                             opened.asked();
                             return handler.apply(LastChunk.required(request)
+                                            .addAttribute(AttributeKeys.remoteAddress, client)
                                             .addAttribute(CLIENT_LEFT, opened::isWritten)
                                             .addAttribute(SECURE, secure.get()))
                                     .thenApply(response -> {
@@ -247,30 +274,24 @@ public final class HttpServer {
                                                 : response;
                                     });
                         }));
-        return layers(system, port, guard, connection, opened, secure)
+        return layers(port, guard, connection, opened, secure)
                 .join(connection.flow().watchTermination(Keep.right()), Keep.right())
                 .join(answers);
     }
 
     private static BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers(
-            ActorSystem<?> system,
             Port port,
             RequestGuard guard,
             OpenSocket connection,
             OpenConnections.Connection opened,
             AtomicBoolean secure) {
-        Duration idle =
-                Duration.ofNanos(port.settings().getTimeouts().idleTimeout().toNanos());
         Flow<ByteString, ByteString, NotUsed> inbound =
                 Flow.of(ByteString.class).via(port.cut().flow()).initialTimeout(port.silence());
         // Both ways: a client that has ended its side is cut where it is written to, one that was answered where it is
         // read.
         Flow<ByteString, ByteString, NotUsed> outbound =
                 opened.outbound().via(port.cut().flow());
-        return Http.get(system)
-                .serverLayer(port.settings(), Optional.of(connection.remoteAddress()))
-                .atop(withoutTls())
-                .atop(BidiFlow.<ByteString, ByteString>bidirectionalIdleTimeout(idle))
+        return port.http()
                 .atop(
                         port.tls().isPresent()
                                 ? guarded(guard)

@@ -40,8 +40,8 @@ final class OpenConnections {
         return System.nanoTime() - Duration.ofDays(1).toNanos();
     }
 
-    Connection add() {
-        Connection connection = new Connection();
+    Connection add(Admission.Share share) {
+        Connection connection = new Connection(share);
         connections.add(connection);
         return connection;
     }
@@ -75,6 +75,7 @@ final class OpenConnections {
 
     final class Connection {
 
+        private final Admission.Share share;
         private volatile long lastSentNanos = longAgo();
         /** Of the latest answer: its announced length, and what was sent since, its head included. */
         private volatile long answerBytes;
@@ -84,14 +85,21 @@ final class OpenConnections {
         private volatile boolean read;
         private volatile boolean endedEarly;
 
+        private Connection(Admission.Share share) {
+            this.share = share;
+        }
+
         /** An answer is owed. */
         void asked() {
+            share.busy(true);
             sentBytes = 0;
             answerBytes = Long.MAX_VALUE;
         }
 
         /** It is about to be sent. */
         void answers(HttpRequest request, HttpResponse response) {
+            // One that ends with this answer may hold what came of a body that was refused.
+            share.busy(response.getHeader("connection").isPresent());
             boolean bodiless = request.method().equals(HttpMethods.HEAD);
             answerBytes =
                     bodiless ? 0 : response.entity().getContentLengthOption().orElse(0);
@@ -132,11 +140,16 @@ final class OpenConnections {
 
         /** No stream was made of it. */
         void neverBegan() {
-            connections.remove(this);
+            forget();
+        }
+
+        private boolean forget() {
+            share.end();
+            return connections.remove(this);
         }
 
         private void forgetIfOver() {
-            if (written && read && connections.remove(this) && endedEarly && answerBytes > WINDOW_BYTES) {
+            if (written && read && forget() && endedEarly && answerBytes > WINDOW_BYTES) {
                 unprovenNanos.accumulateAndGet(lastSentNanos, (a, b) -> a - b > 0 ? a : b);
             }
         }

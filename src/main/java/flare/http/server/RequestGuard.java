@@ -3,6 +3,7 @@ package flare.http.server;
 import flare.http.GuardHeaders;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import org.apache.pekko.Done;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
@@ -44,17 +45,17 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
 
     private final Drain drain;
     private final Duration headLimit;
-    private final boolean tooMany;
+    private final Optional<String> overload;
 
     /**
      * @param drain once begun, the input ends behind the request under way
      * @param headLimit longest time from a head's first byte to its last
-     * @param tooMany the first request is to be refused, since there are as many connections as are allowed
+     * @param overload why the first request is to be refused, if it is
      */
-    RequestGuard(Drain drain, Duration headLimit, boolean tooMany) {
+    RequestGuard(Drain drain, Duration headLimit, Optional<String> overload) {
         this.drain = drain;
         this.headLimit = headLimit;
-        this.tooMany = tooMany;
+        this.overload = overload;
     }
 
     @Override
@@ -174,8 +175,8 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
                         GuardHeaders.VIOLATION,
                         sentence + (head.unimplemented() ? "\r\n" + GuardHeaders.UNIMPLEMENTED + ": 1" : ""));
             }
-            if (tooMany) {
-                return refuse(GuardHeaders.OVERLOAD, "there are as many connections as are allowed: try again");
+            if (overload.isPresent()) {
+                return refuse(GuardHeaders.OVERLOAD, overload.get());
             }
             pass(head.annotated());
             unread = unread.drop(end);

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.apache.pekko.Done;
 import org.apache.pekko.io.Inet.SocketOption;
 import org.slf4j.Logger;
@@ -28,7 +29,7 @@ public final class Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
-    /** After an accept that failed, as for want of descriptors: the port would be ready again at once. */
+    /** After an accept that failed, as for want of descriptors, or while no more are wanted: the port would be ready again at once. */
     private static final Duration REST = Duration.ofMillis(100);
 
     /** Those that are open get their turn in between. */
@@ -51,10 +52,10 @@ public final class Listener {
 
     /**
      * @param backlog connections that wait to be accepted
-     * @param maxOpen while so many are open none is accepted
+     * @param accepts whether another is wanted beside so many that are open
      * @param patience with a client that takes nothing of the last bytes for it, once the stream that made them has ended
      */
-    public record Rules(int backlog, int maxOpen, Duration patience, Iterable<SocketOption> options) {}
+    public record Rules(int backlog, IntPredicate accepts, Duration patience, Iterable<SocketOption> options) {}
 
     private Listener(ServerSocketChannel channel, Selector selector, Rules rules, Consumer<OpenSocket> accepted)
             throws IOException {
@@ -125,9 +126,10 @@ public final class Listener {
                     selector.selectNow(this::ready);
                     unbound.complete(Done.getInstance());
                 } else {
-                    boolean rests = failing && System.nanoTime() - restUntilNanos < 0;
+                    boolean rests =
+                            (failing && System.nanoTime() - restUntilNanos < 0) || !rules.accepts.test(open.size());
                     if (channel.isOpen()) {
-                        key.interestOps(rests || open.size() >= rules.maxOpen ? 0 : SelectionKey.OP_ACCEPT);
+                        key.interestOps(rests ? 0 : SelectionKey.OP_ACCEPT);
                     }
                     selector.select(this::ready, rests ? REST.toMillis() : 0);
                 }
@@ -158,7 +160,7 @@ public final class Listener {
 
     private void acceptSome() {
         try {
-            for (int i = 0; i < ACCEPTED_AT_ONCE && open.size() < rules.maxOpen; i++) {
+            for (int i = 0; i < ACCEPTED_AT_ONCE && rules.accepts.test(open.size()); i++) {
                 SocketChannel connection = channel.accept();
                 if (connection == null) {
                     return;

@@ -181,6 +181,8 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
         @Override
         public void postStop() {
+            // This stage stays in memory while a timer of its stream waits, which in a crowd may be long.
+            unwritten = ByteString.emptyByteString();
             if (!closed) {
                 socket.abort();
             }

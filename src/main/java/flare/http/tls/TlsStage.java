@@ -132,6 +132,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
                 if (tls.isHandshaken()) {
                     cancelTimer(HANDSHAKE_LIMIT);
                 }
+                letGoOfWhatIsDone();
                 endInput();
                 if (!over && isClosed(plainOut) && isClosed(cipherOut)) {
                     linger();
@@ -143,6 +144,12 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
                 }
                 end(tls.alert());
             }
+        }
+
+        /** Or each idle connection would keep its last request and answer. */
+        private void letGoOfWhatIsDone() {
+            plain = plain.hasRemaining() ? plain : TlsEngine.NOTHING;
+            cipher = cipher.hasRemaining() ? cipher : TlsEngine.NOTHING;
         }
 
         /** Both directions, whether the first got on or not. */

@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class DownloadRoom {
 
     /**
-     * Of one download: a piece that waits for the socket, two that were read ahead, and its stream. And of one that wants next to
-     * nothing.
+     * Of one download: a piece that waits for the socket, one on its way there, two that were read ahead, and its stream. And of one
+     * that wants next to nothing.
      */
-    static final long MOST_BYTES = (3 * 256 + 64) * 1024;
+    static final long MOST_BYTES = (4 * 256 + 32) * 1024;
 
     static final long LEAST_BYTES = 128 * 1024;
 

@@ -5,6 +5,7 @@ import flare.config.SessionSettings;
 import flare.data.DataNodes;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Metadata;
+import flare.model.HeapRoom;
 import flare.model.NodeId;
 import flare.object.EncryptionSource;
 import flare.placement.NodePace;
@@ -21,6 +22,7 @@ import org.apache.pekko.stream.Materializer;
  * @param readPace how the nodes keep up as copies are read
  * @param writePace how they keep up as copies are written
  * @param silent whether a data node has been found not to answer, by probes beside the transfers
+ * @param heap what transfers share with the connections
  * @param cluster the replicated choices as of now; asked once an upload
  * @param encryption where the key for encrypted objects is kept
  * @param nanos a monotonic clock, as {@link System#nanoTime}
@@ -33,6 +35,7 @@ public record ObjectEnvironment(
         NodePace readPace,
         NodePace writePace,
         ObjectSettings settings,
+        HeapRoom heap,
         SessionSettings session,
         Supplier<ClusterSettings> cluster,
         EncryptionSource encryption,

@@ -1,14 +1,13 @@
 package flare.object.base;
 
-import flare.model.ByteSize;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.HeapRoom;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The part of the heap that uploads and downloads may take together, so that a crowd is refused before it ends the process. As in
- * {@link DownloadRoom}, one begins only while there is room for more like it: large ones are refused first. Thread-safe.
+ * What uploads and downloads take of the {@link HeapRoom}. As in {@link DownloadRoom}, one begins only while there is room for more
+ * like it: large ones are refused first. Thread-safe.
  */
 public final class TransferRoom {
 
@@ -22,11 +21,13 @@ public final class TransferRoom {
 
     private static final long LEAST_UPLOAD_BYTES = 64 * 1024;
 
-    private final long bytes;
-    private final AtomicLong taken = new AtomicLong();
+    /** Large transfers leave one such part of the room to connections: to clients that are refused, and those that want little. */
+    private static final int PARTS = 16;
 
-    public TransferRoom(ByteSize size) {
-        this.bytes = size.bytes();
+    private final HeapRoom heap;
+
+    public TransferRoom(HeapRoom heap) {
+        this.heap = heap;
     }
 
     /** What an upload is reckoned with. */
@@ -36,21 +37,25 @@ public final class TransferRoom {
 
     /** Throws {@link FlareException} with SLOW_DOWN if there is no room. */
     public void take(long share) {
-        if (taken.addAndGet(share) > bytes - (LIKE_IT - 1) * share) {
+        if (!heap.tryTake(share, leftBy(share))) {
             throw new FlareException(
                     Fault.SLOW_DOWN,
-                    "the uploads and downloads under way may need " + taken.addAndGet(-share) + " of the " + bytes
+                    "the connections, uploads and downloads may need " + heap.taken() + " of the " + heap.bytes()
                             + " bytes that the server's heap has for them, which leaves no room for " + LIKE_IT
                             + " like this one");
         }
     }
 
+    private long leftBy(long share) {
+        return (LIKE_IT - 1) * share + (share > MOST_UPLOAD_BYTES / 2 ? heap.bytes() / PARTS : 0);
+    }
+
     public void giveBack(long share) {
-        taken.addAndGet(-share);
+        heap.giveBack(share);
     }
 
     /** Whether there is soon no room for a large upload. */
     public boolean isCrowded() {
-        return taken.get() > CROWDED_SHARE * (bytes - (LIKE_IT - 1) * MOST_UPLOAD_BYTES);
+        return heap.taken() > CROWDED_SHARE * (heap.bytes() - leftBy(MOST_UPLOAD_BYTES));
     }
 }

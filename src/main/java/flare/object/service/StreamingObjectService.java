@@ -53,7 +53,7 @@ public final class StreamingObjectService implements ObjectService {
         this.metrics = new ObjectMetrics(environment.meters());
         this.buckets = new Buckets(environment.metadata());
         this.keys = new KeyRing(environment.metadata(), environment.encryption(), Clock.systemUTC());
-        TransferRoom room = new TransferRoom(environment.settings().roomForTransfers());
+        TransferRoom room = new TransferRoom(environment.heap());
         this.writes = new WritePath(environment, metrics, buckets, keys, room);
         this.damage = new CopyDropper(environment, metrics);
         this.reads = new ReadPath(environment, metrics, buckets, damage, keys, room);

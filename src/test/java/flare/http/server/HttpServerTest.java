@@ -1,5 +1,6 @@
 package flare.http.server;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -7,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import flare.http.GuardHeaders;
+import flare.model.ByteSize;
+import flare.model.HeapRoom;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -190,6 +193,36 @@ final class HttpServerTest {
             socket.close();
             stopped.get(5, TimeUnit.SECONDS);
         }
+    }
+
+    @Test
+    void refusesConnectionsWhileTheHeapHasNoRoomAndGivesBackWhatTheyTook() throws Exception {
+        HeapRoom heap = new HeapRoom(new ByteSize(Admission.LEFT_FOR_REQUESTS + Admission.IDLE_BYTES));
+        HttpServer server = server(new HttpServer.Limits(100, LIMIT).within(heap), HttpServer.Patience.DEFAULT);
+        String request = "GET /a HTTP/1.1\r\nHost: x\r\n\r\n";
+        try (Socket first = connect(server, request)) {
+            asked.await();
+            assertEquals(Admission.IDLE_BYTES + Admission.BUSY_BYTES, heap.taken());
+            mayAnswer.complete(Done.getInstance());
+            assertEquals("HTTP/1.1 200", status(first));
+            assertEquals(Admission.IDLE_BYTES, heap.taken());
+            try (Socket second = connect(server, request)) {
+                assertEquals("HTTP/1.1 503", status(second));
+            }
+        }
+        await().until(() -> heap.taken() == 0);
+
+        heap.take(heap.bytes());
+        try (Socket waiting = connect(server, request)) {
+            await().during(Duration.ofMillis(300)).until(() -> server.openConnections() == 0);
+            heap.giveBack(heap.bytes());
+            assertEquals("HTTP/1.1 200", status(waiting));
+        }
+        server.stop(LIMIT).toCompletableFuture().get(5, TimeUnit.SECONDS);
+    }
+
+    private static String status(Socket socket) throws IOException {
+        return new String(socket.getInputStream().readNBytes("HTTP/1.1 200".length()), StandardCharsets.ISO_8859_1);
     }
 
     @Test

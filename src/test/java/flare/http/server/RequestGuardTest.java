@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import flare.http.GuardHeaders;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -66,7 +67,7 @@ final class RequestGuardTest {
 
     private String passed(String sent) throws Exception {
         List<ByteString> pieces = Source.single(ByteString.fromString(sent))
-                .via(new RequestGuard(drain, LIMIT, false))
+                .via(new RequestGuard(drain, LIMIT, Optional.empty()))
                 .runWith(Sink.seq(), KIT.system())
                 .toCompletableFuture()
                 .get(10, TimeUnit.SECONDS);

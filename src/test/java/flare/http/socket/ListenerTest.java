@@ -62,7 +62,7 @@ class ListenerTest {
     private Listener bind(int port) throws IOException {
         return Listener.bind(
                 new InetSocketAddress(LOOPBACK, port),
-                new Listener.Rules(16, MAX_OPEN, patience, List.of()),
+                new Listener.Rules(16, open -> open < MAX_OPEN, patience, List.of()),
                 accepted::add);
     }
 

@@ -6,23 +6,39 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.model.ByteSize;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.HeapRoom;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class TransferRoomTest {
 
-    /** Three quarters of what the JVM gives of -Xmx1g. */
-    private static final ByteSize OF_THE_DEFAULT_HEAP = ByteSize.mebibytes(682);
+    /** Three quarters of what the JVM gives of -Xmx1g, less the server's own. */
+    private static final ByteSize OF_THE_DEFAULT_HEAP = ByteSize.mebibytes(634);
 
     private static final long LARGE = TransferRoom.shareOfUpload(Optional.of(1L << 30));
+    private static final long BUSY_CONNECTION = 48 * 1024;
     private static final long SMALL = TransferRoom.shareOfUpload(Optional.of(16 * 1024L));
 
-    private final TransferRoom room = new TransferRoom(OF_THE_DEFAULT_HEAP);
-    private final DownloadRoom downloads = new DownloadRoom(ByteSize.mebibytes(455), room);
+    private final HeapRoom heap = new HeapRoom(OF_THE_DEFAULT_HEAP);
+    private final TransferRoom room = new TransferRoom(heap);
+    private final DownloadRoom downloads = new DownloadRoom(ByteSize.mebibytes(568), room);
 
     @Test
     void theDefaultHeapHasRoomForAsManyUploadsAsMaxUploadsAllows() {
+        heap.take(512 * BUSY_CONNECTION);
         assertThat(count(() -> room.take(LARGE))).isGreaterThan(512);
+    }
+
+    @Test
+    void theDefaultHeapHasRoomFor500LargeReadsAtOnce() {
+        heap.take(500 * BUSY_CONNECTION);
+        assertThat(count(() -> downloads.take(1L << 30))).isGreaterThan(500);
+    }
+
+    @Test
+    void largeUploadsLeaveRoomForAThousandConnections() {
+        count(() -> room.take(LARGE));
+        assertThat(heap.free()).isGreaterThan(1_000 * BUSY_CONNECTION);
     }
 
     @Test
@@ -31,12 +47,12 @@ class TransferRoomTest {
     }
 
     @Test
-    void aCrowdOfLargeUploadsLeavesRoomForDownloadsAndSmallUploads() {
+    void aCrowdOfLargeUploadsLeavesRoomForSmallTransfers() {
         count(() -> room.take(LARGE));
 
         assertThat(room.isCrowded()).isTrue();
-        assertThat(count(() -> downloads.take(1L << 30))).isBetween(5, 30);
-        assertThat(count(() -> room.take(SMALL))).isGreaterThan(200);
+        assertThat(count(() -> downloads.take(256 * 1024))).isGreaterThan(100);
+        assertThat(count(() -> room.take(SMALL))).isGreaterThan(100);
     }
 
     @Test
@@ -47,8 +63,8 @@ class TransferRoomTest {
             downloads.giveBack(DownloadRoom.MOST_BYTES);
         }
 
-        assertThat(beside).isBetween(200, 250);
-        assertThat(beside + count(() -> room.take(LARGE))).isEqualTo(682 - 31);
+        assertThat(beside).isBetween(20, 50);
+        assertThat(beside + count(() -> room.take(LARGE))).isEqualTo(634 - 634 / 16 - 1 - 31);
     }
 
     @Test

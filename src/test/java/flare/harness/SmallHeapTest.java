@@ -1,0 +1,62 @@
+package flare.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** More clients than the heap has room for, though fewer than any setting forbids. */
+@Tag("full")
+class SmallHeapTest {
+
+    private static final int READERS = 300;
+    private static final int OTHERS = 8_000;
+    private static final String OK = "HTTP/1.1 200 OK";
+    private static final String REFUSED = "HTTP/1.1 503 Service Unavailable";
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void someAreRefusedAndTheServerGoesOn() throws Exception {
+        byte[] large = new byte[32 * 1024 * 1024];
+        new Random(1).nextBytes(large);
+        try (ServerProcess server = new ServerProcess("small", directory.resolve("data")).jvm("-Xmx256m")) {
+            server.start().awaitReady();
+            ObjectClient client = new ObjectClient(() -> server.object("/"));
+            assertThat(client.put("large", large)).isEqualTo(200);
+            assertThat(client.put("small", new byte[1024])).isEqualTo(200);
+            int descriptors = server.descriptors();
+
+            Crowd.Manner slow = Crowd.Manner.slowRead(get("large"), Duration.ofSeconds(1), 512);
+            try (Crowd readers = new Crowd(server.object("/"), READERS, slow)) {
+                await().atMost(LIMIT).until(() -> !answers(readers).contains(""));
+                assertThat(answers(readers)).containsOnly(OK, REFUSED);
+                try (Crowd others = new Crowd(server.object("/"), OTHERS, Crowd.Manner.idle(get("small")))) {
+                    await().atMost(LIMIT).until(() -> answers(others).contains(REFUSED) || !server.isAlive());
+                    await().during(Duration.ofSeconds(5)).until(server::isAlive);
+                    // Behind those that are told so, more wait to be accepted.
+                    assertThat(answers(others)).contains(OK, REFUSED).isSubsetOf(OK, REFUSED, "");
+                }
+            }
+
+            await().atMost(LIMIT).until(() -> server.descriptors() <= descriptors + 10);
+            assertThat(client.get("large")).hasValue(large);
+        }
+    }
+
+    private static String get(String key) {
+        return "GET /object/" + key + " HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    }
+
+    private static List<String> answers(Crowd crowd) {
+        return crowd.members().stream().map(Crowd.Member::status).distinct().toList();
+    }
+}
