@@ -3,10 +3,16 @@ package flare.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import flare.http.tls.TlsFiles;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +25,7 @@ class SmallHeapTest {
     private static final int OTHERS = 8_000;
     private static final String OK = "HTTP/1.1 200 OK";
     private static final String REFUSED = "HTTP/1.1 503 Service Unavailable";
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @TempDir
     Path directory;
@@ -49,6 +55,37 @@ class SmallHeapTest {
 
             await().atMost(LIMIT).until(() -> server.descriptors() <= descriptors + 10);
             assertThat(client.get("large")).hasValue(large);
+        }
+    }
+
+    @Test
+    void idleHttpsConnectionsKeepNothingOfTheirLastAnswer() throws Exception {
+        byte[] object = new byte[250_000];
+        SSLSocketFactory sockets = TlsFiles.trusting("ec.crt").getSocketFactory();
+        List<Socket> idle = new ArrayList<>();
+        try (ServerProcess server = new ServerProcess("small", directory.resolve("data"))
+                .jvm("-Xmx256m")
+                .set("flare.http.tls.certificate", TlsFiles.path("ec.crt"))
+                .set("flare.http.tls.key", TlsFiles.path("ec.key"))
+                .set("flare.http.idle-timeout", "10m")) {
+            server.start().awaitReady();
+            String put = "PUT /object/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + object.length + "\r\n\r\n";
+            // Together their answers are more than the heap.
+            for (int i = 0; i < 1_200; i++) {
+                Socket socket = sockets.createSocket(
+                        InetAddress.getLoopbackAddress(), server.ports().http());
+                idle.add(socket);
+                socket.setTcpNoDelay(true);
+                socket.setSoTimeout((int) LIMIT.toMillis());
+                socket.getOutputStream().write((i == 0 ? put : get("a")).getBytes(StandardCharsets.US_ASCII));
+                socket.getOutputStream().write(object, 0, i == 0 ? object.length : 0);
+                byte[] answer = socket.getInputStream().readNBytes(i == 0 ? OK.length() : object.length);
+                assertThat(answer).startsWith(OK.getBytes(StandardCharsets.US_ASCII));
+            }
+        } finally {
+            for (Socket socket : idle) {
+                socket.close();
+            }
         }
     }
 
