@@ -1,0 +1,95 @@
+package flare;
+
+import com.typesafe.config.Config;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.pekko.dispatch.DispatcherPrerequisites;
+import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
+import org.apache.pekko.dispatch.ExecutorServiceFactory;
+import org.apache.pekko.dispatch.MonitorableThreadFactory;
+import org.apache.pekko.dispatch.ThreadPoolConfig;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The threads of actors and streams: Pekko's fork-join pool, but with a turn for work that comes from outside. A thread of that pool
+ * looks there only when it has nothing of its own to do (apache/pekko issue 661). While all are busy with streams, timers, new
+ * connections and answers of disks would wait for many seconds.
+ *
+ * <p>Named in {@code flare-pekko.conf} and made by Pekko. Its size is that of the dispatcher's {@code fork-join-executor}.
+ */
+public final class FairPool extends ExecutorServiceConfigurator {
+
+    /** One in so many tasks is followed by one from outside: what is under way still goes first. */
+    private static final int ONE_IN = 4;
+
+    private final int parallelism;
+
+    public FairPool(Config dispatcher, DispatcherPrerequisites prerequisites) {
+        super(dispatcher, prerequisites);
+        Config size = dispatcher.getConfig("fork-join-executor");
+        this.parallelism = ThreadPoolConfig.scaledPoolSize(
+                size.getInt("parallelism-min"), size.getDouble("parallelism-factor"), size.getInt("parallelism-max"));
+    }
+
+    @Override
+    public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
+        MonitorableThreadFactory pekkos = (MonitorableThreadFactory) threads;
+        return () -> new Pool(parallelism, pekkos.withName(pekkos.name() + "-" + id));
+    }
+
+    private static final class Pool extends ForkJoinPool {
+
+        Pool(int parallelism, ForkJoinWorkerThreadFactory threads) {
+            super(parallelism, threads, null, true);
+        }
+
+        @Override
+        public void execute(Runnable work) {
+            super.execute(new Turn(work));
+        }
+    }
+
+    @SuppressWarnings("serial") // never serialized
+    private static final class Turn extends ForkJoinTask<@Nullable Void> {
+
+        private final Runnable work;
+
+        Turn(Runnable work) {
+            this.work = work;
+        }
+
+        @Override
+        protected boolean exec() {
+            run();
+            if (ThreadLocalRandom.current().nextInt(ONE_IN) == 0) {
+                ForkJoinTask<?> waiting = pollSubmission();
+                if (waiting instanceof Turn turn) {
+                    turn.run();
+                } else if (waiting != null) {
+                    waiting.quietlyInvoke();
+                }
+            }
+            return true;
+        }
+
+        /** The pool would keep a failure for whoever joins the task, and nobody does. The actor system ends on a fatal one. */
+        private void run() {
+            try {
+                work.run();
+            } catch (Throwable failure) {
+                Thread thread = Thread.currentThread();
+                thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+            }
+        }
+
+        @Override
+        public @Nullable Void getRawResult() {
+            return null;
+        }
+
+        @Override
+        protected void setRawResult(@Nullable Void none) {}
+    }
+}
