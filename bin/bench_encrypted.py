@@ -28,8 +28,8 @@ def bench(work: str, table: Any, rounds: int, bench: Any) -> None:
         for number in range(-WARM_UP_ROUNDS, rounds):
             for row, twin in twins.items():
                 turns = [("plain", row), ("encrypted", twin)]
-                if row.method == "GET" and row.size >= MIB:
-                    # Both from the page cache, which the PUTs before went past.
+                if row.method == "GET" or row.size < MIB:
+                    # Or who goes first pays for the row before: for its reclaim, and for the page cache that PUTs went past.
                     for _, which in turns:
                         load.run(server, which, 1)
                 # Who goes second meets what the first left to be reclaimed.
