@@ -62,7 +62,7 @@ public record ObjectSettings(
         }
         if (downloadMemory.bytes() != 0 && downloadMemory.bytes() < MIN_DOWNLOAD_MEMORY.bytes()) {
             throw new NotAllowedException(
-                    "download-memory", downloadMemory, "0 (half of the heap) or at least 32MiB is");
+                    "download-memory", downloadMemory, "0 (a share of the heap) or at least 32MiB is");
         }
         Allowed.atLeast("upload-chunks-in-flight", uploadChunksInFlight, 1);
         Allowed.atLeast("read-ahead", readAhead, 0);

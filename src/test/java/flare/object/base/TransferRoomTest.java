@@ -56,6 +56,14 @@ class TransferRoomTest {
     }
 
     @Test
+    void asManyUploadsAsMaxUploadsAllowsLeaveRoomForLargeDownloadsAndSmallUploads() {
+        heap.take(512 * (BUSY_CONNECTION + LARGE));
+
+        assertThat(count(() -> downloads.take(1L << 30))).isBetween(5, 30);
+        assertThat(count(() -> room.take(SMALL))).isGreaterThan(200);
+    }
+
+    @Test
     void downloadsTakeFromTheRoomOfUploadsUntilTheyEnd() {
         int reads = count(() -> downloads.take(1L << 30));
         int beside = count(() -> room.take(LARGE));
