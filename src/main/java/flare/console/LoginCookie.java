@@ -1,6 +1,7 @@
 package flare.console;
 
 import flare.http.Headers;
+import flare.s3.ConsoleCookies;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.UUID;
@@ -9,12 +10,9 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * The cookie that a login is kept in. The page can't read it. Cookies don't tell ports apart, so its name has the cluster in it: else
- * two servers on one machine would log each other's users out.
+ * The cookie that a login is kept in. Scripts cannot read it, and the S3 endpoint drops it: see {@link ConsoleCookies}.
  */
 final class LoginCookie {
-
-    private static final int ID_DIGITS = 8;
 
     private final Supplier<UUID> cluster;
 
@@ -46,6 +44,6 @@ final class LoginCookie {
     }
 
     private String name() {
-        return "flare-" + cluster.get().toString().substring(0, ID_DIGITS);
+        return ConsoleCookies.name(cluster.get());
     }
 }

@@ -152,7 +152,8 @@ public final class ObjectPort implements Function<HttpRequest, CompletionStage<H
     }
 
     @Override
-    public CompletionStage<HttpResponse> apply(HttpRequest request) {
+    public CompletionStage<HttpResponse> apply(HttpRequest received) {
+        HttpRequest request = ConsoleCookies.removeFrom(received);
         return answer(request, Headers.of(request.getHeaders()), access.requests());
     }
 

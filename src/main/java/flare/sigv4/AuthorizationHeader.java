@@ -1,11 +1,14 @@
 package flare.sigv4;
 
+import flare.model.SecretFields;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * {@code Authorization: AWS4-HMAC-SHA256 Credential=…, SignedHeaders=…, Signature=…} and the headers that go with it.
@@ -24,6 +27,7 @@ final class AuthorizationHeader {
     private static final String CREDENTIAL = "Credential";
     private static final String SIGNED_HEADERS = "SignedHeaders";
     private static final String SIGNATURE = "Signature";
+    private static final Set<String> OTHER_SCHEMES = Set.of("basic", "bearer", "digest", "negotiate", "ntlm");
 
     private AuthorizationHeader() {}
 
@@ -56,8 +60,9 @@ final class AuthorizationHeader {
             throw new SignatureRefusedException(SignatureFault.NOT_SIGNED, "the Authorization header is empty");
         }
         if (!value.startsWith("AWS")) {
-            // Not the rest: it may be a password.
-            String scheme = value.split("\\s", 2)[0];
+            // Only a known scheme is repeated: any other part may be a password or a token.
+            String first = value.split("\\s", 2)[0];
+            String scheme = OTHER_SCHEMES.contains(first.toLowerCase(Locale.ROOT)) ? first : SecretFields.REDACTED;
             throw new SignatureRefusedException(
                     SignatureFault.NO_SIGNATURE,
                     "the Authorization header must begin with " + SigningKey.ALGORITHM + ", not " + scheme,
@@ -78,8 +83,12 @@ final class AuthorizationHeader {
             int equals = field.indexOf('=');
             String name = equals < 0 ? field : field.substring(0, equals);
             boolean known = name.equals(CREDENTIAL) || name.equals(SIGNED_HEADERS) || name.equals(SIGNATURE);
-            if (equals < 0 || !known || fields.put(name, field.substring(equals + 1)) != null) {
-                throw malformed("'" + name + "' in the Authorization header is unknown, has no value or comes twice");
+            if (!known) {
+                throw malformed("the Authorization header has an unknown field: only " + CREDENTIAL + ", "
+                        + SIGNED_HEADERS + " and " + SIGNATURE + " are allowed");
+            }
+            if (equals < 0 || fields.put(name, field.substring(equals + 1)) != null) {
+                throw malformed("'" + name + "' in the Authorization header has no value or comes twice");
             }
         }
         return fields;

@@ -1,5 +1,6 @@
 package flare.sigv4;
 
+import flare.model.SecretFields;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -8,6 +9,9 @@ import java.util.Map;
 /**
  * What a signature was compared for, as S3's error document tells it: from the texts a client sees which header or character came here
  * otherwise than it was signed. They follow from the request alone.
+ *
+ * <p>All texts are built from the {@linkplain Redaction redacted} request. That includes the hash in the string to sign, which would
+ * otherwise allow a password to be guessed offline.
  */
 final class Compared {
 
@@ -16,7 +20,16 @@ final class Compared {
     private Compared() {}
 
     static Map<String, String> of(Version4Claim claim) {
-        String canonical = CanonicalRequest.candidates(claim).get(0);
+        String canonical = CanonicalRequest.candidates(new Version4Claim(
+                        Redaction.apply(claim.request()),
+                        claim.carrier(),
+                        claim.credential(),
+                        claim.signedHeaders(),
+                        claim.signature(),
+                        claim.time(),
+                        claim.validFor(),
+                        claim.payload()))
+                .get(0);
         String signed =
                 SigningKey.stringToSign(claim.time(), claim.credential().scope().text(), canonical);
         Map<String, String> texts = of(claim.accessKey(), signed, claim.signature());
@@ -25,8 +38,22 @@ final class Compared {
         return texts;
     }
 
-    /** The same of what has no canonical request. */
-    static Map<String, String> of(AccessKeyId accessKey, String stringToSign, Signature provided) {
+    static Map<String, String> of(Version2Url claim) {
+        Version2Url redacted = new Version2Url(
+                Redaction.apply(claim.request()),
+                claim.accessKey(),
+                claim.signature(),
+                claim.expires(),
+                claim.payload());
+        return of(claim.accessKey(), redacted.stringsToSign().get(0), claim.signature());
+    }
+
+    static Map<String, String> of(FormClaim claim) {
+        String policy = SecretFields.areMentionedIn(claim.policyText()) ? SecretFields.REDACTED : claim.policy();
+        return of(claim.accessKey(), policy, claim.signature());
+    }
+
+    private static Map<String, String> of(AccessKeyId accessKey, String stringToSign, Signature provided) {
         Map<String, String> texts = new LinkedHashMap<>();
         texts.put("AWSAccessKeyId", accessKey.toString());
         texts.put("StringToSign", stringToSign);

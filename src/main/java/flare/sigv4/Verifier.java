@@ -103,7 +103,7 @@ public final class Verifier {
         for (String candidate : candidates) {
             right |= orDecoy(secret).signVersion2(candidate).matches(claim.signature());
         }
-        requireRight(right, claim, secret, () -> Compared.of(claim.accessKey(), candidates.get(0), claim.signature()));
+        requireRight(right, claim, secret, () -> Compared.of(claim));
         return new VerifiedRequest(claim);
     }
 
@@ -150,7 +150,7 @@ public final class Verifier {
                     SignatureFault.SIGNATURE_MISMATCH,
                     "access key " + claim.accessKey()
                             + " did not sign this policy: the secret key is another, or the policy was changed",
-                    () -> Compared.of(claim.accessKey(), claim.policy(), claim.signature()));
+                    () -> Compared.of(claim));
         }
         return claim.policyText();
     }

@@ -8,7 +8,11 @@ import flare.Flare;
 import flare.console.Browser.Answer;
 import flare.console.Browser.Page;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -96,6 +100,28 @@ class LoginTest {
                         .path("id")
                         .asText())
                 .isEqualTo(cluster);
+    }
+
+    /** Browsers send the cookie to every port of a host, so a page stored as an object can make these requests. */
+    @Test
+    void neverReturnsTheLoginCookieInAnError() throws IOException {
+        rootPage();
+        String token = String.join("", browser.cookies().values()).split("=", 2)[1];
+        String tokenBytes = HexFormat.ofDelimiter(" ").formatHex(token.getBytes(StandardCharsets.UTF_8));
+        String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replaceAll("[-:]", "");
+        String target = "/console/x?X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential=" + ROOT_KEY + "%2F"
+                + now.substring(0, 8) + "%2Fus-east-1%2Fs3%2Faws4_request&X-Amz-Date=" + now
+                + "&X-Amz-Expires=600&X-Amz-SignedHeaders=cookie%3Bhost&X-Amz-Signature=0";
+
+        assertThat(browser.page(flare.objects(), "").get(target).text())
+                .contains("SignatureDoesNotMatch")
+                .doesNotContain(token, tokenBytes);
+        Map<String, String> bearer = Map.of("Authorization", "Bearer " + token);
+        for (String path : new String[] {target, target.replace("/x", "/s3/none/x"), "/admin/none", "/admin/%zz"}) {
+            Answer error = page.send("GET", path, bearer, "");
+            assertThat(error.status()).as(path).isGreaterThanOrEqualTo(400);
+            assertThat(error.text()).as(path).doesNotContain(token, tokenBytes);
+        }
     }
 
     @Test

@@ -67,7 +67,7 @@ class VerifierTest {
         assertThat(refusal.fault()).isEqualTo(SignatureFault.NO_SIGNATURE);
         assertThat(refusal.details())
                 .containsEntry("ArgumentName", "Authorization")
-                .containsEntry("ArgumentValue", value.split(" ", 2)[0]);
+                .containsEntry("ArgumentValue", value.contains(" ") ? value.split(" ", 2)[0] : "REDACTED");
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package flare.s3.sign;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.SecretFields;
 import flare.s3.route.HeaderList;
 import java.time.Instant;
 import java.util.HashMap;
@@ -97,7 +98,9 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
             if (condition instanceof Condition.LengthRange range) {
                 length = length.and(range);
             } else if (!holds(condition, fields)) {
-                throw denied("the form does not meet the policy's condition " + condition);
+                String field = fieldOf(condition);
+                throw denied("the form does not meet the policy's condition "
+                        + (SecretFields.isSecret(field) ? "on " + field : condition));
             }
         }
         for (String name : fields.keySet()) {

@@ -1,0 +1,47 @@
+package flare.sigv4;
+
+import flare.model.PercentCode;
+import flare.model.SecretFields;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Removes secrets from a request before an error response repeats it.
+ *
+ * <p>A script can list any header as signed, including those that it cannot read itself: cookies, and tokens that a proxy adds. Their
+ * names are not known in advance, so only the values of known harmless headers are kept.
+ */
+final class Redaction {
+
+    private static final Set<String> HARMLESS_NAMES =
+            Set.of("host", "date", "range", "expect", "expires", "cache-control", "transfer-encoding", "user-agent");
+    private static final List<String> HARMLESS_PREFIXES = List.of("x-amz-", "amz-sdk-", "content-", "accept", "if-");
+
+    private Redaction() {}
+
+    static WireRequest apply(WireRequest request) {
+        Map<String, List<String>> headers = new HashMap<>(request.headers());
+        headers.replaceAll((name, values) -> isHarmless(name) ? values : List.of(SecretFields.REDACTED));
+        String query = Arrays.stream(request.rawQuery().split("&", -1))
+                .map(Redaction::redactParameter)
+                .collect(Collectors.joining("&"));
+        return new WireRequest(request.method(), request.rawPath(), query, headers, request.hostBucket());
+    }
+
+    private static boolean isHarmless(String header) {
+        return !SecretFields.isSecret(header)
+                && (HARMLESS_NAMES.contains(header)
+                        || HARMLESS_PREFIXES.stream().anyMatch(header::startsWith));
+    }
+
+    private static String redactParameter(String parameter) {
+        int equals = parameter.indexOf('=');
+        return equals >= 0 && SecretFields.isSecret(PercentCode.readQuery(parameter.substring(0, equals)))
+                ? parameter.substring(0, equals + 1) + SecretFields.REDACTED
+                : parameter;
+    }
+}
