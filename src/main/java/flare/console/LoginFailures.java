@@ -35,6 +35,7 @@ final class LoginFailures {
     /**
      * Counts an attempt before its outcome is known, so that many at once are as many. Empty: it may be made.
      *
+     * @param accessKey must be well-formed: its maximum length bounds this table in bytes
      * @return how long to wait for the next one
      */
     synchronized Optional<Duration> attempt(String accessKey, Origin origin) {

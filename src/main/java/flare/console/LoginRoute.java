@@ -56,6 +56,10 @@ final class LoginRoute {
         if (accessKey == null || secretKey == null) {
             throw new RefusedException(400, "a login is {\"accessKey\": …, \"secretKey\": …}");
         }
+        // Checked first, because the table of failures keeps the key in memory.
+        if (!Logins.isAccessKey(accessKey)) {
+            throw wrongCredentials();
+        }
         Optional<Duration> wait = failures.attempt(accessKey, request.origin());
         if (wait.isPresent()) {
             long seconds = wait.get().toSeconds() + 1;
@@ -67,7 +71,7 @@ final class LoginRoute {
                 .begin(accessKey, secretKey)
                 .thenApply(login -> {
                     if (login.isEmpty()) {
-                        throw new RefusedException(401, "the access key or the secret key is wrong");
+                        throw wrongCredentials();
                     }
                     failures.succeeded(accessKey, request.origin());
                     return HttpResponse.create()
@@ -77,6 +81,10 @@ final class LoginRoute {
                                     request.origin().secure()));
                 })
                 .exceptionallyCompose(failure -> CompletableFuture.failedStage(disabled(failure)));
+    }
+
+    private static RefusedException wrongCredentials() {
+        return new RefusedException(401, "the access key or the secret key is wrong");
     }
 
     private static Throwable disabled(Throwable failure) {

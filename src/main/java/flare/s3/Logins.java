@@ -55,6 +55,11 @@ public final class Logins {
         this.clock = clock;
     }
 
+    /** Returns true if the text has the form of an access key, which also bounds its length. */
+    public static boolean isAccessKey(String text) {
+        return AccessKeyId.isValid(text);
+    }
+
     /** Empty for a wrong key pair. Fails with UNKNOWN_ACCESS_KEY for one that is right and disabled. */
     public CompletionStage<Optional<Login>> begin(String accessKey, String secretKey) {
         AccessKeyId id;

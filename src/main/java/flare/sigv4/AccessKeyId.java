@@ -12,7 +12,7 @@ public record AccessKeyId(String text) {
         }
     }
 
-    static boolean isValid(String text) {
+    public static boolean isValid(String text) {
         return !text.isEmpty()
                 && text.length() <= MAX_LENGTH
                 && text.chars()

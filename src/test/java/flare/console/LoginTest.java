@@ -151,6 +151,18 @@ class LoginTest {
         assertThat(page.login(ROOT_KEY, ROOT_SECRET).status()).isEqualTo(204);
     }
 
+    /** A counted attempt would stay in memory with its key, and would lead to status 429. */
+    @Test
+    void doesNotCountAttemptsWithAMalformedAccessKey() throws IOException {
+        for (String key : new String[] {"k".repeat(65_000) + "€", "k".repeat(129), "€"}) {
+            for (int i = 0; i <= LoginFailures.FREE; i++) {
+                Answer refused = page.login(key, "another secret");
+                assertThat(refused.status()).isEqualTo(401);
+                assertThat(refused.error()).isEqualTo("the access key or the secret key is wrong");
+            }
+        }
+    }
+
     @Test
     void refusesWhatIsNoLogin() throws IOException {
         assertThat(page.send("POST", "/console/login", JSON, "{").status()).isEqualTo(400);
