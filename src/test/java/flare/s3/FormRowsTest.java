@@ -145,7 +145,7 @@ class FormRowsTest {
                 "",
                 "--edge--\r\n",
                 "--edge\r\nContent-Disposition: form-data; name=\"key\"\r\n\r\nprecious\r\n--edge--\r\n",
-                "--edge\r\nContent-Disposition: form-data; name=\"file\"\r\n\r\nevil",
+                "--edge\r\nContent-Disposition: form-data; name=\"file\"\r\nevil",
                 "key=precious&file=evil")) {
             RawClient.Response response = port.port.ask(RawClient.head(
                             "POST /object",

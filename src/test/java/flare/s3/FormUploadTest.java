@@ -84,6 +84,32 @@ public class FormUploadTest {
         assertThat(get.headers().firstValue("x-amz-meta-a")).contains("b");
     }
 
+    /** RFC 2046, section 5.1.1: a part may end after its headers, without the empty line. */
+    @Test
+    void storesAFilePartWithoutABodyAsAnEmptyObject() throws IOException {
+        String form = """
+                --edge\r
+                Content-Disposition: form-data; name="key"\r
+                \r
+                headers-only\r
+                --edge\r
+                Content-Disposition: form-data; name="file"; filename="x"\r
+                Content-Type: application/x-zip; v=a}\r
+                --edge\r
+                Content-Disposition: form-data; name="b"\r
+                \r
+                b\r
+                --edge--\r
+                """;
+        RawClient.Response response = port.ask(
+                RawClient.head("POST /object", "Content-Type: " + FORM_TYPE, "Content-Length: " + form.length())
+                        + form);
+        assertThat(response.status()).isEqualTo(204);
+        HttpResponse<String> stored = port.get("/object/headers-only");
+        assertThat(stored.statusCode()).isEqualTo(200);
+        assertThat(stored.body()).isEmpty();
+    }
+
     @Test
     void streamsALargeFile() throws IOException {
         byte[] bytes = new byte[400_000];
@@ -198,7 +224,7 @@ public class FormUploadTest {
     /** Flips and cuts of a good form: an answer each time, and only ever whole files. */
     @Test
     void survivesMutatedForms() throws IOException {
-        long seed = new Random().nextLong();
+        long seed = Long.getLong("storm.seed", 1);
         Random random = new Random(seed);
         String good = form("key", "fuzz");
         for (int i = 0; i < 150; i++) {

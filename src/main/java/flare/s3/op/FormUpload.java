@@ -2,8 +2,12 @@ package flare.s3.op;
 
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.s3.op.FormParser.Event;
 import flare.s3.wire.RequestContent;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,9 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentType;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.Multipart;
-import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
+import org.apache.pekko.http.scaladsl.model.MediaType;
 import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Materializer;
@@ -23,6 +25,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import scala.Option;
 
 /**
  * A {@code multipart/form-data} upload: fields, then one part named {@code file} whose bytes stream through. What follows
@@ -45,10 +48,8 @@ record FormUpload(
     private static final Attributes PATIENT = ActorAttributes.streamSubscriptionTimeout(
             Duration.ofMinutes(2), StreamSubscriptionTimeoutTerminationMode.cancel());
 
-    /** What a form consists of, in the order received; then, fields collected, what its consumer sees. */
+    /** The file's start, with the fields before it, and then the file's bytes. */
     private sealed interface Piece {
-        record Field(String name, String value) implements Piece {}
-
         record FileBegins(String filename, Optional<String> contentType, Map<String, String> fields) implements Piece {}
 
         record FileBytes(ByteString bytes) implements Piece {}
@@ -77,24 +78,23 @@ record FormUpload(
 
     /** The same of a body that is known to be a form. */
     static CompletionStage<FormUpload> parse(ContentType type, Source<ByteString, ?> body, Materializer materializer) {
-        return Unmarshaller.entityToMultipartFormData()
-                .unmarshal(HttpEntities.createChunked(type, body), materializer)
-                .exceptionally(failure -> {
-                    throw malformed(
-                            "the form's boundary can't be used: "
-                                    + FlareException.unwrap(failure).getMessage(),
-                            failure);
-                })
-                .thenCompose(form -> opened(form).addAttributes(PATIENT).runWith(Sink.head(), materializer));
-    }
-
-    private static Source<FormUpload, ?> opened(Multipart.FormData form) {
-        return form.getParts()
-                .flatMapConcat(FormUpload::pieces)
-                .statefulMapConcat(() -> new Fields()::collect)
+        String boundary = boundary(type);
+        return body.map(Optional::of)
+                .concat(Source.single(Optional.<ByteString>empty()))
+                .statefulMapConcat(() -> new Parts(boundary)::read)
                 .prefixAndTail(1)
                 .map(split -> of(split.first(), split.second()))
-                .mapError(RuntimeException.class, FormUpload::asRefusal);
+                .mapError(RuntimeException.class, FormUpload::asRefusal)
+                .addAttributes(PATIENT)
+                .runWith(Sink.head(), materializer);
+    }
+
+    private static String boundary(ContentType type) {
+        Option<String> boundary = ((MediaType) type.mediaType()).params().get("boundary");
+        if (boundary.isEmpty() || boundary.get().isEmpty()) {
+            throw malformed("the form's Content-Type has no boundary parameter", null);
+        }
+        return boundary.get();
     }
 
     private static FormUpload of(List<Piece> prefix, Source<Piece, NotUsed> rest) {
@@ -113,44 +113,66 @@ record FormUpload(
         throw malformed("the form has more than one part named '" + FILE + "'", null);
     }
 
-    private static Source<Piece, ?> pieces(Multipart.FormData.BodyPart part) {
-        Source<ByteString, ?> bytes = part.getEntity().withoutSizeLimit().getDataBytes();
-        if (!part.getName().equals(FILE)) {
-            return bytes.limitWeighted(MAX_FIELD_BYTES, chunk -> (long) chunk.size())
-                    .fold(ByteString.emptyByteString(), ByteString::concat)
-                    .map(value -> new Piece.Field(part.getName().toLowerCase(Locale.ROOT), value.utf8String()));
-        }
-        Optional<String> type =
-                Optional.of(part.getEntity().getContentType().toString()).filter(text -> !text.equals("none/none"));
-        Piece begin = new Piece.FileBegins(part.getFilename().orElse(""), type, Map.of());
-        return Source.single(begin).concat(bytes.map(Piece.FileBytes::new));
-    }
-
-    /** Gathers the fields before the file into its beginning; drops those behind it. */
-    private static final class Fields {
-        private final Map<String, String> values = new HashMap<>();
-        private int bytes;
+    /** Collects the fields before the file, passes the file's bytes on, and drops the fields after it. */
+    private static final class Parts {
+        private final FormParser parser;
+        private final Map<String, String> fields = new HashMap<>();
+        private final ByteArrayOutputStream value = new ByteArrayOutputStream();
+        private String name = "";
+        private int fieldBytes;
         private boolean fileBegun;
 
-        Iterable<Piece> collect(Piece piece) {
-            if (piece instanceof Piece.FileBegins file) {
-                fileBegun = true;
-                return List.of(new Piece.FileBegins(file.filename(), file.contentType(), Map.copyOf(values)));
+        Parts(String boundary) {
+            this.parser = new FormParser(boundary);
+        }
+
+        /** @param chunk empty at the end of the body */
+        Iterable<Piece> read(Optional<ByteString> chunk) {
+            if (chunk.isEmpty()) {
+                parser.finish();
+                return List.of();
             }
-            if (!(piece instanceof Piece.Field field)) {
-                return List.of(piece);
+            List<Piece> pieces = new ArrayList<>();
+            for (Event event : parser.parse(chunk.get())) {
+                if (event instanceof Event.PartStart part) {
+                    name = part.name();
+                    if (name.equals(FILE)) {
+                        fileBegun = true;
+                        Optional<String> type = Optional.of(part.contentType()).filter(text -> !text.equals("none/none"));
+                        pieces.add(new Piece.FileBegins(part.filename(), type, Map.copyOf(fields)));
+                    }
+                } else if (!name.equals(FILE)) {
+                    readField(event);
+                } else if (event instanceof Event.PartBytes content) {
+                    pieces.add(new Piece.FileBytes(content.bytes()));
+                }
             }
-            if (fileBegun && field.name().equals(KEY) && !values.containsKey(KEY)) {
+            return pieces;
+        }
+
+        private void readField(Event event) {
+            if (event instanceof Event.PartBytes content) {
+                requireWithinLimits(value.size() + content.bytes().size());
+                value.writeBytes(content.bytes().toArray());
+                return;
+            }
+            String field = name.toLowerCase(Locale.ROOT);
+            if (fileBegun && field.equals(KEY) && !fields.containsKey(KEY)) {
                 throw malformed("the field '" + KEY + "' must stand before '" + FILE + "'", null);
             }
-            bytes += field.name().length() + field.value().length();
-            values.put(field.name(), field.value());
-            if (bytes > MAX_FIELD_BYTES || values.size() > MAX_FIELDS) {
+            String text = value.toString(StandardCharsets.UTF_8);
+            value.reset();
+            fields.put(field, text);
+            fieldBytes += field.length() + text.length();
+            requireWithinLimits(fieldBytes);
+        }
+
+        private void requireWithinLimits(int bytes) {
+            if (bytes > MAX_FIELD_BYTES || fields.size() > MAX_FIELDS) {
                 throw malformed(
                         "the form's fields are longer than " + MAX_FIELD_BYTES + " bytes or more than " + MAX_FIELDS,
                         null);
             }
-            return List.of();
         }
     }
 
