@@ -2,11 +2,13 @@ package flare;
 
 import flare.config.InvalidSettingException;
 import flare.config.Settings;
+import flare.config.SettingsFile;
 import flare.telemetry.BuildInfo;
 import flare.telemetry.Logging;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -50,8 +52,10 @@ final class ServerCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         try {
             long begin = System.nanoTime();
+            List<String> warnings = SettingsFile.check();
             Settings settings = Settings.load();
             Logging.configure(settings.log());
+            warnings.forEach(LOG::warn);
             Closing closing = new Closing();
             CountDownLatch stopped = new CountDownLatch(1);
             Thread stop = new Thread(() -> stop(closing, stopped, err), "shutdown");

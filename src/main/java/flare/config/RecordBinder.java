@@ -100,8 +100,11 @@ final class RecordBinder {
             String key = entry.getKey();
             RecordComponent component = known.get(key);
             if (component == null) {
-                throw new InvalidSettingException(path + "." + key + " is no setting; here are allowed: "
-                        + known.keySet().stream().sorted().collect(Collectors.joining(", ")));
+                String hint = Spelling.closest(key, known.keySet())
+                        .map(meant -> "did you mean " + meant + "?")
+                        .orElseGet(() -> "here are allowed: "
+                                + known.keySet().stream().sorted().collect(Collectors.joining(", ")));
+                throw new InvalidSettingException(path + "." + key + " is no setting; " + hint);
             }
             if (isBlock(component)) {
                 if (!(entry.getValue() instanceof ConfigObject nested)) {

@@ -31,7 +31,7 @@ public record Settings(
         WarmUpSettings warmUp,
         Config config) {
 
-    private static final String ROOT = "flare";
+    static final String ROOT = "flare";
     private static final String ENVIRONMENT = "application.conf";
 
     /** Twice what one proposal to the metadata log may take: a write given up earlier could still take effect later. */
@@ -68,13 +68,18 @@ public record Settings(
         try {
             ConfigFactory.invalidateCaches();
             return top.withFallback(ConfigFactory.defaultOverrides())
-                    .withFallback(ConfigFactory.parseResources(Settings.class.getClassLoader(), ENVIRONMENT))
+                    .withFallback(environment())
                     .withFallback(ConfigFactory.defaultApplication())
                     .withFallback(ConfigFactory.defaultReferenceUnresolved())
                     .resolve();
         } catch (ConfigException e) {
             throw new InvalidSettingException("the settings can't be read: " + e.getMessage());
         }
+    }
+
+    /** Returns the unresolved settings that environment variables give. */
+    static Config environment() {
+        return ConfigFactory.parseResources(Settings.class.getClassLoader(), ENVIRONMENT);
     }
 
     /** Throws {@link InvalidSettingException} for the first thing that is not allowed. */

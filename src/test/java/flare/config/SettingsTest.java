@@ -127,17 +127,31 @@ class SettingsTest {
                 .hasMessage(sentence);
     }
 
-    @Test
-    void refusesAMisspeltKeyAndNamesThoseOfItsBlock() {
-        assertThatThrownBy(() -> with("flare.log.levle = debug"))
+    @ParameterizedTest
+    @CsvSource({
+        "flare.copys, copies",
+        "flare.log.levle, level",
+        "flare.dataDir, data-dir",
+        "flare.s3.ROOT_ACCESS_KEY, root-access-key",
+        "flare.s3.root-secret-keyfile, root-secret-key-file",
+    })
+    void suggestsTheSettingThatAMisspeltKeyResembles(String key, String meant) {
+        assertThatThrownBy(() -> with(key + " = 3"))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessage("flare.log.levle is no setting; here are allowed: format, level");
+                .hasMessage(key + " is no setting; did you mean " + meant + "?");
+    }
+
+    @Test
+    void refusesAnUnknownKeyAndNamesThoseOfItsBlock() {
+        assertThatThrownBy(() -> with("flare.log.file = debug"))
+                .isInstanceOf(InvalidSettingException.class)
+                .hasMessage("flare.log.file is no setting; here are allowed: format, level");
     }
 
     @Test
     void refusesAnUnknownBlock() {
-        assertThatThrownBy(() -> with("flare.https.port = 8443"))
-                .hasMessageStartingWith("flare.https is no setting; here are allowed: ")
+        assertThatThrownBy(() -> with("flare.website.port = 8443"))
+                .hasMessageStartingWith("flare.website is no setting; here are allowed: ")
                 .hasMessageContaining("chunk-size")
                 .hasMessageContaining("http,");
     }
@@ -164,6 +178,14 @@ class SettingsTest {
         System.setProperty("config.file", file.toString());
 
         assertThat(Settings.load().http().port()).isEqualTo(18000);
+    }
+
+    @Test
+    void leavesOtherBlocksToTheEmbeddingApplication(@TempDir Path dir) throws IOException {
+        Path file = Files.writeString(dir.resolve("my.conf"), "admin.token = of-the-application");
+        System.setProperty("config.file", file.toString());
+
+        assertThat(Settings.load().admin().token()).isEmpty();
     }
 
     @Test

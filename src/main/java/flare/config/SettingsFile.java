@@ -1,0 +1,164 @@
+package flare.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValue;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the lines of a server's settings file that have no effect: settings outside the block {@code flare}, and settings
+ * that wrong line endings turn into a comment. An embedded Flare is not checked, because it shares its configuration with
+ * the application.
+ */
+public final class SettingsFile {
+
+    private static final String PREFIX = Settings.ROOT + ".";
+
+    /** Credentials and TLS settings: a server that ignores one of them is less protected than its operator believes. */
+    private static final Set<String> PROTECTIVE = Set.of(
+            "s3.root-access-key",
+            "s3.root-secret-key",
+            "s3.root-secret-key-file",
+            "admin.token",
+            "cluster-secret",
+            "cluster-secret-file",
+            "http.tls.certificate",
+            "http.tls.key",
+            "nodes-tls.ca",
+            "nodes-tls.certificate",
+            "nodes-tls.key");
+
+    private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{\\??([^}]+)}");
+    private static final Pattern LONE_CR = Pattern.compile("\r[ \t]*[^\\s]");
+    /** HOCON ends a comment at a line feed only. */
+    private static final Pattern SETTING_IN_COMMENT = Pattern.compile("(#|//)[^\n]*\r[ \t]*[^\\s#/]");
+
+    private SettingsFile() {}
+
+    /** Checks the file named by {@code -Dconfig.file}, if there is one. See {@link #check(Path)}. */
+    public static List<String> check() {
+        String file = System.getProperty("config.file");
+        return file == null ? List.of() : check(Path.of(file));
+    }
+
+    /**
+     * Returns a warning for each ignored setting. A file that can't be read is left for {@link Settings#load} to report.
+     *
+     * @throws InvalidSettingException if credentials or TLS settings would be ignored, or the line endings hide settings
+     */
+    static List<String> check(Path file) {
+        // A pipe can be read only once.
+        if (!Files.isRegularFile(file)) {
+            return List.of();
+        }
+        Config written;
+        try {
+            written = ConfigFactory.parseFile(file.toFile());
+        } catch (ConfigException e) {
+            refuseLineEndings(file, LONE_CR);
+            return List.of();
+        }
+        if (!file.toString().matches(".*\\.(json|properties)")) {
+            refuseLineEndings(file, SETTING_IN_COMMENT);
+        }
+        return checkPlacement(written);
+    }
+
+    private static void refuseLineEndings(Path file, Pattern symptom) {
+        String text;
+        try {
+            text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            return; // Settings.load reports it.
+        }
+        if (symptom.matcher(text).find()) {
+            throw new InvalidSettingException("Cannot read the settings in " + file
+                    + ": its lines end with a carriage return (CR) alone. Save it with LF or CRLF line endings.");
+        }
+    }
+
+    private static List<String> checkPlacement(Config written) {
+        Config reference = ConfigFactory.defaultReference();
+        Set<String> settings = leaves(reference.getObject(Settings.ROOT)).keySet();
+        ConfigObject outside = written.root();
+        // Besides flare, these are the blocks of libraries, such as pekko.
+        for (String block :
+                ConfigFactory.parseResources("reference.conf").root().keySet()) {
+            outside = outside.withoutKey(block);
+        }
+        List<String> variables = variables(written);
+        List<String> warnings = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
+        leaves(outside).forEach((path, value) -> {
+            if (variables.stream().anyMatch(variable -> (path + ".").startsWith(variable + "."))) {
+                return;
+            }
+            Optional<String> meant = meant(path, settings);
+            String message = value.origin().description() + ": " + path
+                    + " is outside the block flare { } and has no effect. "
+                    + meant.map(setting -> "Write it as " + setting + " inside that block.")
+                            .orElse("It is not a setting of Flare: correct it or remove it.");
+            (meant.filter(PROTECTIVE::contains).isPresent() ? errors : warnings).add(message);
+        });
+        if (!errors.isEmpty()) {
+            throw new InvalidSettingException(
+                    "Cannot start with misplaced credentials or TLS settings.\n  " + String.join("\n  ", errors));
+        }
+        return warnings;
+    }
+
+    /** Returns the paths that substitutions refer to. They have an effect wherever they are defined. */
+    private static List<String> variables(Config written) {
+        String text = written.root().render(ConfigRenderOptions.concise())
+                + Settings.environment().root().render(ConfigRenderOptions.concise());
+        return SUBSTITUTION.matcher(text).results().map(found -> found.group(1)).toList();
+    }
+
+    /** Returns the setting that a path stands for, also if it is misspelt, lacks its block, or is in a misspelt flare. */
+    private static Optional<String> meant(String path, Set<String> settings) {
+        int dot = path.indexOf('.');
+        boolean prefixed =
+                Spelling.closest(path.substring(0, dot + 1), Set.of(PREFIX)).isPresent();
+        String name = prefixed ? path.substring(dot + 1) : path;
+        List<String> inBlocks = settings.stream()
+                .filter(setting -> setting.endsWith("." + name))
+                .toList();
+        return Spelling.closest(name, settings)
+                .or(() -> inBlocks.size() == 1 ? Optional.of(inBlocks.get(0)) : Optional.empty());
+    }
+
+    /** Unlike {@link Config#entrySet}, includes null values and accepts unresolved substitutions. */
+    private static Map<String, ConfigValue> leaves(ConfigObject block) {
+        Map<String, ConfigValue> leaves = new TreeMap<>();
+        block.forEach((key, value) -> {
+            if (value instanceof ConfigObject nested && isListable(nested)) {
+                leaves(nested).forEach((path, leaf) -> leaves.put(key + "." + path, leaf));
+            } else {
+                leaves.put(key, value);
+            }
+        });
+        return leaves;
+    }
+
+    /** A block that is merged with a substitution has no keys until it is resolved. */
+    private static boolean isListable(ConfigObject block) {
+        try {
+            return !block.isEmpty();
+        } catch (ConfigException.NotResolved e) {
+            return false;
+        }
+    }
+}
