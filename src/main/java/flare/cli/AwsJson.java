@@ -1,54 +1,136 @@
 package flare.cli;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Set;
+import java.util.regex.Pattern;
 
-/** S3's XML from the JSON that the AWS CLI takes and prints for the same document, as people keep it in files. */
+/**
+ * Converts the AWS CLI's JSON form of a bucket setting to S3's XML. The server validates the XML. This class rejects the mistakes
+ * that XML cannot express: null, an empty string, an empty object and an empty list would all become an empty or missing element,
+ * and in a lifecycle filter that means all objects.
+ */
 final class AwsJson {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = new ObjectMapper().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+
+    private static final Pattern FIELD_NAME = Pattern.compile("[A-Za-z][A-Za-z0-9]*");
+
+    /** Elements that contain other elements. */
+    private static final Set<String> OBJECTS = Set.of(
+            "Rule",
+            "Filter",
+            "And",
+            "Tag",
+            "Expiration",
+            "NoncurrentVersionExpiration",
+            "AbortIncompleteMultipartUpload",
+            "CORSRule");
+
+    /** Lists that may be empty, as parent and element. */
+    private static final Set<String> OPTIONAL_LISTS = Set.of(
+            "And.Tag",
+            "Rule.Transition",
+            "Rule.NoncurrentVersionTransition",
+            "CORSRule.AllowedHeader",
+            "CORSRule.ExposeHeader");
+
+    /** The AWS CLI prints this response header with the rules. It only affects transitions, which Flare does not have. */
+    private static final String MINIMUM_SIZE_HEADER = "TransitionDefaultMinimumObjectSize";
+
+    private final StringBuilder out = new StringBuilder();
 
     private AwsJson() {}
 
-    /** @param root the document's element. Throws {@link IllegalArgumentException} with the place for what is no JSON. */
+    /**
+     * Throws {@link IllegalArgumentException} with the line of a syntax error, or the path of a value of the wrong type.
+     *
+     * @param root the name of the XML root element
+     */
     static String toXml(String root, String json) {
-        try {
-            JsonNode read = JSON.readTree(json);
-            if (!read.isObject()) {
+        ObjectNode document = parse(json);
+        document.remove(MINIMUM_SIZE_HEADER);
+        AwsJson converter = new AwsJson();
+        converter.writeObject(root, document, "");
+        return converter.out.toString();
+    }
+
+    /** Escapes a carriage return as well, because XML parsers turn a literal one into a line feed. */
+    static String escaped(String text) {
+        return text.replace("&", "&amp;")
+                .replace("<", "&lt;")
+                .replace(">", "&gt;")
+                .replace("\r", "&#13;");
+    }
+
+    private static ObjectNode parse(String json) {
+        try (JsonParser parser = JSON.createParser(json)) {
+            JsonNode value = JSON.readTree(parser);
+            if (!(value instanceof ObjectNode document)) {
                 throw new IllegalArgumentException("it holds no JSON object");
             }
-            StringBuilder out = new StringBuilder();
-            element(out, root, read);
-            return out.toString();
+            if (parser.nextToken() != null) {
+                throw new IllegalArgumentException(
+                        "line " + parser.currentLocation().getLineNr()
+                                + ": there is more content after the end of the JSON object");
+            }
+            return document;
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(
-                    "line " + e.getLocation().getLineNr() + ": " + e.getOriginalMessage(), e);
+            // Jackson reports no location when a limit, such as the nesting depth, is exceeded.
+            String line =
+                    e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + ": ";
+            throw new IllegalArgumentException(line + e.getOriginalMessage(), e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private static void element(StringBuilder out, String name, JsonNode value) {
+    private void writeObject(String name, JsonNode object, String path) {
         out.append('<').append(name).append('>');
-        if (value.isObject()) {
-            value.properties().forEach(field -> {
-                if (field.getValue().isArray()) {
-                    field.getValue().forEach(each -> element(out, singular(field.getKey()), each));
-                } else {
-                    element(out, field.getKey(), field.getValue());
-                }
-            });
-        } else {
-            out.append(escaped(value.asText()));
-        }
+        object.properties()
+                .forEach(field -> writeField(
+                        name, field.getKey(), field.getValue(), (path.isEmpty() ? "" : path + ".") + field.getKey()));
         out.append("</").append(name).append('>');
     }
 
-    /** A list is named in the plural, and its elements in XML are not. */
-    private static String singular(String name) {
-        return name.endsWith("s") ? name.substring(0, name.length() - 1) : name;
+    private void writeField(String parent, String field, JsonNode value, String path) {
+        if (!FIELD_NAME.matcher(field).matches()) {
+            throw new IllegalArgumentException(path + " is not a known field");
+        }
+        if (!value.isArray()) {
+            writeValue(field, value, path);
+            return;
+        }
+        // A JSON list has a plural name; XML repeats the element with its singular name.
+        String element = field.endsWith("s") ? field.substring(0, field.length() - 1) : field;
+        if (value.isEmpty() && !OPTIONAL_LISTS.contains(parent + "." + element)) {
+            throw new IllegalArgumentException(path + " must not be an empty list");
+        }
+        for (int i = 0; i < value.size(); i++) {
+            writeValue(element, value.get(i), path + "[" + i + "]");
+        }
     }
 
-    static String escaped(String text) {
-        return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
+    private void writeValue(String name, JsonNode value, String path) {
+        if (value.isNull()) {
+            throw new IllegalArgumentException(path + " is null: give it a value or remove it");
+        }
+        if (value.isObject() && (OBJECTS.contains(name) || !value.isEmpty())) {
+            writeObject(name, value, path);
+        } else if (OBJECTS.contains(name)) {
+            throw new IllegalArgumentException(path + " must be an object, but is " + value);
+        } else if (value.isTextual() || value.isIntegralNumber() || value.isBoolean()) {
+            out.append('<').append(name).append('>');
+            out.append(escaped(value.asText()));
+            out.append("</").append(name).append('>');
+        } else {
+            throw new IllegalArgumentException(
+                    path + " must be a string, a whole number, true or false, but is " + value);
+        }
     }
 }

@@ -175,6 +175,32 @@ class LifecycleConfigTest {
         refused(put(rule("bad", filter, actions)), 400, code);
     }
 
+    /** Read leniently, each of these would be a filter for more objects than its author meant. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "<Filter>logs/</Filter> | Filter",
+                "<Filter><![CDATA[logs/]]></Filter> | Filter",
+                "<Filter>logs/<Prefix/></Filter> | Filter",
+                "<Filter><Prefix/>logs/</Filter> | Filter",
+                "<Filter Prefix='logs/'/> | Filter",
+                "<Filter><Prefix value='logs/'/></Filter> | Prefix",
+                "<Filter><Prefix><Value>logs/</Value></Prefix></Filter> | Prefix",
+                "<Prefix><Value>logs/</Value></Prefix> | Prefix",
+                "<Filter><And>logs/<ObjectSizeLessThan>5</ObjectSizeLessThan></And></Filter> | And",
+                "<Filter><Tag><Key>k</Key><Value><Text>v</Text></Value></Tag></Filter> | Value",
+                "<Filter/>logs/ | Rule"
+            })
+    void rejectsFiltersOfTheWrongShapeAndKeepsTheOldRules(String filter, String element) throws IOException {
+        String old = rule("old", "<Filter><Prefix>tmp/</Prefix></Filter>", DAYS);
+        assertThat(put(old).statusCode()).isEqualTo(200);
+        HttpResponse<String> response = put(rule("logs", filter, DAYS));
+        refused(response, 400, "MalformedXML");
+        assertThat(response.body()).contains("element " + element + " ");
+        assertThat(port.get("/object?lifecycle").body()).contains(old);
+    }
+
     @Test
     void refusesTwoOfOneIdLongIdsUnknownStatesAndTransitions() throws IOException {
         refused(put(rule("a", ALL, DAYS) + rule("a", ALL, DAYS)), 400, "InvalidArgument");

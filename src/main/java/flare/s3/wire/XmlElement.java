@@ -9,19 +9,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import javax.xml.namespace.QName;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
 /**
- * One element of a document that a client sent: elements or text, attributes dropped but for {@code type}. Namespaces are
- * not told apart, as S3 doesn't. No DTD, no entity beyond the five, bounded in depth and elements; the caller bounds bytes.
+ * An element of an XML document from a client. As in S3, namespaces are ignored. DTDs and custom entities are rejected, and depth
+ * and element count are limited; the caller limits the size in bytes.
  *
- * @param type the attribute {@code xsi:type}, by which grantees differ
- * @param text of an element without children, as it stands
+ * <p>An element holds either text or child elements. Reading it as the other kind throws MALFORMED_XML, because content that was
+ * silently dropped could widen a rule: {@code <Filter>logs/</Filter>} must not be read as a filter for all objects.
  */
-public record XmlElement(String name, Optional<String> type, String text, List<XmlElement> children) {
+public final class XmlElement {
 
     /** A named limit of 32 levels and 12,000 elements: DeleteObjects of 1,000 keys needs some 4,000. */
     public static final int MAX_DEPTH = 32;
@@ -30,8 +31,19 @@ public record XmlElement(String name, Optional<String> type, String text, List<X
 
     private static final XMLInputFactory FACTORY = factory();
 
-    public XmlElement {
-        children = List.copyOf(children);
+    private static final int MAX_QUOTED_CHARACTERS = 40;
+
+    private final String name;
+    private final String text;
+    private final List<XmlElement> children;
+
+    private XmlElement(String name, String text, List<XmlElement> children) {
+        this.name = name;
+        this.text = children.isEmpty() ? text : "";
+        this.children = List.copyOf(children);
+        if (!children.isEmpty()) {
+            requireNoText(name, text);
+        }
     }
 
     private static XMLInputFactory factory() {
@@ -71,6 +83,31 @@ public record XmlElement(String name, Optional<String> type, String text, List<X
         }
     }
 
+    public String name() {
+        return name;
+    }
+
+    /** Returns true if the element holds child elements instead of text. */
+    public boolean hasChildren() {
+        return !children.isEmpty();
+    }
+
+    /** Returns the text, including surrounding white space. Throws MALFORMED_XML if the element has children. */
+    public String text() {
+        if (hasChildren()) {
+            throw malformed(
+                    "the element " + name + " must contain text, but contains the element " + children.get(0).name,
+                    null);
+        }
+        return text;
+    }
+
+    /** Returns the child elements. Throws MALFORMED_XML if the element has text other than white space. */
+    public List<XmlElement> children() {
+        requireNoText(name, text);
+        return children;
+    }
+
     /** The one child of this name. Throws MALFORMED_XML if there are several. */
     public Optional<XmlElement> child(String childName) {
         List<XmlElement> found = all(childName);
@@ -87,13 +124,13 @@ public record XmlElement(String name, Optional<String> type, String text, List<X
     }
 
     public List<XmlElement> all(String childName) {
-        return children.stream().filter(child -> child.name.equals(childName)).toList();
+        return children().stream().filter(child -> child.name.equals(childName)).toList();
     }
 
     /** Throws MALFORMED_XML if a child is none of these. */
     public XmlElement knowing(String... names) {
         List<String> known = List.of(names);
-        for (XmlElement child : children) {
+        for (XmlElement child : children()) {
             if (!known.contains(child.name)) {
                 throw malformed("element " + child.name + " in " + name + " is not known", null);
             }
@@ -103,6 +140,20 @@ public record XmlElement(String name, Optional<String> type, String text, List<X
 
     public static FlareException malformed(String message, @org.jspecify.annotations.Nullable Throwable cause) {
         return new FlareException(Fault.MALFORMED_XML, message, cause);
+    }
+
+    /** No-break spaces count as white space: examples that are copied from web pages are often indented with them. */
+    private static void requireNoText(String name, String text) {
+        if (!text.chars().allMatch(c -> Character.isWhitespace(c) || Character.isSpaceChar(c))) {
+            String quoted = text.strip()
+                    .codePoints()
+                    .limit(MAX_QUOTED_CHARACTERS)
+                    .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                    .toString();
+            throw malformed(
+                    "the element " + name + " must contain only elements, but contains the text '" + quoted + "'",
+                    null);
+        }
     }
 
     private static void requireUtf8(byte[] document) {
@@ -155,20 +206,35 @@ public record XmlElement(String name, Optional<String> type, String text, List<X
                         "the document has more than " + maxElements + " elements or " + MAX_DEPTH + " levels", null);
             }
             String name = reader.getLocalName();
-            Optional<String> type =
-                    Optional.ofNullable(reader.getAttributeValue("http://www.w3.org/2001/XMLSchema-instance", "type"));
+            rejectAttributes(name);
             StringBuilder text = new StringBuilder();
             List<XmlElement> children = new ArrayList<>();
             while (true) {
                 switch (reader.next()) {
                     case XMLStreamConstants.START_ELEMENT -> children.add(element(depth + 1));
                     case XMLStreamConstants.END_ELEMENT -> {
-                        return new XmlElement(name, type, children.isEmpty() ? text.toString() : "", children);
+                        return new XmlElement(name, text.toString(), children);
                     }
                     case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA, XMLStreamConstants.SPACE ->
                         text.append(reader.getText());
                     case XMLStreamConstants.COMMENT, XMLStreamConstants.PROCESSING_INSTRUCTION -> {}
                     default -> throw malformed("an entity that XML does not define, in " + name, null);
+                }
+            }
+        }
+
+        /**
+         * S3 has no data in attributes. Attributes with a namespace, such as {@code xsi:type}, only describe the schema, and some
+         * clients write a grantee's type without its namespace.
+         */
+        private void rejectAttributes(String name) {
+            for (int i = 0; i < reader.getAttributeCount(); i++) {
+                QName attribute = reader.getAttributeName(i);
+                if (attribute.getNamespaceURI().isEmpty() && !name.equals("Grantee")) {
+                    throw malformed(
+                            "the element " + name + " must not have the attribute " + attribute.getLocalPart()
+                                    + ": write values as elements",
+                            null);
                 }
             }
         }

@@ -76,7 +76,13 @@ public final class S3Targets {
     }
 
     private static int depth(XmlElement element) {
-        return 1 + element.children().stream().mapToInt(S3Targets::depth).max().orElse(0);
+        return element.hasChildren()
+                ? 1
+                        + element.children().stream()
+                                .mapToInt(S3Targets::depth)
+                                .max()
+                                .orElse(0)
+                : 1;
     }
 
     private static Target tagging() {
