@@ -17,8 +17,10 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,8 +59,8 @@ final class GoldenServer {
     private static final String NEWER = text("newer", 200);
     private static final String PUBLIC = text("public", 5_000);
 
-    /** What no start reads: RocksDB's library, unpacked at each, and its own log, which names the machine. */
-    private static final Pattern LEFT_OUT = Pattern.compile("meta/native.*|.*/LOG(\\.old\\..*)?");
+    /** Files that a start doesn't need: RocksDB's library, its log (which names the machine), and the random reserve file of packs. */
+    private static final Pattern LEFT_OUT = Pattern.compile("meta/native.*|.*/LOG(\\.old\\..*)?|.*/packs/spare");
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final URI objects;
@@ -81,7 +83,9 @@ final class GoldenServer {
                 .set("flare.raft.segment-size", "1MiB")
                 .set("flare.raft.snapshot-entries", SNAPSHOT_ENTRIES)) {
             server.start().awaitReady();
-            new GoldenServer(server.object("/")).write(server.admin("/"));
+            GoldenServer golden = new GoldenServer(server.object("/"));
+            golden.write(server.admin("/"));
+            golden.writeLevel4(server.admin("/"));
             server.kill();
         }
         pack(directory, archive);
@@ -115,6 +119,50 @@ final class GoldenServer {
         order(admin, "/admin/users/anna", "{\"accessKey\": \"ANNA\", \"secretKey\": \"" + ANNAS_SECRET + "\"}");
         order(admin, "/admin/users/anna/policies/readonly", "");
         assertWhole();
+    }
+
+    /** Adds the features of levels 3 and 4: a lock, a quota, encryption and lifecycle rules. Small chunks are in packs. */
+    private void writeLevel4(URI admin) throws Exception {
+        put(
+                "/versioned?object-lock",
+                "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>"
+                        + "</ObjectLockConfiguration>");
+        put(
+                "/versioned/key?retention&versionId=" + oldestVersion(),
+                "<Retention><Mode>COMPLIANCE</Mode><RetainUntilDate>2999-01-01T00:00:00Z</RetainUntilDate></Retention>");
+        put(
+                "/open?lifecycle",
+                "<LifecycleConfiguration><Rule><ID>a-century</ID><Status>Enabled</Status><Filter/>"
+                        + "<Expiration><Days>36500</Days></Expiration></Rule></LifecycleConfiguration>");
+        put(
+                "/open?encryption",
+                "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault>"
+                        + "<SSEAlgorithm>AES256</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule>"
+                        + "</ServerSideEncryptionConfiguration>");
+        put("/open/encrypted", ONE_CHUNK);
+        Admin.post(admin, "/admin/buckets/quota?bucket=object&max-objects=4");
+        assertLevel4Whole();
+    }
+
+    /** Checks the data and settings of {@link #writeLevel4}. */
+    void assertLevel4Whole() throws Exception {
+        HttpResponse<String> encrypted = answer(Optional.of(ANNA), "GET", "/open/encrypted", "");
+        assertThat(encrypted.body()).isEqualTo(ONE_CHUNK);
+        assertThat(encrypted.headers().firstValue("x-amz-server-side-encryption"))
+                .hasValue("AES256");
+        assertThat(encrypted.headers().firstValue("x-amz-expiration").orElseThrow())
+                .contains("a-century");
+        String locked = "versionId=" + oldestVersion();
+        assertThat(send(ROOT, "GET", "/versioned/key?retention&" + locked, "")).contains("COMPLIANCE", "2999-01-01");
+        assertThat(answer(Optional.of(ROOT), "DELETE", "/versioned/key?" + locked, "")
+                        .statusCode())
+                .isEqualTo(403);
+        assertThat(answer(Optional.of(ROOT), "PUT", "/object/fifth", "fifth").body())
+                .contains("QuotaExceeded");
+    }
+
+    private String oldestVersion() throws Exception {
+        return all("VersionId", read("/versioned?versions")).get(2);
     }
 
     /** Everything is there as it was written, for the user who was made then, and for everybody what a bucket's policy gives. */
@@ -167,8 +215,10 @@ final class GoldenServer {
         WireRequest signed = signer.map(by -> by.presign(request, Instant.now(), Duration.ofMinutes(5)))
                 .orElse(request);
         String query = signed.rawQuery().isEmpty() ? "" : "?" + signed.rawQuery();
+        byte[] md5 = MessageDigest.getInstance("MD5").digest(body.getBytes(StandardCharsets.UTF_8));
         return http.send(
                 HttpRequest.newBuilder(objects.resolve(signed.rawPath() + query))
+                        .header("Content-MD5", Base64.getEncoder().encodeToString(md5))
                         .method(method, BodyPublishers.ofString(body))
                         .build(),
                 BodyHandlers.ofString());

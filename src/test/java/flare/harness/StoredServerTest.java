@@ -1,15 +1,20 @@
 package flare.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import flare.Flare;
 import flare.config.Settings;
+import flare.metadata.FeatureLevel;
+import java.io.IOException;
 import java.io.InputStream;
+import java.net.http.HttpRequest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What released versions left on people's disks (E8). */
 class StoredServerTest {
@@ -18,27 +23,49 @@ class StoredServerTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = "0.1.0")
-    void serversThatReleasedVersionsLeftAreWholeAndGoOn(String version) throws Exception {
+    @CsvSource({"0.1.0, 1", "level-4, 4"})
+    void serversThatReleasedVersionsLeftAreWholeAndGoOn(String version, int level) throws Exception {
         String archive = "server-" + version + ".zip";
         try (InputStream stored = StoredServerTest.class.getResourceAsStream(archive)) {
             GoldenServer.unpack(Objects.requireNonNull(stored, archive), directory);
         }
         try (Flare flare = start()) {
-            GoldenServer server = new GoldenServer(flare.objects());
-            server.assertWhole();
-            server.put("/open/later", "later");
+            assertWhole(flare, level);
+            new GoldenServer(flare.objects()).put("/open/later", "later");
+            assertThat(featureLevel(flare))
+                    .as("the old version can still be started")
+                    .isEqualTo(level);
+            // Refused until the session of the killed older process has expired.
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> Admin.post(flare.admin(), "/admin/settings?feature-level=" + FeatureLevel.SUPPORTED)
+                            != null);
         }
         try (Flare again = start()) {
-            GoldenServer server = new GoldenServer(again.objects());
-            assertThat(server.read("/open/later")).isEqualTo("later");
-            server.assertWhole();
+            assertThat(featureLevel(again)).isEqualTo(FeatureLevel.SUPPORTED);
+            assertThat(new GoldenServer(again.objects()).read("/open/later")).isEqualTo("later");
+            assertWhole(again, level);
         }
+    }
+
+    private static void assertWhole(Flare flare, int writtenAtLevel) throws Exception {
+        GoldenServer server = new GoldenServer(flare.objects());
+        server.assertWhole();
+        if (writtenAtLevel >= 4) {
+            server.assertLevel4Whole();
+        }
+    }
+
+    private static int featureLevel(Flare flare) throws IOException {
+        return Admin.send(HttpRequest.newBuilder(flare.admin().resolve("/admin/settings")))
+                .path("featureLevel")
+                .asInt();
     }
 
     private Flare start() {
         return Flare.start(Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0
+                flare.session { renew-every = 500ms, expire-after = 3s }
                 flare.cluster-secret = "%s", flare.s3 { root-access-key = root, root-secret-key = "%s" }
                 """.formatted(directory, Topology.SECRET, GoldenServer.ROOT_SECRET)));
     }

@@ -63,8 +63,8 @@ class WarmUpTest {
             server.awaitReady();
 
             String log = server.log();
-            assertThat(log).containsPattern(ENDED).doesNotContain("WARN", "ERROR");
-            assertThat(log.lines().filter(line -> line.contains("feature level 4 now")))
+            assertThat(log).containsPattern(ENDED).doesNotContain("WARN", "ERROR", "feature level");
+            assertThat(log.lines().filter(line -> line.contains("session 1 is open")))
                     .hasSize(1);
             assertThat(scratch).doesNotExist();
             assertThat(get(server.admin("/metrics"))).doesNotContain("PutObject", "warm-up");

@@ -42,7 +42,10 @@ public final class UpgradeWorker implements RepairWorker {
     private long done;
     private String note = "";
 
-    /** @param voters peer ids of the Raft group's */
+    /**
+     * @param voters peer ids of the Raft group's voters
+     * @param finishAfter zero for a new cluster, which has no upgrade to wait for or to log
+     */
     public UpgradeWorker(
             Ask ask, Supplier<Set<String>> voters, Duration interval, Duration finishAfter, LongSupplier nanoTime) {
         this.ask = ask;
@@ -118,8 +121,11 @@ public final class UpgradeWorker implements RepairWorker {
     private boolean raise(int next) {
         try {
             ask.submit(new Command.RaiseFeatureLevel(next));
-            LOG.info(
-                    "The cluster is of feature level {} now: versions that do not know it no longer start in it", next);
+            if (!finishAfter.isZero()) {
+                LOG.info(
+                        "Raised the cluster's feature level to {}. Versions that don't support it can no longer start.",
+                        next);
+            }
             done++;
             return true;
         } catch (FlareException e) {

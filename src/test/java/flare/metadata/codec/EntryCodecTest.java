@@ -159,8 +159,10 @@ final class EntryCodecTest {
                 Entry.newBuilder().setLevel(FeatureLevel.SUPPORTED + 1).build().toByteArray();
         assertThatThrownBy(() -> EntryCodec.decode(newer))
                 .isInstanceOf(IOException.class)
-                .hasMessage("a log entry is of feature level 5, this version of Flare reads up to 4: start a newer"
-                        + " version on this node");
+                .hasMessage(
+                        "a log entry is of feature level %d, this version of Flare reads up to %d: start a newer"
+                                + " version on this node",
+                        FeatureLevel.SUPPORTED + 1, FeatureLevel.SUPPORTED);
     }
 
     @Test
