@@ -156,6 +156,9 @@ final class Examination {
 
     /** Disks of this process are looked at themselves. */
     private static String disk(DataNode.NodeHealth health, boolean local) {
+        if (!health.packsReady()) {
+            return NodeAnswer.PACKS_NOT_READY;
+        }
         boolean isFilling =
                 !local && health.disk() == DataNode.DiskState.OK && health.freeBytes() < 2 * health.reserveBytes();
         return isFilling ? NodeAnswer.FILLING : health.disk().name().toLowerCase(Locale.ROOT);

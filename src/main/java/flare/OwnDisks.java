@@ -31,11 +31,21 @@ final class OwnDisks {
 
     /** Why a disk can't serve, a sentence each; never fails. A full one serves: it is read and freed. */
     CompletionStage<List<String>> obstacles() {
-        CompletionStage<List<String>> all = CompletableFuture.completedStage(List.of());
+        CompletionStage<List<String>> all = CompletableFuture.completedStage(packsNotReady());
         for (Disk disk : disks) {
             all = all.thenCombine(disk.obstacle(), (before, more) -> appended(before, more.stream()));
         }
         return all;
+    }
+
+    /** Returns one sentence for each data node that cannot read its packs now. */
+    List<String> packsNotReady() {
+        return disks.stream()
+                .filter(disk -> disk.node.store().isWaitingForPacks())
+                .map(disk ->
+                        "data node " + disk.node.uuid() + " cannot read small chunks until its pack index is loaded;"
+                                + " if this lasts, see the server's log")
+                .toList();
     }
 
     /** Never fails. */

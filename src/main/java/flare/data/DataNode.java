@@ -119,6 +119,7 @@ public interface DataNode {
      * @param reserveBytes of the free ones, no new copy may take; -1 from a node that does not tell
      * @param trashBytes of deleted copies that are still there, -1 from a node that does not tell
      * @param volume what its space is on: nodes that name the same one share it; empty where that is not known
+     * @param packsReady false while the pack index is being rebuilt or cannot be opened; not meaningful on a failed disk
      */
     record NodeHealth(
             UUID uuid,
@@ -132,7 +133,39 @@ public interface DataNode {
             long setAside,
             long reserveBytes,
             long trashBytes,
-            String volume) {}
+            String volume,
+            boolean packsReady) {
+
+        /** The health of a node whose packs are ready, or that has none. */
+        public NodeHealth(
+                UUID uuid,
+                Optional<UUID> clusterId,
+                long incarnation,
+                UUID process,
+                long totalBytes,
+                long freeBytes,
+                DiskState disk,
+                long clockMillis,
+                long setAside,
+                long reserveBytes,
+                long trashBytes,
+                String volume) {
+            this(
+                    uuid,
+                    clusterId,
+                    incarnation,
+                    process,
+                    totalBytes,
+                    freeBytes,
+                    disk,
+                    clockMillis,
+                    setAside,
+                    reserveBytes,
+                    trashBytes,
+                    volume,
+                    true);
+        }
+    }
 
     enum DiskState {
         OK,

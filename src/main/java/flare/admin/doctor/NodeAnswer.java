@@ -10,13 +10,16 @@ import java.util.function.Supplier;
  * What a data node says when it is asked.
  *
  * @param clockMillis its clock
- * @param disk ok, filling, full or failed
+ * @param disk ok, filling, full, failed, or {@link #PACKS_NOT_READY}
  * @param setAside corrupt copies it keeps for an operator to look at
  */
 public record NodeAnswer(long clockMillis, String disk, long setAside) {
 
     /** Has less free than twice its reserve. */
     public static final String FILLING = "filling";
+
+    /** The pack index is being rebuilt or cannot be opened. */
+    public static final String PACKS_NOT_READY = "has unreadable packs";
 
     /**
      * A data node of the node map.

@@ -198,6 +198,12 @@ public final class NodesCheck implements Check {
         return switch (answer.disk()) {
             case "failed" -> Finding.fail(NAME, subject, state, wayOutOfAFailedDisk(node.info()));
             case "full" -> Finding.fail(NAME, subject, state, "add a node, or delete and run 'flare reclaim'");
+            case NodeAnswer.PACKS_NOT_READY ->
+                Finding.fail(
+                        NAME,
+                        subject,
+                        state,
+                        "wait until the node has loaded its pack index; if this lasts, see the node's log");
             default -> used(node, subject, state, answer.disk().equals(NodeAnswer.FILLING));
         };
     }

@@ -29,6 +29,26 @@ public interface IndexRows extends AutoCloseable {
     @Override
     void close();
 
+    /** A failure of the index, as opposed to a failure of a pack file. */
+    final class FailedException extends IOException {
+
+        private final boolean corrupt;
+
+        FailedException(String message, boolean corrupt, @Nullable Throwable cause) {
+            super(message, cause);
+            this.corrupt = corrupt;
+        }
+
+        static FailedException corrupt(String message) {
+            return new FailedException(message, true, null);
+        }
+
+        /** Returns true if the stored rows are wrong, so that reopening them cannot help. */
+        boolean isCorrupt() {
+            return corrupt;
+        }
+    }
+
     interface Visitor {
         /** False: that was enough. */
         boolean row(byte[] key, byte[] value);

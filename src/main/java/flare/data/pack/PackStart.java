@@ -59,12 +59,13 @@ final class PackStart {
 
     private static PackIndex once(LatchedDisk disk, PackFolder folder, IndexRows.Source rows, BooleanSupplier isOver)
             throws IOException {
-        PackIndex index = new PackIndex(rows.open());
+        IndexRows opened = rows.open();
         try {
+            PackIndex index = new PackIndex(opened);
             new PackStart(disk, folder, index, isOver).run();
             return index;
         } catch (IOException | RuntimeException | Error e) {
-            index.close();
+            opened.close();
             throw e;
         }
     }

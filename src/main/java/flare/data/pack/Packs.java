@@ -6,6 +6,7 @@ import flare.data.DataNodeException.Kind;
 import flare.data.disk.DiskThreads;
 import flare.data.disk.LatchedDisk;
 import flare.model.ChunkId;
+import flare.model.FlareException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -66,8 +67,7 @@ public final class Packs implements AutoCloseable {
     /** Bytes since compaction looked last: it keeps up with them. */
     private final AtomicLong justEnded = new AtomicLong();
 
-    private volatile @Nullable PackSet set;
-    private volatile String notReady = "the packs are being read";
+    private final PackLifecycle lifecycle;
 
     private Packs(Home home, LatchedDisk disk, Claims claims, DiskThreads threads, Store store) throws IOException {
         this.disk = disk;
@@ -80,6 +80,7 @@ public final class Packs implements AutoCloseable {
         this.open = new OpenPacks(disk, folder);
         this.own = new DiskThreads("packs", 1);
         this.spare = new Spare(disk, home.directory, home.limits.bytes() / PACKS_OF_A_SPARE);
+        this.lifecycle = new PackLifecycle(disk, home, this::openSet, own);
     }
 
     /**
@@ -145,7 +146,7 @@ public final class Packs implements AutoCloseable {
 
     /** Whether it takes chunks now. Those that come meanwhile are to be kept elsewhere. */
     public boolean isReady() {
-        return set != null;
+        return lifecycle.current() != null;
     }
 
     public Optional<Standing> find(ChunkId chunk) {
@@ -243,9 +244,9 @@ public final class Packs implements AutoCloseable {
     }
 
     private CompletionStage<Void> append(PackRecord record, ByteBuffer body, Optional<Standing> ended) {
-        PackSet now = set;
+        PackSet now = lifecycle.current();
         if (now == null) {
-            return CompletableFuture.failedStage(busy());
+            return CompletableFuture.failedStage(lifecycle.busy());
         }
         return now.writer
                 .append(record, body)
@@ -263,7 +264,7 @@ public final class Packs implements AutoCloseable {
 
     /** Taken by copies that count no more, until compaction frees it. */
     public long endedBytes() {
-        PackSet now = set;
+        PackSet now = lifecycle.current();
         return now == null
                 ? 0
                 : now.index.packs().values().stream()
@@ -281,88 +282,41 @@ public final class Packs implements AutoCloseable {
     }
 
     private <T> T asking(Question<T> question) {
-        PackSet now = set;
+        PackSet now = lifecycle.current();
         if (now == null) {
-            throw busy();
+            throw lifecycle.busy();
         }
         try {
             return question.ask(now.index);
         } catch (IOException e) {
-            restart(now, e, false);
-            throw busy();
+            lifecycle.failed(now, e);
+            throw lifecycle.busy();
         }
     }
 
-    private DataNodeException busy() {
-        return new DataNodeException(Kind.BUSY, notReady);
-    }
-
-    /** The index says what the packs do not: it is made anew from them. */
+    /** The index contradicts the packs, so it is rebuilt from them. */
     private DataNodeException isWrong(Standing standing, String why) {
-        PackSet now = set;
+        PackSet now = lifecycle.current();
         if (now != null) {
-            restart(
+            lifecycle.failed(
                     now,
-                    new IOException(
-                            "the index has chunk " + standing.chunk + " in pack " + standing.place + ", but " + why),
-                    true);
+                    IndexRows.FailedException.corrupt(
+                            "the index has chunk " + standing.chunk + " in pack " + standing.place + ", but " + why));
         }
-        return busy();
-    }
-
-    /** Closes the index, and reads the packs again as at a start. */
-    private void restart(PackSet failed, IOException why, boolean anew) {
-        synchronized (this) {
-            if (set != failed) {
-                return;
-            }
-            set = null;
-            notReady = "the packs are being read again: " + why.getMessage();
-        }
-        LOG.warn("the packs of {} are read again: {}", folder, why.getMessage());
-        try {
-            own.execute(() -> {
-                finish(failed);
-                if (anew) {
-                    discardIndex();
-                }
-                start();
-            });
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the store is closing", e);
-        }
-    }
-
-    private void discardIndex() {
-        try {
-            rows.discard();
-        } catch (IOException e) {
-            LOG.warn("the index of {} is not discarded: {}", folder, e.getMessage());
-        }
+        return lifecycle.busy();
     }
 
     /** On the packs' own thread. What fails is tried again with the next compaction. */
     private void start() {
-        if (set != null || closing.getCount() == 0) {
-            return;
-        }
-        try {
-            begin();
-        } catch (IOException | DataNodeException e) {
-            notReady = "the packs can't be read: " + e.getMessage();
-            LOG.warn("the packs of {} can't be read: {}", folder, e.getMessage());
-            // A full disk may be all that is wrong.
-            if (spare.give()) {
-                start();
-            }
+        // A full disk may be all that is wrong.
+        if (!lifecycle.start() && spare.give()) {
+            lifecycle.start();
         }
     }
 
-    private void begin() throws IOException {
-        PackIndex index = PackStart.open(disk, folder, rows, () -> closing.getCount() == 0);
-        PackSet[] made = new PackSet[1];
-        Consumer<IOException> indexFailed = e -> restart(made[0], e, false);
-        made[0] = new PackSet(
+    private PackSet openSet(Consumer<IOException> indexFailed) throws IOException {
+        PackIndex index = PackStart.open(disk, folder, rows, lifecycle::isClosing);
+        return new PackSet(
                 index,
                 open,
                 new PackWriter(
@@ -373,16 +327,6 @@ public final class Packs implements AutoCloseable {
                         new PackWriter.Threads(threads, threads::behindLaneOrNow),
                         indexFailed),
                 new PackWriter(disk, folder, index, limits, new PackWriter.Threads(threads, threads), indexFailed));
-        set = made[0];
-    }
-
-    private void finish(PackSet done) {
-        DataNodeException why = new DataNodeException(Kind.BUSY, notReady);
-        done.writer.end(why).toCompletableFuture().join();
-        done.mover.end(why).toCompletableFuture().join();
-        done.writer.finish();
-        done.mover.finish();
-        done.index.close();
     }
 
     /** Frees what is ended, in the background; completes when nothing is worth it any more. */
@@ -413,7 +357,7 @@ public final class Packs implements AutoCloseable {
     /** Frees all that is worth it, as fast as the disk can, also in the packs that are being written. */
     public CompletionStage<Void> compactAll() {
         hurried = true;
-        PackSet now = set;
+        PackSet now = lifecycle.current();
         CompletionStage<Void> closed = now == null || endedBytes() == 0
                 ? CompletableFuture.completedStage(null)
                 : now.writer.closePack().thenCompose(done -> now.mover.closePack());
@@ -423,7 +367,7 @@ public final class Packs implements AutoCloseable {
     }
 
     private void free() {
-        PackSet now = set;
+        PackSet now = lifecycle.current();
         if (now == null || disk.failure().isPresent()) {
             return;
         }
@@ -434,6 +378,9 @@ public final class Packs implements AutoCloseable {
             }
         } catch (IOException | DataNodeException | CompletionException e) {
             LOG.info("compaction of {} ends early: {}", folder, e.getMessage());
+            if (FlareException.unwrap(e) instanceof IndexRows.FailedException failure) {
+                lifecycle.failed(now, failure);
+            }
         }
     }
 
@@ -463,7 +410,9 @@ public final class Packs implements AutoCloseable {
 
         @Override
         public boolean isOver() {
-            return closing.getCount() == 0 || set != of || disk.failure().isPresent();
+            return closing.getCount() == 0
+                    || lifecycle.current() != of
+                    || disk.failure().isPresent();
         }
 
         @Override
@@ -475,14 +424,10 @@ public final class Packs implements AutoCloseable {
     /** After all who use it. */
     @Override
     public void close() {
-        notReady = "the store is closing";
+        lifecycle.beginClosing();
         closing.countDown();
         own.close();
-        PackSet last = set;
-        set = null;
-        if (last != null) {
-            finish(last);
-        }
+        lifecycle.close();
         open.close();
     }
 }

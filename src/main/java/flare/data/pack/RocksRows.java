@@ -26,6 +26,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Status;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -84,7 +85,12 @@ public final class RocksRows implements IndexRows {
         options.setTablePropertiesCollectorFactory(
                 List.of(own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                         DELETES_WINDOW, DELETES_TRIGGER, DELETES_SHARE))));
-        db = RocksDB.open(options, directory.toString());
+        try {
+            db = RocksDB.open(options, directory.toString());
+        } catch (RocksDBException e) {
+            owned.forEach(AbstractNativeReference::close);
+            throw e;
+        }
     }
 
     private <T extends AbstractNativeReference> T own(T reference) {
@@ -125,7 +131,8 @@ public final class RocksRows implements IndexRows {
     }
 
     private static IOException failure(String what, RocksDBException e) {
-        return new IOException("the index of the packs failed to " + what + ": " + e.getMessage(), e);
+        boolean corrupt = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
+        return new FailedException("the index of the packs failed to " + what + ": " + e.getMessage(), corrupt, e);
     }
 
     private interface Use<T> {

@@ -69,6 +69,9 @@ public interface ChunkStore extends AutoCloseable {
      */
     long setAside();
 
+    /** Returns true while the pack index is being rebuilt or cannot be opened. A failed disk waits for nothing. */
+    boolean isWaitingForPacks();
+
     /** What the trash folder holds. */
     TrashUsage trash();
 

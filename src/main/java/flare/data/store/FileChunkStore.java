@@ -326,8 +326,15 @@ public final class FileChunkStore implements ChunkStore {
                     space.reserveBytes(),
                     trash.usage().bytes()
                             + copies.packs().map(Packs::endedBytes).orElse(0L),
-                    volume);
+                    volume,
+                    !isWaitingForPacks());
         });
+    }
+
+    @Override
+    public boolean isWaitingForPacks() {
+        return disk.failure().isEmpty()
+                && copies.packs().filter(packs -> !packs.isReady()).isPresent();
     }
 
     /** A disk that failed is not asked for its space: it may fail at that, too, and the answer is to name the failure. */

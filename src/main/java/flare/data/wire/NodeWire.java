@@ -101,6 +101,7 @@ final class NodeWire {
                 .put("reserveBytes", health.reserveBytes())
                 .put("trashBytes", health.trashBytes())
                 .put("volume", health.volume())
+                .put("packsReady", health.packsReady())
                 .toString();
     }
 
@@ -127,7 +128,8 @@ final class NodeWire {
                 json.path("setAside").asLong(),
                 json.path("reserveBytes").asLong(-1),
                 json.path("trashBytes").asLong(-1),
-                json.path("volume").asText(""));
+                json.path("volume").asText(""),
+                json.path("packsReady").asBoolean(true));
     }
 
     static String syncs(SyncTimes times) {

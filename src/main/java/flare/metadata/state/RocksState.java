@@ -72,7 +72,7 @@ public final class RocksState implements ReplicatedState {
         } catch (UncheckedIOException e) {
             store.close();
             throw e.getCause();
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException | Error e) {
             store.close();
             throw e;
         }

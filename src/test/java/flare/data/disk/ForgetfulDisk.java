@@ -39,6 +39,7 @@ public final class ForgetfulDisk implements Disk {
     private long changesLeft = Long.MAX_VALUE;
     private long changes;
     private boolean syncFails;
+    private boolean copyOnWrite;
     private @Nullable IOException createFault;
     private int life;
 
@@ -52,6 +53,16 @@ public final class ForgetfulDisk implements Disk {
 
     public synchronized void setCapacity(long bytes) {
         capacity = bytes;
+    }
+
+    /** From now on, overwriting bytes needs free space for the new ones, as on btrfs and ZFS. */
+    public synchronized void useCopyOnWrite() {
+        copyOnWrite = true;
+    }
+
+    /** Shrinks the disk until only this many bytes are free, as if another program had filled it. */
+    public synchronized void leaveFree(long bytes) {
+        capacity = root.bytes() + bytes;
     }
 
     /** Whether asking for the space left fails, as on a disk that fails at everything. */
@@ -324,6 +335,9 @@ public final class ForgetfulDisk implements Disk {
             synchronized (ForgetfulDisk.this) {
                 refuseAfterCrash();
                 change();
+                if (copyOnWrite && root.bytes() + Math.max(BLOCK_BYTES, bytes.remaining()) > capacity) {
+                    throw new IOException("No space left on device");
+                }
                 byte[] replacing = new byte[bytes.remaining()];
                 bytes.get(replacing);
                 node.writeOver(replacing, (int) position);

@@ -20,6 +20,7 @@ public final class ForgetfulRows implements IndexRows.Source {
     private final List<SortedMap<byte[], byte @Nullable []>> unflushed = new ArrayList<>();
     private double lostRows;
     private boolean failing;
+    private int discards;
 
     public ForgetfulRows(Random random) {
         this.random = random;
@@ -51,8 +52,13 @@ public final class ForgetfulRows implements IndexRows.Source {
 
     @Override
     public synchronized void discard() {
+        discards++;
         flushed.clear();
         unflushed.clear();
+    }
+
+    synchronized int discards() {
+        return discards;
     }
 
     private static void apply(SortedMap<byte[], byte @Nullable []> batch, SortedMap<byte[], byte[]> rows) {

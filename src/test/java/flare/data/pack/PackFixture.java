@@ -21,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
 /** Packs on a forgetful disk, without the store around them. */
@@ -34,17 +35,25 @@ final class PackFixture implements AutoCloseable {
 
     final ForgetfulDisk disk;
     final ForgetfulRows rows;
+    private final IndexRows.Source index;
     private final PackLimits limits;
     private final Claims claims = new Claims();
     private int life;
     LatchedDisk latched;
     private DiskThreads threads;
     Packs packs;
+    volatile boolean tight = true;
     final List<ChunkId> setAside = new ArrayList<>();
 
     PackFixture(long seed, PackLimits limits) {
+        this(seed, limits, rows -> rows);
+    }
+
+    /** @param index chooses the index, given the fake one */
+    PackFixture(long seed, PackLimits limits, UnaryOperator<IndexRows.Source> index) {
         this.disk = new ForgetfulDisk(new Random(seed));
         this.rows = new ForgetfulRows(new Random(seed));
+        this.index = index.apply(rows);
         this.limits = limits;
         try {
             for (Path directory : List.of(ROOT, PACKS, TRASH)) {
@@ -65,7 +74,7 @@ final class PackFixture implements AutoCloseable {
         threads = new DiskThreads("packs-test", 2);
         try {
             packs = Packs.open(
-                    new Packs.Home(PACKS, CLUSTER, SALT, (long) life << 32, limits, rows),
+                    new Packs.Home(PACKS, CLUSTER, SALT, (long) life << 32, limits, index),
                     latched,
                     claims,
                     threads,
@@ -98,7 +107,7 @@ final class PackFixture implements AutoCloseable {
 
         @Override
         public boolean isTight() {
-            return true;
+            return tight;
         }
 
         @Override

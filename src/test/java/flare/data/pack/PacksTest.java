@@ -162,6 +162,27 @@ class PacksTest {
         assertThat(packs.get(chunk(2))).isPresent();
     }
 
+    /** RocksDB reports a bad sector as an I/O error, which comes back after the index is reopened. */
+    @Test
+    void discardsAnIndexThatFailsTwiceUnlessTheDiskIsFull() {
+        packs.put(chunk(1), bytes(1, 5_000));
+        failIndex();
+        assertThat(packs.rows.discards()).isZero();
+        packs.disk.leaveFree(100_000);
+        failIndex();
+        assertThat(packs.rows.discards()).isZero();
+        packs.disk.leaveFree(1 << 30);
+        failIndex();
+        assertThat(packs.rows.discards()).isEqualTo(1);
+        assertThat(packs.get(chunk(1))).isPresent();
+    }
+
+    private void failIndex() {
+        packs.rows.fail();
+        assertKind(Kind.BUSY, () -> packs.get(chunk(1)));
+        Awaitility.await().until(packs.packs::isReady);
+    }
+
     @Test
     void noNumberIsUsedTwiceThoughTheNewestPackVanishes() throws Exception {
         packs.put(chunk(1), bytes(1, 100));

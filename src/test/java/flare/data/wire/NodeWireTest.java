@@ -29,7 +29,8 @@ class NodeWireTest {
             9,
             10,
             11,
-            "v");
+            "v",
+            false);
 
     @Test
     void readsWhatItWroteAndPassesOverANewerNodesFields() {
@@ -42,6 +43,7 @@ class NodeWireTest {
         assertThat(older.reserveBytes()).isEqualTo(-1);
         assertThat(older.trashBytes()).isEqualTo(-1);
         assertThat(older.volume()).isEmpty();
+        assertThat(older.packsReady()).isTrue();
         List<ChunkId> chunks = List.of(new ChunkId(new BlobId(1, 2), 3), new ChunkId(new BlobId(4, 5), 0));
         assertThat(NodeWire.inventory(NodeWire.inventory(chunks))).isEqualTo(chunks);
         assertThat(NodeWire.inventory("{\"chunks\":[]}")).isEmpty();

@@ -1,0 +1,154 @@
+package flare.data.pack;
+
+import flare.data.DataNodeException;
+import flare.data.DataNodeException.Kind;
+import flare.data.disk.LatchedDisk;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens the packs of a data directory, and reopens them after the index has failed. A corrupt index is deleted and rebuilt from
+ * the packs. A failed index is always closed before the next one is opened, because RocksDB locks its directory.
+ */
+final class PackLifecycle {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PackLifecycle.class);
+
+    private final LatchedDisk disk;
+    private final Packs.Home home;
+    private final Opener opener;
+    private final Executor background;
+
+    private volatile @Nullable PackSet current;
+    private volatile String notReady = "the packs are being read";
+    private volatile boolean closing;
+
+    /** The set whose index has failed and is still open. Guarded by this object. */
+    private @Nullable Failure failure;
+    /** True if the index on disk has failed since it was last rebuilt here. Used by the background thread only. */
+    private boolean failedBefore;
+
+    interface Opener {
+        /** @param indexFailed notified when a writer cannot update the index */
+        PackSet open(Consumer<IOException> indexFailed) throws IOException;
+    }
+
+    private record Failure(PackSet set, boolean isCorrupt) {}
+
+    /** @param background a single thread, which also makes all calls of {@link #start} */
+    PackLifecycle(LatchedDisk disk, Packs.Home home, Opener opener, Executor background) {
+        this.disk = disk;
+        this.home = home;
+        this.opener = opener;
+        this.background = background;
+    }
+
+    /** Returns null while the packs are not ready. */
+    @Nullable
+    PackSet current() {
+        return current;
+    }
+
+    DataNodeException busy() {
+        return new DataNodeException(Kind.BUSY, notReady);
+    }
+
+    /** Opens the packs unless they are open. Returns false if that failed; the next call tries again. */
+    boolean start() {
+        if (current != null || closing) {
+            return true;
+        }
+        try {
+            Failure last = takeFailure();
+            if (last != null) {
+                close(last.set);
+                discardIndexIfBad(last);
+            }
+            PackSet[] opened = new PackSet[1];
+            opened[0] = opener.open(cause -> failed(opened[0], cause));
+            current = opened[0];
+            return true;
+        } catch (IOException | DataNodeException e) {
+            notReady = "the packs can't be read: " + e.getMessage();
+            LOG.warn("Cannot read the packs in {}: {}", home.directory(), e.getMessage());
+            return false;
+        }
+    }
+
+    /**
+     * RocksDB reports a bad sector as an I/O error and not as corruption, so a second failure of any kind discards the index too.
+     * A full disk is the exception: it explains the failures, and the rebuilt index might not fit.
+     */
+    private void discardIndexIfBad(Failure last) throws IOException {
+        boolean discard = last.isCorrupt
+                || (failedBefore && disk.usableBytes() >= home.limits().bytes());
+        failedBefore = !discard;
+        if (discard) {
+            LOG.warn("Rebuilding the index from the packs in {}", home.directory());
+            home.rows().discard();
+        }
+    }
+
+    /** Takes the set out of service, and reopens the packs in the background. Ignores a set that is no longer current. */
+    void failed(PackSet set, IOException cause) {
+        synchronized (this) {
+            if (current != set) {
+                return;
+            }
+            failure = new Failure(set, cause instanceof IndexRows.FailedException index && index.isCorrupt());
+            notReady = "the packs are being read again: " + cause.getMessage();
+            current = null;
+        }
+        LOG.warn("Reopening the packs in {}: {}", home.directory(), cause.getMessage());
+        try {
+            background.execute(this::start);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("The store is closing", e);
+        }
+    }
+
+    private synchronized @Nullable Failure takeFailure() {
+        Failure last = failure;
+        failure = null;
+        return last;
+    }
+
+    /** Prevents further starts. */
+    void beginClosing() {
+        notReady = "the store is closing";
+        closing = true;
+    }
+
+    boolean isClosing() {
+        return closing;
+    }
+
+    /** Call this after the background thread has stopped. */
+    void close() {
+        PackSet last;
+        synchronized (this) {
+            last = failure == null ? current : failure.set;
+            current = null;
+            failure = null;
+        }
+        if (last != null) {
+            close(last);
+        }
+    }
+
+    private void close(PackSet set) {
+        try {
+            set.writer.end(busy()).toCompletableFuture().join();
+            set.mover.end(busy()).toCompletableFuture().join();
+            set.writer.finish();
+            set.mover.finish();
+        } finally {
+            set.index.close();
+        }
+    }
+}
