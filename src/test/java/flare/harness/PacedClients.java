@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 
 /**
  * Clients that ask at a set pace, each on a connection it keeps, nine reads to a write. How long an answer took counts from
@@ -26,12 +27,14 @@ final class PacedClients extends Load {
 
     /** How long answers took, and those that were not 200. */
     static final class Times {
-        private final ConcurrentLinkedQueue<Long> nanos = new ConcurrentLinkedQueue<>();
+        private record Sample(long dueNanos, long tookNanos) {}
+
+        private final ConcurrentLinkedQueue<Sample> samples = new ConcurrentLinkedQueue<>();
         private final Map<String, Integer> failures = Collections.synchronizedMap(new TreeMap<>());
 
-        private void add(int status, long took) {
+        private void add(int status, long dueNanos) {
             if (status == 200) {
-                nanos.add(took);
+                samples.add(new Sample(dueNanos, System.nanoTime() - dueNanos));
             } else {
                 failures.merge("status " + status, 1, Integer::sum);
             }
@@ -42,17 +45,31 @@ final class PacedClients extends Load {
         }
 
         int count() {
-            return nanos.size();
+            return samples.size();
         }
 
         double millis(double quantile) {
-            long[] sorted = nanos.stream().mapToLong(Long::longValue).toArray();
+            long[] sorted = samples.stream().mapToLong(Sample::tookNanos).toArray();
             Arrays.sort(sorted);
             return sorted.length == 0 ? Double.NaN : sorted[(int) (quantile * (sorted.length - 1))] / 1e6;
         }
 
+        Times dueBefore(long nanos) {
+            return only(sample -> sample.dueNanos() - nanos < 0);
+        }
+
+        Times dueFrom(long nanos) {
+            return only(sample -> sample.dueNanos() - nanos >= 0);
+        }
+
+        private Times only(Predicate<Sample> wanted) {
+            Times part = new Times();
+            samples.stream().filter(wanted).forEach(part.samples::add);
+            return part;
+        }
+
         void addAll(Times others) {
-            nanos.addAll(others.nanos);
+            samples.addAll(others.samples);
             others.failures.forEach((failure, count) -> failures.merge(failure, count, Integer::sum));
         }
 
@@ -93,7 +110,7 @@ final class PacedClients extends Load {
                     int status = write
                             ? connection.ask("PUT", "/object/" + key + "-" + number, written)
                             : connection.ask("GET", "/object/" + key, new byte[0]);
-                    (write ? writes : reads).add(status, System.nanoTime() - due);
+                    (write ? writes : reads).add(status, due);
                     due += periodNanos;
                 }
             } catch (IOException e) {

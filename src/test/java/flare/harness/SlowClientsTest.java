@@ -27,6 +27,9 @@ class SlowClientsTest {
     private static final Duration PERIOD = Duration.ofMillis(50);
     private static final Duration TURN = Duration.ofSeconds(1);
     private static final long CALM_MILLIS = 8_000;
+    /** The time in which the server accepts the slow clients and fills their socket buffers. Reported separately. */
+    private static final long ARRIVAL_MILLIS = 10_000;
+
     private static final int HEAP_MIB = 512;
     /** Five eighths of the heap at most are for downloads, and each holds four pieces of 256 KiB. */
     private static final int MOST_READERS = HEAP_MIB / 8 * 5 * 1024 / 1056;
@@ -93,7 +96,9 @@ class SlowClientsTest {
 
     private Seen attack(String what, Crowd.Manner manner) throws Exception {
         try (ServerProcess server = new ServerProcess("slow", directory.resolve("data")).jvm("-Xmx" + HEAP_MIB + "m")) {
-            server.start().awaitReady();
+            // With the default rate, the readers that remain once memory is free again would have ten minutes of
+            // credit.
+            server.set("flare.session.min-read-rate", "32KiB").start().awaitReady();
             ObjectClient client = new ObjectClient(() -> server.object("/"));
             assertThat(client.put("others", new byte[64 * 1024])).isEqualTo(200);
             assertThat(client.put("large", new byte[64 * MIB])).isEqualTo(200);
@@ -101,6 +106,7 @@ class SlowClientsTest {
             PacedClients before = othersFor(server, CALM_MILLIS);
             int descriptors = server.descriptors();
             PacedClients during = others(server);
+            long arrivedNanos = System.nanoTime() + ARRIVAL_MILLIS * 1_000_000;
             Seen seen;
             try (Crowd crowd = new Crowd(server.object("/"), SLOW, manner)) {
                 try (during) {
@@ -114,7 +120,8 @@ class SlowClientsTest {
                 Results.of("F2 others beside slow " + what)
                         .with("reads before", before.reads())
                         .with("writes before", before.writes())
-                        .with("reads meanwhile", during.reads())
+                        .with("reads in the first 10 s", during.reads().dueBefore(arrivedNanos))
+                        .with("reads afterwards", during.reads().dueFrom(arrivedNanos))
                         .with("writes meanwhile", during.writes())
                         .with("descriptors before", descriptors)
                         .with("descriptors after", server.descriptors())

@@ -45,7 +45,7 @@ import scala.jdk.javaapi.DurationConverters;
  * layers are put together here:
  *
  * <pre>
- *   handler ◄─► Http.serverLayer ◄─► idle timeout ◄─► RequestGuard ◄─► (TlsStage) ◄─► kill switch ◄─► socket
+ *   handler ◄─► Http.serverLayer ◄─► IdleTimeout ◄─► RequestGuard ◄─► (TlsStage) ◄─► kill switch ◄─► socket
  * </pre>
  *
  * What a port's correctness rests on is set here, whatever the configuration says: the raw request target is kept (keys
@@ -64,6 +64,12 @@ public final class HttpServer {
     /** Longest request target: a key of 1,024 bytes takes three times that in percent-encoding, and a query follows. */
     private static final int MAX_TARGET_LENGTH = 8 * 1024;
 
+    /**
+     * The write timeout as a multiple of the idle timeout. A slow client's progress shows only in bursts, because it empties its
+     * own buffers before it accepts more.
+     */
+    private static final int IDLE_TIMEOUTS_PER_WRITE_TIMEOUT = 4;
+
     private static final Duration DRAIN_POLL = Duration.ofMillis(20);
 
     private final ActorSystem<?> system;
@@ -80,8 +86,8 @@ public final class HttpServer {
      * Bounds of one port.
      *
      * @param maxConnections past it a connection's first request is refused
-     * @param idleTimeout a connection that moves no byte in either direction for this long is closed, a request under way
-     *     or not
+     * @param idleTimeout a connection that moves no byte in either direction for this long is closed, even during a
+     *     request; a client that has response bytes to read gets several times as long
      * @param silence so long a connection may take to its first byte
      * @param heap that the connections take from; where it has too little left, a first request is refused too
      */
@@ -134,7 +140,7 @@ public final class HttpServer {
             ServerSettings settings,
             BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> http,
             Optional<? extends PortTls> tls,
-            Duration silence,
+            Limits limits,
             Patience patience,
             OpenConnections open,
             Admission admission,
@@ -172,13 +178,9 @@ public final class HttpServer {
         ServerSettings settings = settings(listening.choices(), listening.limits());
         Port port = new Port(
                 settings,
-                Http.get(system)
-                        .serverLayer(settings)
-                        .atop(withoutTls())
-                        .atop(BidiFlow.<ByteString, ByteString>bidirectionalIdleTimeout(
-                                listening.limits().idleTimeout())),
+                Http.get(system).serverLayer(settings).atop(withoutTls()),
                 listening.tls(),
-                listening.limits().silence(),
+                listening.limits(),
                 patience,
                 new OpenConnections(patience.linger()),
                 new Admission(
@@ -191,7 +193,7 @@ public final class HttpServer {
         Listener.Rules rules = new Listener.Rules(
                 settings.getBacklog(),
                 port.admission()::accepts,
-                listening.limits().idleTimeout(),
+                listening.limits().idleTimeout().multipliedBy(IDLE_TIMEOUTS_PER_WRITE_TIMEOUT),
                 settings.getSocketOptions());
         try {
             Listener listener =
@@ -274,31 +276,31 @@ public final class HttpServer {
                                                 : response;
                                     });
                         }));
-        return layers(port, guard, connection, opened, secure)
+        IdleTimeout idle = new IdleTimeout(port.limits().idleTimeout(), connection, turns::isSending);
+        return port.http()
+                .atop(BidiFlow.fromGraph(idle).atop(layers(port, guard, connection, opened, secure)))
                 .join(connection.flow().watchTermination(Keep.right()), Keep.right())
                 .join(answers);
     }
 
-    private static BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> layers(
+    private static BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> layers(
             Port port,
             RequestGuard guard,
             OpenSocket connection,
             OpenConnections.Connection opened,
             AtomicBoolean secure) {
-        Flow<ByteString, ByteString, NotUsed> inbound =
-                Flow.of(ByteString.class).via(port.cut().flow()).initialTimeout(port.silence());
+        Flow<ByteString, ByteString, NotUsed> inbound = Flow.of(ByteString.class)
+                .via(port.cut().flow())
+                .initialTimeout(port.limits().silence());
         // Both ways: a client that has ended its side is cut where it is written to, one that was answered where it is
         // read.
         Flow<ByteString, ByteString, NotUsed> outbound =
                 opened.outbound().via(port.cut().flow());
-        return port.http()
-                .atop(
-                        port.tls().isPresent()
-                                ? guarded(guard)
-                                        .atop(BidiFlow.fromGraph(
-                                                tls(port.tls().get(), port, connection.remoteAddress(), secure)))
-                                        .atop(BidiFlow.fromFlows(outbound, inbound))
-                                : BidiFlow.fromFlows(outbound, inbound.via(guard)));
+        return port.tls().isPresent()
+                ? guarded(guard)
+                        .atop(BidiFlow.fromGraph(tls(port.tls().get(), port, connection.remoteAddress(), secure)))
+                        .atop(BidiFlow.fromFlows(outbound, inbound))
+                : BidiFlow.fromFlows(outbound, inbound.via(guard));
     }
 
     private static TlsStage tls(PortTls tls, Port port, InetSocketAddress from, AtomicBoolean secure) {

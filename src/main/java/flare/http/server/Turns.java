@@ -40,6 +40,11 @@ final class Turns {
         });
     }
 
+    /** Returns true from the start of a streamed response until its last byte was passed on, and after the last response. */
+    boolean isSending() {
+        return !over.toCompletableFuture().isDone();
+    }
+
     private static boolean isLast(HttpRequest request, HttpResponse response) {
         boolean old = request.protocol().equals(HttpProtocols.HTTP_1_0);
         return has(request, "close") || has(response, "close") || (old && !has(request, "keep-alive"));

@@ -53,9 +53,9 @@ public final class Listener {
     /**
      * @param backlog connections that wait to be accepted
      * @param accepts whether another is wanted beside so many that are open
-     * @param patience with a client that takes nothing of the last bytes for it, once the stream that made them has ended
+     * @param writeTimeout a connection is reset when its client accepts none of the pending bytes for this long
      */
-    public record Rules(int backlog, IntPredicate accepts, Duration patience, Iterable<SocketOption> options) {}
+    public record Rules(int backlog, IntPredicate accepts, Duration writeTimeout, Iterable<SocketOption> options) {}
 
     private Listener(ServerSocketChannel channel, Selector selector, Rules rules, Consumer<OpenSocket> accepted)
             throws IOException {
@@ -183,7 +183,7 @@ public final class Listener {
             connection.configureBlocking(false);
             rules.options.forEach(option -> option.afterConnect(connection.socket()));
             socket = new OpenSocket(
-                    connection, connection.register(selector, 0), rules.patience, sizes.another(), this::closed);
+                    connection, connection.register(selector, 0), rules.writeTimeout, sizes.another(), this::closed);
         } catch (IOException | RuntimeException e) {
             LOG.debug("a connection to port {} ended before it was taken", port, e);
             connection.close();

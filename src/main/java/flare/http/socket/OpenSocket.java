@@ -34,13 +34,15 @@ public final class OpenSocket {
     private final SocketChannel channel;
     private final SelectionKey key;
     private final InetSocketAddress remoteAddress;
-    private final Duration patience;
+    private final Duration writeTimeout;
     private final ReadSizes.OfSocket sizes;
     private final Consumer<OpenSocket> closed;
 
     private volatile @Nullable Consumer<Event> stream;
     /** Whether the port's thread is to read next, and the stream waits for that. */
     private boolean awaited;
+
+    private volatile boolean writeBlocked;
 
     /** What a socket tells its stream. */
     sealed interface Event {}
@@ -58,12 +60,12 @@ public final class OpenSocket {
     OpenSocket(
             SocketChannel channel,
             SelectionKey key,
-            Duration patience,
+            Duration writeTimeout,
             ReadSizes.OfSocket sizes,
             Consumer<OpenSocket> closed)
             throws IOException {
         this.sizes = sizes;
-        this.patience = patience;
+        this.writeTimeout = writeTimeout;
         this.channel = channel;
         this.key = key;
         this.remoteAddress = (InetSocketAddress) channel.getRemoteAddress();
@@ -80,7 +82,7 @@ public final class OpenSocket {
      * leaves while its request is worked on.
      */
     public Flow<ByteString, ByteString, NotUsed> flow() {
-        return Flow.fromGraph(new SocketStage(this, patience)).detach();
+        return Flow.fromGraph(new SocketStage(this, writeTimeout)).detach();
     }
 
     /** @param events is told on the port's thread */
@@ -123,7 +125,13 @@ public final class OpenSocket {
                 break;
             }
         }
+        writeBlocked = !left.isEmpty();
         return left;
+    }
+
+    /** Returns true while bytes wait for the client to read what was sent before them. */
+    public boolean isWriteBlocked() {
+        return writeBlocked;
     }
 
     /** On the port's thread. */
@@ -228,7 +236,7 @@ public final class OpenSocket {
     }
 
     /** What was written is still sent. */
-    void close() {
+    public void close() {
         try {
             channel.close();
         } catch (IOException e) {

@@ -27,20 +27,24 @@ import org.apache.pekko.util.ByteString;
  * </pre>
  *
  * Each way ends by itself, and the socket is closed when both have. A failure of either, or of the socket, resets the connection.
+ *
+ * <p>A blocked write is also retried on a timer. Linux reports a full socket as writable only when a third of its send buffer is
+ * free, which takes a slow client many minutes. It accepts bytes as soon as any space is free, and that shows the client's progress.
  */
 final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
-    private static final String LAST_BYTES = "last bytes";
+    private static final String RETRY_WRITE = "retry write";
+    private static final int RETRIES_PER_TIMEOUT = 60;
 
     private final Inlet<ByteString> in = Inlet.create("SocketStage.in");
     private final Outlet<ByteString> out = Outlet.create("SocketStage.out");
     private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
     private final OpenSocket socket;
-    private final Duration patience;
+    private final Duration writeTimeout;
 
-    /** @param patience for room for the last bytes: the stages before this one, and their limits, have ended by then */
-    SocketStage(OpenSocket socket, Duration patience) {
-        this.patience = patience;
+    /** @param writeTimeout the connection is reset when the client accepts none of the pending bytes for this long */
+    SocketStage(OpenSocket socket, Duration writeTimeout) {
+        this.writeTimeout = writeTimeout;
         this.socket = socket;
     }
 
@@ -61,6 +65,9 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         /** Whether the socket was asked for what comes next, and has not answered. */
         private boolean asked;
 
+        /** When the pending bytes arrived, or the socket last accepted some of them. */
+        private long lastProgressNanos;
+
         private boolean clientEnded;
         private boolean closed;
 
@@ -70,6 +77,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
                 @Override
                 public void onPush() {
                     unwritten = grab(in);
+                    lastProgressNanos = System.nanoTime();
                     write();
                 }
 
@@ -77,8 +85,6 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
                 public void onUpstreamFinish() {
                     if (unwritten.isEmpty()) {
                         write();
-                    } else {
-                        scheduleOnce(LAST_BYTES, patience);
                     }
                 }
             });
@@ -120,7 +126,10 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             } else if (event instanceof OpenSocket.Broke broke) {
                 broke(broke.cause());
             } else if (event == Signal.WRITABLE) {
-                write();
+                // A retry may have written the bytes in the meantime.
+                if (!unwritten.isEmpty()) {
+                    write();
+                }
             } else {
                 clientEnded = true;
                 complete(out);
@@ -144,13 +153,17 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
         private void write() {
             try {
+                int pending = unwritten.size();
                 unwritten = socket.write(unwritten);
-                if (!isClosed(in)) {
-                    if (unwritten.isEmpty()) {
-                        pull(in);
+                if (!unwritten.isEmpty() && unwritten.size() < pending) {
+                    lastProgressNanos = System.nanoTime();
+                }
+                if (!unwritten.isEmpty()) {
+                    if (!isTimerActive(RETRY_WRITE)) {
+                        scheduleOnce(RETRY_WRITE, writeTimeout.dividedBy(RETRIES_PER_TIMEOUT));
                     }
-                } else if (!unwritten.isEmpty()) {
-                    scheduleOnce(LAST_BYTES, patience);
+                } else if (!isClosed(in)) {
+                    pull(in);
                 } else if (!closeIfOver()) {
                     socket.endOutput();
                 }
@@ -161,8 +174,12 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
         @Override
         public void onTimer(Object key) {
-            if (!unwritten.isEmpty()) {
-                broke(new IOException("the client took nothing for " + patience.toMillis() + " ms"));
+            if (unwritten.isEmpty()) {
+                return;
+            }
+            write();
+            if (!unwritten.isEmpty() && System.nanoTime() - lastProgressNanos > writeTimeout.toNanos()) {
+                broke(new IOException("the client accepted no data for " + writeTimeout.toMillis() + " ms"));
             }
         }
 

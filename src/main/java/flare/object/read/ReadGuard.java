@@ -25,8 +25,7 @@ import org.apache.pekko.util.ByteString;
  */
 final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
 
-    static final Duration RATE_WINDOW = Duration.ofMinutes(1);
-    private static final int CHECKS_PER_WINDOW = 2;
+    static final Duration RATE_INTERVAL = Duration.ofSeconds(30);
     private static final String AGE = "age";
     private static final String RATE = "rate";
 
@@ -37,20 +36,20 @@ final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final SessionSettings settings;
     private final ObjectMetrics metrics;
     private final BooleanSupplier crowded;
-    private final Duration rateWindow;
+    private final Duration rateInterval;
 
-    /** @param crowded whether slow reads are in the way of others: then half of the window is enough */
+    /** @param crowded true while download memory is nearly used up; see {@link MinimumRate#endInterval} */
     ReadGuard(
             ReadLease lease,
             SessionSettings settings,
             ObjectMetrics metrics,
             BooleanSupplier crowded,
-            Duration rateWindow) {
+            Duration rateInterval) {
         this.lease = lease;
         this.settings = settings;
         this.metrics = metrics;
         this.crowded = crowded;
-        this.rateWindow = rateWindow;
+        this.rateInterval = rateInterval;
     }
 
     @Override
@@ -65,9 +64,9 @@ final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     private final class Logic extends TimerGraphStageLogic {
 
+        private final MinimumRate rate =
+                new MinimumRate(settings.minReadRate().bytes() * rateInterval.toMillis() / 1_000);
         private boolean begun;
-        private long windowBytes;
-        private int checks;
 
         Logic() {
             super(shape);
@@ -75,7 +74,7 @@ final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
                 @Override
                 public void onPush() {
                     ByteString bytes = grab(in);
-                    windowBytes += bytes.size();
+                    rate.sent(bytes.size());
                     metrics.downloaded(bytes.size());
                     push(out, bytes);
                 }
@@ -93,8 +92,7 @@ final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
             begun = lease.begin();
             if (begun) {
                 scheduleOnce(AGE, settings.maxReadAge());
-                Duration check = rateWindow.dividedBy(CHECKS_PER_WINDOW);
-                scheduleWithFixedDelay(RATE, check, check);
+                scheduleWithFixedDelay(RATE, rateInterval, rateInterval);
             } else {
                 failStage(new FlareException(Fault.UNAVAILABLE, "the read was begun too late, or twice"));
             }
@@ -106,22 +104,15 @@ final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
                 cut(AGE, "the read has gone on for longer than " + settings.maxReadAge());
                 return;
             }
-            checks++;
             // Bytes that are still to come from data nodes are no fault of the client's.
-            boolean early = checks < CHECKS_PER_WINDOW;
-            if (early && (hasBeenPulled(in) || !crowded.getAsBoolean())) {
-                return;
-            }
-            Duration window = rateWindow.multipliedBy(checks).dividedBy(CHECKS_PER_WINDOW);
-            long leastBytes = settings.minReadRate().bytes() * window.toMillis() / 1_000;
-            if (windowBytes < leastBytes) {
+            boolean underPressure = !hasBeenPulled(in) && crowded.getAsBoolean();
+            if (!rate.endInterval(underPressure)) {
                 cut(
                         RATE,
-                        "the read took " + windowBytes + " bytes in " + window + ", at least " + leastBytes
-                                + " are asked of it");
+                        "the download is slower than flare.session.min-read-rate, "
+                                + settings.minReadRate().bytes() + " bytes per second"
+                                + (underPressure ? ", and other downloads need its memory" : ""));
             }
-            windowBytes = 0;
-            checks = 0;
         }
 
         private void cut(String reason, String message) {

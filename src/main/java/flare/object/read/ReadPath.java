@@ -147,7 +147,7 @@ public final class ReadPath {
             Source<ByteString, NotUsed> bytes =
                     segments.size() == 1 ? first.bytes() : first.bytes().concatLazy(rest);
             ReadGuard guard =
-                    new ReadGuard(lease, environment.session(), metrics, room::isCrowded, ReadGuard.RATE_WINDOW);
+                    new ReadGuard(lease, environment.session(), metrics, room::isCrowded, ReadGuard.RATE_INTERVAL);
             lease.expireWith(expiry(lease));
             return new ObjectRead(info, range, bytes.via(guard));
         });

@@ -135,8 +135,11 @@ class ListenerTest {
                 run(Source.single(ByteString.fromArrayUnsafe(new byte[MUCH])));
             }
 
-            assertThatThrownBy(() -> sockets.get(0).getInputStream().readAllBytes())
-                    .isInstanceOf(SocketException.class);
+            // Any of the first clients may have been the one whose timeout freed the place.
+            assertThat(sockets.subList(0, MAX_OPEN))
+                    .anySatisfy(socket -> assertThatThrownBy(
+                                    () -> socket.getInputStream().readAllBytes())
+                            .isInstanceOf(SocketException.class));
         } finally {
             for (Socket socket : sockets) {
                 socket.close();

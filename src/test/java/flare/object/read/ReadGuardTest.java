@@ -53,21 +53,21 @@ class ReadGuardTest {
     @Test
     void cutsAReadThatIsSlowerThanTheLeastRateOverAWindow() {
         assertThat(cutOf(endless(Duration.ofMillis(50)), guard(LONG, 100_000, SHORT)))
-                .contains("are asked of it");
+                .contains("slower than flare.session.min-read-rate");
         assertCutFor("rate");
     }
 
     @Test
-    void cutsASlowReadThatIsInTheWayOfOthersAfterHalfOfTheWindow() {
+    void cutsASlowReadThatIsInTheWayOfOthersAtTheFirstCheck() {
         crowded = true;
         Source<ByteString, ?> slowlyRead = Source.repeat(ByteString.fromArray(new byte[PIECE_BYTES]));
         FlareException cut = catchThrowableOfType(
                 FlareException.class,
                 () -> ObjectFixture.await(slowlyRead
-                        .via(guard(LONG, 1_000_000, Duration.ofMillis(400)))
+                        .via(guard(LONG, 1_000_000, Duration.ofMillis(200)))
                         .throttle(1, Duration.ofMillis(20))
                         .runWith(Sink.ignore(), system)));
-        assertThat(cut).hasMessageContaining("bytes in PT0.2S");
+        assertThat(cut).hasMessageContaining("other downloads need its memory");
         assertCutFor("rate");
     }
 
@@ -76,7 +76,7 @@ class ReadGuardTest {
         crowded = true;
         Source<ByteString, ?> late =
                 Source.single(ByteString.fromArray(new byte[PIECE_BYTES])).initialDelay(Duration.ofMillis(600));
-        ByteString read = ObjectFixture.await(run(late, guard(LONG, 10, Duration.ofSeconds(1))));
+        ByteString read = ObjectFixture.await(run(late, guard(LONG, 10, Duration.ofMillis(500))));
         assertThat(read.size()).isEqualTo(PIECE_BYTES);
     }
 

@@ -1,0 +1,37 @@
+package flare.object.read;
+
+/**
+ * Enforces a minimum download rate as a token bucket. The server sees a slow client's progress only in bursts: it sends large
+ * pieces, and the client empties its own buffers before it accepts more. So bytes above the minimum earn credit for later intervals.
+ */
+final class MinimumRate {
+
+    /** The largest burst that is credited in full: one piece of the server, and as much again in the client's buffers. */
+    static final long BURST_BYTES = 512 * 1024;
+
+    private final long bytesPerInterval;
+    private long creditBytes;
+    private long intervalBytes;
+
+    /** The first interval is free. */
+    MinimumRate(long bytesPerInterval) {
+        this.bytesPerInterval = bytesPerInterval;
+        this.creditBytes = bytesPerInterval;
+    }
+
+    void sent(long bytes) {
+        intervalBytes += bytes;
+    }
+
+    /**
+     * Ends an interval and returns true if the download kept the minimum rate.
+     *
+     * @param underPressure other downloads need this one's memory, so credit from earlier intervals does not count
+     */
+    boolean endInterval(boolean underPressure) {
+        long surplus = intervalBytes - bytesPerInterval;
+        intervalBytes = 0;
+        creditBytes = Math.min(creditBytes + surplus, BURST_BYTES + bytesPerInterval);
+        return (underPressure ? surplus : creditBytes) >= 0;
+    }
+}
