@@ -45,6 +45,7 @@ class SettingsTest {
         assertThat(settings.object().chunkSize()).isEqualTo(ByteSize.mebibytes(8));
         assertThat(settings.session().expireAfter()).isEqualTo(Duration.ofSeconds(30));
         assertThat(settings.placement().strategy()).isEqualTo(PlacementSettings.Strategy.ROUND_ROBIN);
+        assertThat(settings.warmUp().when()).isEqualTo(WarmUpSettings.When.NEVER);
     }
 
     @Test

@@ -44,7 +44,9 @@ class WarmUpTest {
     }
 
     private ServerProcess server() {
-        return new ServerProcess("server", directory.resolve("server")).jvm("-Xmx768m");
+        return new ServerProcess("server", directory.resolve("server"))
+                .jvm("-Xmx768m")
+                .set("flare.warm-up.when", "idle");
     }
 
     @Test
