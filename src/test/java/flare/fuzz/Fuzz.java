@@ -10,6 +10,8 @@ import flare.s3.op.S3Targets;
 import flare.sigv4.Sigv4Targets;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Every parser that meets bytes of others, and the measure that each is held to (F6 of the catalogue). */
@@ -19,6 +21,16 @@ public final class Fuzz {
     static final long MAX_NANOS = 1_000_000_000;
 
     static final long MAX_ALLOCATED_BYTES = 64L << 20;
+
+    /** The groups of bin/fuzz, each with a pattern for its targets' names. A target belongs to the first group that matches. */
+    private static final List<Map.Entry<String, String>> GROUPS = List.of(
+            Map.entry("forms", ".*-form|s3-post-policy"),
+            Map.entry("xml", ".*xml.*|s3-tagging"),
+            Map.entry("policies", ".*-policy|acl"),
+            Map.entry("signatures", "sigv4-.*|http-node-token"),
+            Map.entry("stored-formats", "metadata-.*|data-(chunk-file|identity|pack.*)"));
+
+    private static final String OTHER_GROUP = "other";
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -41,8 +53,26 @@ public final class Fuzz {
         return targets().stream()
                 .filter(target -> target.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no target '" + name + "'; there are "
+                .orElseThrow(() -> new IllegalArgumentException("there is no target or group '" + name + "'. Groups: "
+                        + GROUPS.stream().map(Map.Entry::getKey).collect(Collectors.joining(", ")) + ", " + OTHER_GROUP
+                        + ". Targets: "
                         + targets().stream().map(Target::name).toList()));
+    }
+
+    /** Returns the targets of a group, or the single target with this name. */
+    static List<Target> select(String groupOrTarget) {
+        List<Target> group = targets().stream()
+                .filter(target -> groupOf(target).equals(groupOrTarget))
+                .toList();
+        return group.isEmpty() ? List.of(target(groupOrTarget)) : group;
+    }
+
+    private static String groupOf(Target target) {
+        return GROUPS.stream()
+                .filter(group -> target.name().matches(group.getValue()))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(OTHER_GROUP);
     }
 
     static long processorNanos() {

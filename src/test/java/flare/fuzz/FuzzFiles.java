@@ -4,14 +4,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** For bin/fuzz: {@code list}, {@code unpack TARGET DIRECTORY}, {@code pack TARGET DIRECTORY FOLDER}, {@code try TARGET FILE}. */
+/** For bin/fuzz: {@code list [GROUP|TARGET]}, {@code unpack TARGET DIRECTORY}, {@code pack TARGET DIRECTORY FOLDER}, {@code try TARGET FILE}. */
 public final class FuzzFiles {
 
     private FuzzFiles() {}
 
     public static void main(String[] arguments) throws IOException {
         switch (arguments[0]) {
-            case "list" -> Fuzz.targets().forEach(target -> System.out.println(target.name()));
+            case "list" ->
+                (arguments.length > 1 ? Fuzz.select(arguments[1]) : Fuzz.targets())
+                        .forEach(target -> System.out.println(target.name()));
             case "unpack" -> Corpus.unpack(Fuzz.target(arguments[1]), Path.of(arguments[2]));
             case "pack" -> {
                 Target target = Fuzz.target(arguments[1]);

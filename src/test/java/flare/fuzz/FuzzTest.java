@@ -10,15 +10,19 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the fuzzer found and what it grew from, in each build; and some fresh mutations. bin/fuzz looks for more. */
+/**
+ * Runs every parser on its corpus, which includes earlier findings, and on a fixed number of seeded mutations. The property
+ * {@code storm.seed} selects other mutations; bin/fuzz searches with fresh seeds.
+ */
 class FuzzTest {
 
     private static final int MUTATIONS = 1_000;
-    private static final long MUTATING_NANOS = 200_000_000;
+    private static final long SEED = Long.getLong("storm.seed", 1);
 
     static List<String> names() {
         return Fuzz.targets().stream().map(Target::name).toList();
@@ -31,18 +35,26 @@ class FuzzTest {
         List<byte[]> corpus = Corpus.of(target);
         assertThat(corpus).isNotEmpty();
         corpus.forEach(input -> held(target, input));
-        long seed = new Random().nextLong();
-        Random random = new Random(seed);
-        long end = System.nanoTime() + MUTATING_NANOS;
-        for (int i = 0; i < MUTATIONS && System.nanoTime() < end; i++) {
+        Random random = new Random(SEED);
+        for (int i = 0; i < MUTATIONS; i++) {
             byte[] input = Mutations.of(corpus, random);
             try {
                 Fuzz.one(target, input);
             } catch (AssertionError found) {
                 throw new AssertionError(
-                        "seed " + seed + ": " + Base64.getEncoder().encodeToString(input), found);
+                        "seed " + SEED + ": " + Base64.getEncoder().encodeToString(input), found);
             }
         }
+    }
+
+    @Test
+    void putsEveryTargetIntoExactlyOneGroup() {
+        assertThat(Stream.of("forms", "xml", "policies", "signatures", "stored-formats", "other")
+                        .flatMap(group -> Fuzz.select(group).stream())
+                        .map(Target::name))
+                .containsExactlyInAnyOrderElementsOf(names());
+        assertThat(Fuzz.select("s3-form")).extracting(Target::name).containsExactly("s3-form");
+        assertThatThrownBy(() -> Fuzz.select("form")).hasMessageContaining("Groups: forms, xml");
     }
 
     private static void held(Target target, byte[] input) {
