@@ -38,8 +38,14 @@ record Condition(
         values = List.copyOf(values);
     }
 
-    boolean holds(Facts facts) {
+    /** @param allows the effect of the statement: true for Allow */
+    boolean holds(Facts facts, boolean allows) {
         List<String> actual = facts.all(key);
+        // A Deny with StringEquals and an Allow with StringNotEquals forbid a grantee, also when it is listed with
+        // others.
+        if (key.isGrantList() && comparison.isOfText() && allows == negated && listsGrantee(actual, facts)) {
+            return !negated;
+        }
         if (comparison == Comparison.NULL) {
             return values.stream().anyMatch(wanted -> wanted.isTrue() == actual.isEmpty());
         }
@@ -51,6 +57,12 @@ record Condition(
             case ANY_VALUE -> actual.stream().anyMatch(value -> isOneOf(value, facts) != negated);
             case ALL_VALUES -> actual.stream().allMatch(value -> isOneOf(value, facts) != negated);
         };
+    }
+
+    private boolean listsGrantee(List<String> lists, Facts facts) {
+        return lists.stream()
+                .flatMap(list -> GrantList.grantees(list).stream())
+                .anyMatch(grantee -> isOneOf(grantee, facts));
     }
 
     /** False for "none of ${key}" where the key is not there. */

@@ -71,6 +71,11 @@ record ConditionKey(String text) {
         return text.startsWith(EXISTING_TAG);
     }
 
+    /** Returns true if the key's value is a {@link GrantList}. */
+    boolean isGrantList() {
+        return text.startsWith("s3:x-amz-grant-");
+    }
+
     @Override
     public String toString() {
         return text;

@@ -192,7 +192,12 @@ final class PolicyParser {
                         operator.ifExists(),
                         key,
                         texts(line.getValue(), line.getKey()).stream()
-                                .map(value -> operator.comparison().expected(bounded(value), withVariables))
+                                .map(PolicyParser::bounded)
+                                .map(value -> key.isGrantList()
+                                                && operator.comparison().isOfText()
+                                        ? GrantList.normalize(value)
+                                        : value)
+                                .map(value -> operator.comparison().expected(value, withVariables))
                                 .toList()));
             }
         }

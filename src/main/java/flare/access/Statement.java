@@ -49,7 +49,7 @@ record Statement(
         boolean applies = isMeant(question)
                 && resources.match(question.resource(), question.facts())
                 && (principals.isEmpty() || principals.get().match(question.caller()))
-                && conditions.stream().allMatch(condition -> condition.holds(question.facts()))
+                && conditions.stream().allMatch(condition -> condition.holds(question.facts(), allows))
                 && (!allows || (isResolved(question.facts()) && isForCaller(question)));
         return !applies ? Effect.NOTHING : allows ? Effect.ALLOW : Effect.DENY;
     }

@@ -281,7 +281,7 @@ class JudgedRequestsTest {
     }
 
     /** Signed by the fields, when there is a signer; otherwise what anybody sends. */
-    private static RawClient.Response post(Who who, String bucket, Map<String, String> fields, String... headers)
+    static RawClient.Response post(Who who, String bucket, Map<String, String> fields, String... headers)
             throws IOException {
         Map<String, String> all = new TreeMap<>(fields);
         Instant now = Instant.now();

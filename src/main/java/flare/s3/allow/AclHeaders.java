@@ -22,7 +22,7 @@ public final class AclHeaders {
     public static final String CANNED = "x-amz-acl";
 
     private static final String GRANT = "x-amz-grant-";
-    private static final Map<String, Permission> GRANTS = Map.of(
+    static final Map<String, Permission> GRANTS = Map.of(
             GRANT + "read", Permission.READ,
             GRANT + "write", Permission.WRITE,
             GRANT + "read-acp", Permission.READ_ACP,
@@ -43,7 +43,7 @@ public final class AclHeaders {
         return false;
     }
 
-    static boolean isGrant(String header) {
+    private static boolean isGrant(String header) {
         return header.startsWith(GRANT);
     }
 

@@ -111,7 +111,7 @@ public final class Authorization implements Authorizer {
         }
         return bucket(name, head, ExpectedOwner.OF_BUCKET)
                 .thenCompose(bucket -> source(caller, who, what, head).thenCompose(source -> {
-                    Facts facts = RequestFacts.tagged(facts(who, what, head, bucket), source.tags());
+                    Facts facts = WriteFacts.tagged(facts(who, what, head, bucket), source.tags());
                     BucketAccess access = access(bucket, caller);
                     BucketRights asked = new BucketRights(services.objects(), bucket, access, caller, who, facts);
                     return asked.permit(what, head)

@@ -111,14 +111,14 @@ final class BucketRights {
                 requireSomethingGiven(what);
                 return CompletableFuture.completedFuture(rights.with(
                         mayList(of.key()),
-                        tags -> permit(action, object, RequestFacts.tagged(facts, tags)),
+                        tags -> permit(action, object, WriteFacts.tagged(facts, tags)),
                         Rights.Keys.ANY));
             }
             if (LOCKS.contains(of.route())) {
                 requireSomethingGiven(what);
                 return CompletableFuture.completedFuture(rights.with(
                                 mayList(of.key()), Rights.Tagging.ANY, Rights.Keys.ANY)
-                        .withLocking(lock -> permit(action, object, RequestFacts.locked(facts, lock, head.arrived()))));
+                        .withLocking(lock -> permit(action, object, WriteFacts.locked(facts, lock, head.arrived()))));
             }
             CompletionStage<Consumer<ObjectInfo>> permitted = judge(action, object, facts);
             if (of.route() == ObjectRoute.GET_ATTRIBUTES) {
@@ -163,7 +163,7 @@ final class BucketRights {
         }
         boolean version = source.version().isPresent();
         VersionRef object = new VersionRef(BucketRef.of(bucket), source.key(), source.version());
-        Facts of = ofVersion(source.version().map(VersionId::toString));
+        Facts of = ofVersion(source.version());
         return orMissing(judge(action(ObjectRoute.GET_OBJECT, version), object, of), object)
                 .thenCompose(reading -> withTags
                         ? tagsOf(object, action(ObjectRoute.GET_TAGGING, version), of)
@@ -190,14 +190,15 @@ final class BucketRights {
         });
     }
 
-    private Facts ofVersion(Optional<String> version) {
-        return version.isPresent() ? facts.more().put("s3:VersionId", version).build() : facts;
+    private Facts ofVersion(Optional<VersionId> version) {
+        return version.map(id -> facts.more().put("s3:VersionId", id.toString()).build())
+                .orElse(facts);
     }
 
     private CompletionStage<Void> permitDelete(String key, Optional<String> version) {
         String action = version.isPresent() ? "s3:DeleteObjectVersion" : "s3:DeleteObject";
         VersionRef object = new VersionRef(BucketRef.of(bucket), ObjectKey.of(key), version.map(VersionId::parse));
-        return permit(action, object, ofVersion(version));
+        return permit(action, object, ofVersion(object.version()));
     }
 
     /** What comes with an object that is being written. */

@@ -4,46 +4,31 @@ import flare.access.Facts;
 import flare.http.Headers;
 import flare.http.RawTarget;
 import flare.model.Origin;
-import flare.model.VersionLock;
+import flare.model.VersionId;
 import flare.s3.route.BucketRoute;
 import flare.s3.route.CopySource;
 import flare.s3.route.HeaderList;
 import flare.s3.route.Operation;
 import flare.s3.route.Route;
 import flare.s3.route.Router;
-import flare.s3.wire.LockHeaders;
+import flare.s3.sign.SignatureAuthenticator;
 import flare.s3.wire.Principal;
 import flare.s3.wire.S3Request;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
-import java.util.List;
+import java.util.HexFormat;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What conditions of policies may ask of a request. */
+/** The values of condition keys for a request. Each is the parsed value that the operation will use, never the raw text. */
 final class RequestFacts {
 
-    private static final List<String> HEADERS = List.of(
-            "x-amz-acl",
-            "x-amz-grant-read",
-            "x-amz-grant-write",
-            "x-amz-grant-read-acp",
-            "x-amz-grant-write-acp",
-            "x-amz-grant-full-control",
-            "x-amz-object-ownership",
-            "x-amz-metadata-directive",
-            "x-amz-content-sha256",
-            "x-amz-storage-class",
-            "x-amz-website-redirect-location",
-            "x-amz-server-side-encryption",
-            "x-amz-server-side-encryption-aws-kms-key-id",
-            "x-amz-server-side-encryption-customer-algorithm");
+    private static final String CUSTOMER_ALGORITHM = HeaderList.CUSTOMER_KEY_PREFIX + "algorithm";
+    private static final String PAYLOAD_PARAMETER = "X-Amz-Content-Sha256";
     private static final Set<Route> LISTS = Set.of(
             BucketRoute.LIST_OBJECTS, BucketRoute.LIST_OBJECTS_V2, BucketRoute.LIST_VERSIONS, BucketRoute.LIST_UPLOADS);
     private static final DateTimeFormatter AMZ_DATE = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT);
@@ -64,13 +49,12 @@ final class RequestFacts {
         facts.put("aws:EpochTime", Long.toString(now.getEpochSecond()));
         facts.put("aws:Referer", headers.first("referer"));
         facts.put("aws:UserAgent", headers.first("user-agent"));
-        for (String header : HEADERS) {
-            facts.put("s3:" + header, AclHeaders.isGrant(header) ? headers.joined(header) : headers.first(header));
-        }
+        facts.put("s3:" + CUSTOMER_ALGORITHM, headers.first(CUSTOMER_ALGORITHM).map(String::strip));
+        facts.put("s3:" + SignatureAuthenticator.PAYLOAD_HEADER, payload(head));
         ofCaller(facts, who);
         ofSignature(facts, who, head, now);
         ofTarget(facts, what, head.target());
-        ofLock(facts, headers, now);
+        WriteFacts.add(facts, what, headers, now);
         if (what.route().rule().copies()) {
             ofCopySource(facts, headers);
         }
@@ -87,39 +71,17 @@ final class RequestFacts {
         });
     }
 
-    private static void ofLock(Facts.Builder facts, Headers headers, Instant now) {
-        facts.put("s3:object-lock-mode", headers.first(HeaderList.LOCK_MODE));
-        facts.put("s3:object-lock-legal-hold", headers.first(HeaderList.LOCK_HOLD));
-        headers.first(HeaderList.LOCK_UNTIL).flatMap(LockHeaders::date).ifPresent(until -> retained(facts, until, now));
-    }
-
-    /** A day that has begun counts whole: 30 days from now are still 30 when the request arrives. */
-    private static void retained(Facts.Builder facts, Instant until, Instant now) {
-        long days = -Math.floorDiv(
-                Duration.between(until, now).toSeconds(), Duration.ofDays(1).toSeconds());
-        facts.put("s3:object-lock-retain-until-date", until.toString());
-        facts.put("s3:object-lock-remaining-retention-days", Long.toString(days));
-    }
-
-    /** @param lock that a document asks for */
-    static Facts locked(Facts facts, VersionLock lock, Instant now) {
-        Facts.Builder more = facts.more();
-        lock.retention().ifPresent(retention -> {
-            more.put("s3:object-lock-mode", retention.mode().name());
-            retained(more, retention.until(), now);
-        });
-        lock.legalHold().ifPresent(on -> more.put("s3:object-lock-legal-hold", on ? "ON" : "OFF"));
-        return more.build();
-    }
-
-    /** @param tags that are to be written */
-    static Facts tagged(Facts facts, Map<String, String> tags) {
-        if (tags.isEmpty()) {
-            return facts;
-        }
-        Facts.Builder more = facts.more().put("s3:RequestObjectTagKeys", List.copyOf(tags.keySet()));
-        tags.forEach((key, value) -> more.put("s3:RequestObjectTag/" + key, value));
-        return more.build();
+    /** The body is verified against a query parameter only in a version 4 URL, and only under the parameter's exact name. */
+    private static Optional<String> payload(S3Request head) {
+        RawTarget target = head.target();
+        boolean presigned = target.parameter("X-Amz-Signature").isPresent();
+        return head.headers()
+                .first(SignatureAuthenticator.PAYLOAD_HEADER)
+                .filter(value -> target.query().stream()
+                        .filter(parameter -> parameter.name().equalsIgnoreCase(PAYLOAD_PARAMETER))
+                        .filter(parameter -> !(presigned && parameter.name().equals(PAYLOAD_PARAMETER)))
+                        .noneMatch(unverified -> unverified.value().equals(value)))
+                .map(value -> value.chars().allMatch(HexFormat::isHexDigit) ? value.toLowerCase(Locale.ROOT) : value);
     }
 
     private static void ofCaller(Facts.Builder facts, Principal who) {
@@ -157,13 +119,18 @@ final class RequestFacts {
     private static void ofTarget(Facts.Builder facts, Operation what, RawTarget target) {
         if (LISTS.contains(what.route())) {
             facts.put("s3:prefix", target.parameter("prefix").orElse(""));
-            // Listings take an empty one for none, too.
-            for (String name : List.of("delimiter", "max-keys")) {
-                facts.put("s3:" + name, target.parameter(name).filter(value -> !value.isEmpty()));
-            }
+            // Listings treat an empty parameter as absent, too.
+            facts.put("s3:delimiter", target.parameter("delimiter").filter(value -> !value.isEmpty()));
+            facts.put(
+                    "s3:max-keys",
+                    target.parameter("max-keys")
+                            .filter(value -> !value.isEmpty())
+                            .map(value -> value.replaceFirst("^0+(?=[0-9])", "")));
         }
         if (what instanceof Operation.OfObject) {
-            facts.put("s3:VersionId", target.parameter("versionId"));
+            facts.put(
+                    "s3:VersionId",
+                    target.parameter("versionId").map(VersionId::parse).map(VersionId::toString));
         }
     }
 
