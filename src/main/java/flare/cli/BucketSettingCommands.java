@@ -24,7 +24,6 @@ import picocli.CommandLine.Spec;
 final class BucketSettingCommands {
 
     private static final String PATH = "/admin/buckets/settings?bucket=";
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private BucketSettingCommands() {}
 
@@ -122,9 +121,8 @@ final class BucketSettingCommands {
         }
 
         private String document(BucketSetting changed) {
-            String text = changed.isInFile(value) ? read(spec, value) : value;
             try {
-                return changed.document(text);
+                return changed.document(changed.isInFile(value) ? DocumentFile.decode(read(spec, value)) : value);
             } catch (IllegalArgumentException e) {
                 throw new ParameterException(
                         spec.commandLine(),
@@ -168,11 +166,9 @@ final class BucketSettingCommands {
                                 + " are; how much it may hold is set by 'flare bucket quota'"));
     }
 
-    private static String read(CommandSpec spec, String file) {
+    private static byte[] read(CommandSpec spec, String file) {
         try {
-            byte[] bytes = file.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));
-            String text = new String(bytes, StandardCharsets.UTF_8);
-            return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+            return file.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));
         } catch (NoSuchFileException | InvalidPathException e) {
             throw new ParameterException(spec.commandLine(), "there is no file " + file, e);
         } catch (IOException e) {

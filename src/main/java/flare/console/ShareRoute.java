@@ -75,9 +75,11 @@ final class ShareRoute {
             throw new RefusedException(405, "this path answers POST");
         }
         try {
-            return AdminJson.read(body, Wanted.class);
+            return AdminJson.readStrictly(body, Wanted.class);
         } catch (IOException e) {
-            throw new RefusedException(400, "the body is not a JSON object with bucket, key, version and seconds");
+            throw new RefusedException(
+                    400,
+                    "the body must be a JSON object with the fields bucket, key, version and seconds, and no others");
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.Flare;
 import flare.config.Settings;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -92,6 +93,41 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
         assertThat(bucket("set", "photos", "cors", "none")).isZero();
         assertThat(bucket("show", "photos", "cors")).isEqualTo(FlareCommand.REFUSED);
         assertThat(err.toString()).contains("bucket photos has no cors");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "lifecycle | {'Rules':[{'Status':'Enabled','Filter':{'Prefix':'größe'},'Expiration':{'Days':3}}]}",
+                "cors | <?xml version='1.0' encoding='UTF-16'?><CORSConfiguration><CORSRule><ID>größe</ID><AllowedMethod>"
+                        + "GET</AllowedMethod><AllowedOrigin>*</AllowedOrigin></CORSRule></CORSConfiguration>",
+                "policy | {'Version':'2012-10-17','Statement':[{'Effect':'Deny','Principal':'*',"
+                        + "'Action':'s3:GetObject','Resource':'arn:aws:s3:::photos/größe'}]}"
+            })
+    void readsUtf16FilesAndRejectsLegacyEncodings(String setting, String document) throws IOException {
+        String text = document.replace('\'', '"');
+        Path file = Files.writeString(files.resolve("encoded"), "\uFEFF" + text, StandardCharsets.UTF_16LE);
+        assertThat(bucket("set", "photos", setting, file.toString()))
+                .as(err.toString())
+                .isZero();
+        assertThat(bucket("show", "photos", setting)).isZero();
+        assertThat(out.toString()).contains("größe");
+
+        Files.writeString(file, text, StandardCharsets.ISO_8859_1);
+        assertThat(bucket("set", "photos", setting, file.toString())).isEqualTo(FlareCommand.WRONG_USAGE);
+        assertThat(err.toString()).contains("line 1 is not valid UTF-8. Save the file as UTF-8");
+        assertThat(bucket("set", "photos", setting, "none")).isZero();
+    }
+
+    /** {@code mc ilm rule export} omits the filter of a rule for all objects. */
+    @Test
+    void explainsHowToAddAMissingFilter() throws IOException {
+        Path exported = Files.writeString(files.resolve("exported.json"), """
+                {"Rules":[{"Expiration":{"Days":30},"ID":"a","Status":"Enabled"}]}""");
+        assertThat(bucket("set", "photos", "lifecycle", exported.toString())).isEqualTo(FlareCommand.REFUSED);
+        assertThat(err.toString()).contains("lifecycle rule 1 (ID 'a')", "add \"Filter\": {}");
     }
 
     @Test

@@ -123,6 +123,13 @@ class ShareTest {
                 .isEqualTo(401);
     }
 
+    /** Ignoring the field would share the current version instead of the requested one. */
+    @Test
+    void rejectAMisspeltField() throws Exception {
+        String body = "{\"bucket\": \"mine\", \"key\": \"a\", \"versionId\": \"null\", \"seconds\": 60}";
+        assertThat(page.send("POST", "/console/share", Map.of(), body).status()).isEqualTo(400);
+    }
+
     @Test
     void giveNoMoreRightsThanWhoMadeThem() throws Exception {
         page.send(

@@ -202,6 +202,38 @@ class LifecycleConfigTest {
     }
 
     @Test
+    void namesTheRuleThatIsWrong() throws IOException {
+        String valid = rule("a", ALL, DAYS) + rule("b", ALL, DAYS);
+        String zeroDays = DAYS.replace("3", "0");
+        HttpResponse<String> response = put(valid + rule("third", ALL, zeroDays));
+        refused(response, 400, "InvalidArgument");
+        assertThat(response.body())
+                .contains("lifecycle rule 3 (ID 'third'): Days must be", "<ArgumentName>Days</ArgumentName>");
+        assertThat(put(valid + rule("", ALL, zeroDays)).body()).contains("lifecycle rule 3: Days must be");
+        assertThat(put(valid + "<Rule>logs/</Rule>").body()).contains("lifecycle rule 3: the element Rule");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "<Expiration><Days>1</Days><ExpiredObjectAllVersions>true</ExpiredObjectAllVersions></Expiration>"
+                        + " | ExpiredObjectAllVersions | add NoncurrentVersionExpiration",
+                "<DelMarkerExpiration><Days>1</Days></DelMarkerExpiration>"
+                        + " | DelMarkerExpiration | ExpiredObjectDeleteMarker",
+                "<AllVersionsExpiration><Days>1</Days></AllVersionsExpiration>"
+                        + " | AllVersionsExpiration | Replace it with Expiration",
+                "<NoncurrentVersionExpiration><MaxNoncurrentVersions>1</MaxNoncurrentVersions>"
+                        + "</NoncurrentVersionExpiration> | MaxNoncurrentVersions | NewerNoncurrentVersions"
+            })
+    void explainsHowToReplaceMinioExtensions(String action, String element, String remedy) throws IOException {
+        HttpResponse<String> response = put(rule("a", ALL, DAYS) + rule("imported", ALL, action));
+        refused(response, 400, "MalformedXML");
+        assertThat(response.body())
+                .contains("lifecycle rule 2 (ID 'imported'): " + element + " is a MinIO extension", remedy);
+    }
+
+    @Test
     void refusesTwoOfOneIdLongIdsUnknownStatesAndTransitions() throws IOException {
         refused(put(rule("a", ALL, DAYS) + rule("a", ALL, DAYS)), 400, "InvalidArgument");
         refused(put(rule("a".repeat(256), ALL, DAYS)), 400, "InvalidArgument");

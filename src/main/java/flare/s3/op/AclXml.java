@@ -30,7 +30,7 @@ final class AclXml {
             XmlElement root = XmlElement.parse(document, "AccessControlPolicy", MAX_ELEMENTS)
                     .knowing("Owner", "AccessControlList");
             String owner = root.child("Owner")
-                    .flatMap(element -> element.child("ID"))
+                    .flatMap(element -> element.knowing("ID", "DisplayName").child("ID"))
                     .map(id -> id.text().strip())
                     .orElse("");
             List<Grant> grants = new ArrayList<>();
@@ -53,9 +53,15 @@ final class AclXml {
         String name = grant.only("Permission").text().strip();
         Permission permission = Permission.of(name)
                 .orElseThrow(() -> XmlElement.malformed("Permission '" + name + "' is not known", null));
-        XmlElement grantee = grant.only("Grantee");
+        // Type is not in S3's schema, but clients that were written for MinIO send it.
+        XmlElement grantee = grant.only("Grantee").knowing("ID", "DisplayName", "URI", "EmailAddress", "Type");
         if (grantee.child("EmailAddress").isPresent()) {
             throw AclHeaders.email(grantee.only("EmailAddress").text().strip());
+        }
+        boolean namesUser =
+                grantee.child("ID").filter(id -> !id.text().isBlank()).isPresent();
+        if (namesUser && grantee.child("URI").isPresent()) {
+            throw XmlElement.malformed("a Grantee has both a user's ID and a group's URI: remove one of them", null);
         }
         return new Grant(
                 grantee.child("URI").isPresent()

@@ -95,7 +95,7 @@ record CorsRules(List<Rule> rules) {
             throw XmlElement.malformed(
                     "a CORS configuration has 1 to " + MAX_RULES + " rules, here " + listed.size(), null);
         }
-        return new CorsRules(listed.stream().map(CorsRules::rule).toList());
+        return new CorsRules(RuleList.parse(listed, "CORS rule", CorsRules::rule));
     }
 
     private static Rule rule(XmlElement rule) {

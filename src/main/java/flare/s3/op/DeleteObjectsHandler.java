@@ -92,6 +92,7 @@ public final class DeleteObjectsHandler {
                 throw new FlareException(Fault.NOT_IMPLEMENTED, condition + " in DeleteObjects is not implemented");
             }
         }
+        // An empty VersionId means none: clients that serialize all fields send it for unversioned objects.
         return new Asked(
                 object.only("Key").text(),
                 object.child("VersionId").map(version -> version.text().strip()).filter(text -> !text.isEmpty()),

@@ -19,7 +19,6 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,13 +54,11 @@ final class LifecycleXml {
                     null);
         }
         Set<String> ids = new HashSet<>();
-        List<LifecycleRule> rules = new ArrayList<>();
-        for (XmlElement element : listed) {
-            LifecycleRule rule = rule(element);
+        List<LifecycleRule> rules = RuleList.parse(listed, "lifecycle rule", LifecycleXml::rule);
+        for (LifecycleRule rule : rules) {
             if (!ids.add(rule.id())) {
                 throw argument("ID", rule.id(), "two rules have the ID '" + rule.id() + "'");
             }
-            rules.add(rule);
         }
         return new LifecycleRules(rules, minimumSize);
     }
@@ -73,6 +70,7 @@ final class LifecycleXml {
                     Fault.NOT_IMPLEMENTED,
                     "transitions are not implemented: all objects are stored alike, whatever their storage class. Leave them out, and keep what expires");
         }
+        MinioLifecycle.rejectExtensions(rule);
         rule.knowing(
                 "ID",
                 "Status",
@@ -127,9 +125,13 @@ final class LifecycleXml {
     private static Filter filter(XmlElement rule) {
         Optional<XmlElement> filter = rule.child("Filter");
         Optional<XmlElement> prefix = rule.child("Prefix");
-        if (filter.isPresent() == prefix.isPresent()) {
+        if (filter.isEmpty() && prefix.isEmpty()) {
             throw XmlElement.malformed(
-                    "a rule has either a Filter, which may be empty for all objects, or the older Prefix", null);
+                    "the rule has no Filter. To apply it to all objects, add \"Filter\": {} in JSON or <Filter/> in XML",
+                    null);
+        }
+        if (filter.isPresent() && prefix.isPresent()) {
+            throw XmlElement.malformed("the rule has both Filter and Prefix. Move the Prefix into the Filter", null);
         }
         if (prefix.isPresent()) {
             return new Filter(
@@ -190,6 +192,7 @@ final class LifecycleXml {
 
     /** Empty for one that only says that delete markers are not meant. */
     private static Optional<Expiration> expiration(XmlElement action) {
+        MinioLifecycle.rejectExtensions(action);
         action.knowing("Days", "Date", "ExpiredObjectDeleteMarker");
         Optional<Integer> days = action.child("Days").map(LifecycleXml::days);
         Optional<Instant> date = action.child("Date").map(LifecycleXml::date);
@@ -204,6 +207,7 @@ final class LifecycleXml {
     }
 
     private static Noncurrent noncurrent(XmlElement action) {
+        MinioLifecycle.rejectExtensions(action);
         action.knowing("NoncurrentDays", "NewerNoncurrentVersions");
         Optional<Integer> days = action.child("NoncurrentDays").map(LifecycleXml::days);
         Optional<Integer> kept = action.child("NewerNoncurrentVersions").map(element -> {

@@ -39,11 +39,8 @@ public final class XmlElement {
 
     private XmlElement(String name, String text, List<XmlElement> children) {
         this.name = name;
-        this.text = children.isEmpty() ? text : "";
+        this.text = text;
         this.children = List.copyOf(children);
-        if (!children.isEmpty()) {
-            requireNoText(name, text);
-        }
     }
 
     private static XMLInputFactory factory() {
@@ -104,7 +101,7 @@ public final class XmlElement {
 
     /** Returns the child elements. Throws MALFORMED_XML if the element has text other than white space. */
     public List<XmlElement> children() {
-        requireNoText(name, text);
+        requireNoText();
         return children;
     }
 
@@ -132,7 +129,9 @@ public final class XmlElement {
         List<String> known = List.of(names);
         for (XmlElement child : children()) {
             if (!known.contains(child.name)) {
-                throw malformed("element " + child.name + " in " + name + " is not known", null);
+                throw malformed(
+                        "element " + child.name + " in " + name + " is not known: expected " + String.join(", ", known),
+                        null);
             }
         }
         return this;
@@ -143,7 +142,7 @@ public final class XmlElement {
     }
 
     /** No-break spaces count as white space: examples that are copied from web pages are often indented with them. */
-    private static void requireNoText(String name, String text) {
+    private void requireNoText() {
         if (!text.chars().allMatch(c -> Character.isWhitespace(c) || Character.isSpaceChar(c))) {
             String quoted = text.strip()
                     .codePoints()

@@ -1,0 +1,50 @@
+package flare.admin.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AdminJsonTest {
+
+    private static byte[] json(String text) {
+        return text.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'secret': 'misspelt'}",
+                "{'accessKey': 'first', 'accessKey': 'second'}",
+                "{'secretKey': true}",
+                "{'secretKey': 12345678}",
+                "{'secretKey': 1.5}",
+                "{'secretKey': ['a']}",
+                "{'secretKey': {}}",
+                "{} {'accessKey': 'trailing'}",
+                "[]",
+                "null",
+                ""
+            })
+    void rejectsRequestsThatAreNotFullyUnderstood(String body) {
+        assertThatThrownBy(() -> AdminJson.readStrictly(json(body), NewKey.class))
+                .isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void acceptsMissingAndNullFieldsInRequests() throws IOException {
+        assertThat(AdminJson.readStrictly(json("{'accessKey': 'a', 'secretKey': null}"), NewKey.class))
+                .isEqualTo(new NewKey("a", null));
+        assertThat(AdminJson.readStrictly(json("{}"), NewKey.class)).isEqualTo(new NewKey(null, null));
+    }
+
+    @Test
+    void ignoresTheFieldsOfANewerServerInResponses() throws IOException {
+        assertThat(AdminJson.read(json("{'accessKey': 'a', 'newer': 1}"), NewKey.class))
+                .isEqualTo(new NewKey("a", null));
+    }
+}
