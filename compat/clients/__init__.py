@@ -11,6 +11,7 @@ from clients import (
     curl,
     deltalake,
     duckdb,
+    from_minio,
     java,
     javascript,
     minio,
@@ -48,5 +49,6 @@ APPLICATIONS = [
     carrierwave,
     verdaccio,
     s3backer,
+    from_minio,
 ]
 ALL = [*SHORT, *SDKS, *APPLICATIONS]
