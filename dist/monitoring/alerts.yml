@@ -57,6 +57,12 @@ groups:
         annotations:
           summary: "the metadata's disk on {{ $labels.instance }} is full: nothing new is taken there"
           command: flare doctor
+      - alert: FlareKeyOnlyInMemory
+        expr: flare_encryption_keys_memory_only > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "the encryption key of {{ $labels.instance }} is only in memory: do not restart it"
+          command: flare doctor
       - alert: FlareSnapshotFails
         expr: flare_snapshot_failures > 0
         for: 10m

@@ -68,6 +68,7 @@ final class ApiRole {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(20);
     private static final Duration KEYS_LIMIT = Duration.ofSeconds(10);
     private static final Duration KEYS_PERIOD = Duration.ofMinutes(1);
+    private static final Duration KEY_FILE_PERIOD = Duration.ofSeconds(1);
 
     private final ActorSystem<?> system;
     private final Settings settings;
@@ -229,6 +230,7 @@ final class ApiRole {
                 nodes::choices,
                 new EncryptionSource(
                         settings.encryption().keyFileIn(settings.node().dataDir()),
+                        settings.encryption().markerIn(settings.node().dataDir()),
                         local.places().stream().map(Place::directory).toList(),
                         KeyAdministration.others(
                                 metadata,
@@ -252,6 +254,17 @@ final class ApiRole {
                         () -> keys.state().exceptionally(unread -> keys.known()),
                         system.dispatchers().lookup(DispatcherSelector.blocking()));
         closing.add("encryption keys", looks::cancel);
+        Cancellable fileChecks = system.scheduler()
+                .scheduleWithFixedDelay(
+                        KEY_FILE_PERIOD,
+                        KEY_FILE_PERIOD,
+                        keys::checkFile,
+                        system.dispatchers().lookup(DispatcherSelector.blocking()));
+        closing.add("encryption key file", fileChecks::cancel);
+        metrics.gauge(
+                "flare.encryption.keys.memory.only",
+                "Encryption keys that are in memory but not in the key file: a restart would lose them",
+                () -> keys.known().memoryOnly().size());
     }
 
     /** The object port's. */

@@ -31,6 +31,7 @@ public final class KeyAdministration {
 
     public static final String STATUS = "/admin/encryption";
     public static final String FILE_KEY = STATUS + "/file-key";
+    public static final String RESTORE = STATUS + "/restore";
 
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
@@ -58,6 +59,10 @@ public final class KeyAdministration {
         return keys.rotate(newFileKey).thenApply(KeyAdministration::told);
     }
 
+    public EncryptionStatus restore() {
+        return told(keys.restoreFile());
+    }
+
     private static EncryptionStatus told(EncryptionKeys.State state) {
         return new EncryptionStatus(
                 state.keys().stream()
@@ -65,6 +70,7 @@ public final class KeyAdministration {
                                 key.id(), key.fileKey(), key.created().toString()))
                         .toList(),
                 state.missing(),
+                state.memoryOnly(),
                 state.file());
     }
 

@@ -19,7 +19,8 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare encryption status        which master keys there are, and the file without which nothing is readable",
-            "  flare encryption rotate-key    encrypt new objects under another master key"
+            "  flare encryption rotate-key    encrypt new objects under another master key",
+            "  flare encryption restore-key   write a lost key file back from the server's memory"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class EncryptionCommand implements Runnable {
@@ -29,14 +30,14 @@ final class EncryptionCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "what about encryption? status and rotate-key are allowed");
+        throw new ParameterException(
+                spec.commandLine(), "what about encryption? status, rotate-key and restore-key are allowed");
     }
 
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
-            description =
-                    "Shows the master keys. Exit status 1 if the process that is asked can't read all encrypted objects.")
+            description = "Shows the master keys. Exit status 1 if the server's key file lacks a key.")
     int status(@Mixin AdminConnection server) {
         EncryptionStatus status =
                 server.get(KeyAdministration.STATUS, EncryptionStatus.class, EncryptionCommand::print);
@@ -64,6 +65,20 @@ final class EncryptionCommand implements Runnable {
                 EncryptionCommand::print);
     }
 
+    @Command(
+            name = "restore-key",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Writes the keys in the server's memory back to its key file, after the file was deleted or replaced.",
+                "Keys that are in the file are kept. If the file belongs on another disk, mount that disk first.",
+                "Exit status 1 if the file still lacks a key."
+            })
+    int restore(@Mixin AdminConnection server) {
+        EncryptionStatus status =
+                server.post(KeyAdministration.RESTORE, EncryptionStatus.class, EncryptionCommand::print);
+        return status.missing().isEmpty() ? 0 : FlareCommand.REFUSED;
+    }
+
     private static void print(EncryptionStatus status, PrintWriter out) {
         if (status.masterKeys().isEmpty()) {
             out.println("There is no key yet: the first encrypted object makes it.");
@@ -81,6 +96,12 @@ final class EncryptionCommand implements Runnable {
         }
         Text.table(out, List.of("MASTER KEY", "CREATED", "OPENED BY", "FOR"), rows);
         out.println();
+        if (!status.memoryOnly().isEmpty()) {
+            out.println("The key " + String.join(", ", status.memoryOnly()) + " is only in memory, not in "
+                    + status.file() + ". Do not restart this process.");
+            out.println("Mount the key's disk, put the file back, or run 'flare encryption restore-key'.");
+            return;
+        }
         out.println("What opens them is in the file " + status.file() + " of this process.");
         out.println("Without any copy of that file encrypted objects are lost: keep one in a safe place.");
     }

@@ -16,4 +16,12 @@ public record EncryptionSettings(Optional<Path> keyFile, boolean newBuckets) {
     public Path keyFileIn(Path dataDir) {
         return keyFile.orElseGet(() -> dataDir.resolve(FILE));
     }
+
+    /**
+     * Returns the file that records the location of a key file outside the data directory. With it a start can distinguish a disk
+     * that is not mounted from a process that never had the key.
+     */
+    public Optional<Path> markerIn(Path dataDir) {
+        return keyFile.map(elsewhere -> dataDir.resolve(FILE + ".location"));
+    }
 }

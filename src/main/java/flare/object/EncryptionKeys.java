@@ -11,22 +11,37 @@ public interface EncryptionKeys {
 
     /**
      * @param keys the last one is for new objects
-     * @param missing fingerprints of keys that should be in this process's file and are not: objects under them can't be read here
+     * @param missing fingerprints of keys that should be in this process's file and are not
+     * @param memoryOnly the missing keys that this process still has in memory: it reads their objects until it restarts
      * @param file where this process has its file
+     * @param fileProblem the reason why the file cannot be read
      * @param besideChunks whether that is on a disk with chunks
      */
-    record State(List<MasterKey> keys, List<String> missing, String file, boolean besideChunks) {
+    record State(
+            List<MasterKey> keys,
+            List<String> missing,
+            List<String> memoryOnly,
+            String file,
+            Optional<String> fileProblem,
+            boolean besideChunks) {
         public State {
             keys = List.copyOf(keys);
             missing = List.copyOf(missing);
+            memoryOnly = List.copyOf(memoryOnly);
         }
     }
 
     /** As far as this process knows by now, without asking anybody. */
     State known();
 
-    /** Also asks other processes for what is missing. */
+    /** Reads the key file, and asks other processes for the keys that this process lacks. */
     CompletionStage<State> state();
+
+    /** Reads the key file if it is in use. SSE-S3 writes are refused while it lacks their key. Blocks; call it periodically. */
+    void checkFile();
+
+    /** Writes the keys that are only in memory back to the key file. Throws {@link flare.model.FlareException} if that fails. */
+    State restoreFile();
 
     /**
      * From now on new objects are encrypted under another master key. Those that are there stay as they are, and readable.

@@ -27,18 +27,39 @@ public final class EncryptionKeyCheck implements Check {
         return keys.state().thenApply(EncryptionKeyCheck::of);
     }
 
-    /** Nothing while no object was ever encrypted. */
+    /** Returns no finding if no object was ever encrypted, unless the key file could not be used for the first one. */
     public static List<Finding> of(State state) {
         if (state.keys().isEmpty()) {
-            return List.of();
+            return state.fileProblem().stream()
+                    .map(
+                            problem -> Finding.warn(
+                                    NAME,
+                                    state.file(),
+                                    "no object can be encrypted: " + problem,
+                                    "mount the key's disk or repair the file. To start with a new key, create an empty file there"))
+                    .toList();
         }
         List<Finding> findings = new ArrayList<>();
-        if (!state.missing().isEmpty()) {
+        String cause = state.fileProblem().map(problem -> " (" + problem + ")").orElse("");
+        if (!state.memoryOnly().isEmpty()) {
             findings.add(Finding.fail(
                     NAME,
                     state.file(),
-                    "the key " + String.join(", ", state.missing())
-                            + " is missing: this process can't read or write encrypted objects, and no other gave it",
+                    "the key " + String.join(", ", state.memoryOnly()) + " is only in memory, not in the key file"
+                            + cause
+                            + ". Do not restart this process: it would lose the key. Encrypted writes are suspended",
+                    "mount the key's disk, put the file back, or run 'flare encryption restore-key' to write it from"
+                            + " memory"));
+        }
+        List<String> lost = state.missing().stream()
+                .filter(key -> !state.memoryOnly().contains(key))
+                .toList();
+        if (!lost.isEmpty()) {
+            findings.add(Finding.fail(
+                    NAME,
+                    state.file(),
+                    "the key " + String.join(", ", lost) + " is missing" + cause
+                            + ": this process can't read or write encrypted objects, and no other gave it",
                     "copy the file encryption-key of an API process that has it, or your safe copy, to "
                             + state.file()));
         }

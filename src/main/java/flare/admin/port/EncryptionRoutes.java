@@ -11,7 +11,8 @@ import org.apache.pekko.http.javadsl.model.Query;
 
 /**
  * {@code GET /admin/encryption} tells of master keys, {@code POST /admin/encryption/rotate[?new-file-key=true]} makes the next one; {@code GET
- * /admin/encryption/file-key?fingerprint=…} is for other processes.
+ * /admin/encryption/file-key?fingerprint=…} is for other processes. {@code POST /admin/encryption/restore} writes the keys in
+ * memory back to the key file.
  */
 final class EncryptionRoutes {
 
@@ -23,7 +24,7 @@ final class EncryptionRoutes {
     static Optional<HttpMethod> method(String path) {
         return switch (path) {
             case KeyAdministration.STATUS, KeyAdministration.FILE_KEY -> Optional.of(HttpMethods.GET);
-            case ROTATE -> Optional.of(HttpMethods.POST);
+            case ROTATE, KeyAdministration.RESTORE -> Optional.of(HttpMethods.POST);
             default -> Optional.empty();
         };
     }
@@ -34,6 +35,7 @@ final class EncryptionRoutes {
             case KeyAdministration.STATUS -> keys.status();
             case ROTATE ->
                 keys.rotate(query.get("new-file-key").filter("true"::equals).isPresent());
+            case KeyAdministration.RESTORE -> CompletableFuture.completedStage(keys.restore());
             default -> CompletableFuture.completedStage(keys.fileKey(query.get("fingerprint")));
         };
     }

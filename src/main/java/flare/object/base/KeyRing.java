@@ -11,11 +11,7 @@ import flare.object.CustomerKey;
 import flare.object.Encryption;
 import flare.object.EncryptionKeys;
 import flare.object.EncryptionSource;
-import flare.object.crypt.KeyFile;
 import flare.object.crypt.SecretKey256;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -45,8 +41,7 @@ public final class KeyRing implements EncryptionKeys {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Metadata metadata;
-    private final KeyFile file;
-    private final List<Path> chunks;
+    private final FileKeys fileKeys;
     private final Others others;
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
@@ -58,7 +53,7 @@ public final class KeyRing implements EncryptionKeys {
 
     /**
      * @param open those that this process can use, by id
-     * @param missing fingerprints of keys that its file lacks: after a restart it could not open what they open
+     * @param missing fingerprints of the file keys that it has neither in its file nor in memory
      * @param nanos when that was found out
      */
     private record Ring(Query.MasterKeys known, Map<String, SecretKey256> open, List<String> missing, long nanos) {
@@ -87,13 +82,12 @@ public final class KeyRing implements EncryptionKeys {
 
     public KeyRing(Metadata metadata, EncryptionSource source, Clock clock) {
         this.metadata = metadata;
-        this.file = new KeyFile(source.keyFile(), random);
-        this.chunks = source.chunks();
+        this.fileKeys = new FileKeys(source, random);
         this.others = source.others();
         this.clock = clock;
     }
 
-    /** Fails with NOT_IMPLEMENTED below the feature level, with UNAVAILABLE where this process lacks the key. */
+    /** Fails with NOT_IMPLEMENTED below the feature level, with UNAVAILABLE if the key is not in this process's file. */
     public CompletionStage<NewKey> newKey(Encryption how) {
         return wrapping(how).thenApply(wrapping -> {
             SecretKey256 key = SecretKey256.random(random);
@@ -114,8 +108,16 @@ public final class KeyRing implements EncryptionKeys {
                 .thenApply(found -> {
                     String id = found.current().orElseThrow().id();
                     SecretKey256 master = master(found, id);
+                    fileKeys.requireStored(found.current().orElseThrow());
                     return key -> new WrappedKey(WrappedKey.Mode.SSE_S3, id, master.wrap(key));
                 });
+    }
+
+    /** Throws UNAVAILABLE if a restart would lose this key. For writes under an existing key, such as that of a multipart upload. */
+    public void requireDurable(WrappedKey key) {
+        ring.known().keys().stream()
+                .filter(master -> master.id().equals(key.masterKey()))
+                .forEach(fileKeys::requireStored);
     }
 
     /**
@@ -209,13 +211,9 @@ public final class KeyRing implements EncryptionKeys {
     }
 
     private CompletionStage<Ring> added(Query.MasterKeys known, boolean orOthers) {
-        try {
-            List<MasterKey> keys = new ArrayList<>(known.keys());
-            keys.add(another(file.latest()));
-            return set(keys, known.revision(), orOthers);
-        } catch (IOException e) {
-            return CompletableFuture.failedStage(unreadable(e));
-        }
+        List<MasterKey> keys = new ArrayList<>(known.keys());
+        keys.add(another(fileKeys.latest()));
+        return set(keys, known.revision(), orOthers);
     }
 
     private MasterKey another(SecretKey256 outer) {
@@ -244,7 +242,7 @@ public final class KeyRing implements EncryptionKeys {
         CompletionStage<List<String>> missing = CompletableFuture.completedStage(new ArrayList<>());
         for (String fileKey :
                 known.keys().stream().map(MasterKey::fileKey).distinct().toList()) {
-            missing = missing.thenCombine(outer(fileKey), (so, outer) -> {
+            missing = missing.thenCombine(fileKeys.obtain(fileKey), (so, outer) -> {
                 if (outer.isEmpty()) {
                     so.add(fileKey);
                 }
@@ -263,66 +261,49 @@ public final class KeyRing implements EncryptionKeys {
         });
     }
 
-    /** From the file, or else from another process, and then durable in the file before it is used. */
-    private CompletionStage<Optional<SecretKey256>> outer(String fingerprint) {
-        try {
-            Optional<SecretKey256> known = file.find(fingerprint);
-            return known.isPresent()
-                    ? CompletableFuture.completedStage(known)
-                    : others.ask(fingerprint).thenApply(given -> taken(fingerprint, given));
-        } catch (IOException e) {
-            return CompletableFuture.failedStage(unreadable(e));
-        }
-    }
-
-    private Optional<SecretKey256> taken(String fingerprint, Optional<byte[]> given) {
-        Optional<SecretKey256> key = given.filter(bytes -> bytes.length == SecretKey256.BYTES)
-                .map(SecretKey256::of)
-                .filter(one -> one.fingerprint().equals(fingerprint));
-        try {
-            if (key.isPresent()) {
-                file.add(key.get());
-            }
-            return key;
-        } catch (IOException e) {
-            throw unreadable(e);
-        }
-    }
-
-    private static FlareException unreadable(IOException failure) {
-        return new FlareException(
-                Fault.UNAVAILABLE, "the file encryption-key can't be used, and encrypted objects need it", failure);
-    }
-
     @Override
     public CompletionStage<State> state() {
-        return looked().thenApply(this::state);
+        return looked().thenApply(this::checked);
     }
 
     @Override
     public State known() {
-        return state(ring);
+        return fileKeys.state(ring.known().keys());
     }
 
-    private State state(Ring found) {
-        return new State(
-                found.known().keys(),
-                found.missing(),
-                file.path().toString(),
-                chunks.stream().anyMatch(directory -> isOnOneDisk(directory, file.path())));
-    }
-
-    private static boolean isOnOneDisk(Path one, Path other) {
-        try {
-            return Files.getFileStore(one).equals(Files.getFileStore(other));
-        } catch (IOException missing) {
-            return false;
+    @Override
+    public void checkFile() {
+        List<MasterKey> keys = ring.known().keys();
+        if (!keys.isEmpty()) {
+            fileKeys.check(keys);
         }
+    }
+
+    private State checked(Ring found) {
+        fileKeys.check(found.known().keys());
+        return fileKeys.state(found.known().keys());
+    }
+
+    /** Uses only what is in memory, so that it also works while the metadata has no leader. */
+    @Override
+    public State restoreFile() {
+        Ring now = ring;
+        State before = checked(now);
+        if (before.memoryOnly().isEmpty()) {
+            return before;
+        }
+        SecretKey256 newest = now.known().keys().stream()
+                .flatMap(key -> fileKeys.find(key.fileKey()).stream())
+                .reduce((older, newer) -> newer)
+                .orElseThrow();
+        fileKeys.store(newest);
+        return checked(now);
     }
 
     @Override
     public CompletionStage<State> rotate(boolean newFileKey) {
         return loaded().thenCompose(found -> {
+                    refuseIfOnlyInMemory(found);
                     if (newFileKey) {
                         return rewrapped(found);
                     }
@@ -335,17 +316,24 @@ public final class KeyRing implements EncryptionKeys {
                     }
                     return added(found.known(), false);
                 })
-                .thenApply(this::state);
+                .thenApply(this::checked);
+    }
+
+    /** Rotation would recreate the file as a side effect, possibly on an empty mount point. */
+    private void refuseIfOnlyInMemory(Ring found) {
+        fileKeys.check(found.known().keys());
+        if (!fileKeys.memoryOnly(found.known().keys()).isEmpty()) {
+            throw new FlareException(
+                    Fault.CONFLICT,
+                    "Cannot rotate: the current key is only in memory. Do not restart this process. First mount the"
+                            + " key's disk, put the key file back, or run 'flare encryption restore-key'.");
+        }
     }
 
     /** All master keys that can be opened get another wrapping; one that can't stays as it is, for the day its key is found. */
     private CompletionStage<Ring> rewrapped(Ring found) {
         SecretKey256 outer = SecretKey256.random(random);
-        try {
-            file.add(outer);
-        } catch (IOException e) {
-            return CompletableFuture.failedStage(unreadable(e));
-        }
+        fileKeys.store(outer);
         List<MasterKey> keys = new ArrayList<>();
         for (MasterKey key : found.known().keys()) {
             SecretKey256 master = found.open().get(key.id());
@@ -357,10 +345,6 @@ public final class KeyRing implements EncryptionKeys {
 
     @Override
     public Optional<byte[]> fileKey(String fingerprint) {
-        try {
-            return file.find(fingerprint).map(SecretKey256::bytes);
-        } catch (IOException e) {
-            throw unreadable(e);
-        }
+        return fileKeys.find(fingerprint).map(SecretKey256::bytes);
     }
 }

@@ -1,22 +1,41 @@
 package flare.object.crypt;
 
 import flare.model.DurableFiles;
+import flare.model.IoReason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The file with the keys that open the cluster's master keys, one a line in hexadecimal digits; the last one is for new ones. Keys
- * are added and never removed: whatever was encrypted under one, in this state or in a backup, stays readable. Thread-safe.
+ * The file with the keys that decrypt the cluster's master keys, one per line in hexadecimal digits; the last one is for new master
+ * keys. Thread-safe.
+ *
+ * <p>A key that this process has seen stays in memory, and every write of the file includes it. A file that has disappeared is only
+ * recreated by {@link #restore}: its directory may be an empty mount point.
  */
 public final class KeyFile {
+
+    /**
+     * The result of the last attempt to read the file.
+     *
+     * @param stored fingerprints of the keys that a restart would find
+     * @param problem the reason why the file cannot be read; empty also for a file that was never created
+     */
+    public record Contents(Set<String> stored, Optional<String> problem) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(KeyFile.class);
 
     private static final String HEADING = """
             # The encryption key of this Flare cluster. Whoever has it and the metadata can read encrypted objects; without it
@@ -24,11 +43,20 @@ public final class KeyFile {
             """;
 
     private final Path path;
+    private final Optional<Path> marker;
     private final SecureRandom random;
-    private Map<String, SecretKey256> keys = Map.of();
+    private final Map<String, SecretKey256> known = new LinkedHashMap<>();
+    private boolean existed;
+    private volatile Contents contents = new Contents(Set.of(), Optional.empty());
 
     public KeyFile(Path path, SecureRandom random) {
+        this(path, Optional.empty(), random);
+    }
+
+    /** @param marker a file on the data disk that records, for later starts, that there has been a key file at {@code path} */
+    public KeyFile(Path path, Optional<Path> marker, SecureRandom random) {
         this.path = path.toAbsolutePath();
+        this.marker = marker;
         this.random = random;
     }
 
@@ -36,37 +64,114 @@ public final class KeyFile {
         return path;
     }
 
-    /** Looks into the file again if the key is not known: somebody may have put it there. */
-    public synchronized Optional<SecretKey256> find(String fingerprint) throws IOException {
-        if (!keys.containsKey(fingerprint)) {
-            keys = read();
-        }
-        return Optional.ofNullable(keys.get(fingerprint));
+    /** Returns the result of the last read or write, without waiting for the disk. */
+    public Contents contents() {
+        return contents;
     }
 
-    /** What opens new master keys. Durable when it is answered, also if it is made now. */
+    /** Reads the file again. */
+    public synchronized Contents check() {
+        try {
+            load();
+        } catch (IOException e) {
+            contents = new Contents(Set.of(), Optional.of(IoReason.of(e)));
+        }
+        return contents;
+    }
+
+    /** Reads the file again if the key is not in memory: somebody may have put it there. */
+    public synchronized Optional<SecretKey256> find(String fingerprint) {
+        if (!known.containsKey(fingerprint)) {
+            check();
+        }
+        return Optional.ofNullable(known.get(fingerprint));
+    }
+
+    /** Returns the key for new master keys, and creates it if there is none. It is durable on return. */
     public synchronized SecretKey256 latest() throws IOException {
-        keys = read();
-        if (keys.isEmpty()) {
-            add(SecretKey256.random(random));
+        Optional<SecretKey256> last = load().values().stream().reduce((one, next) -> next);
+        if (last.isPresent()) {
+            return last.get();
         }
-        return keys.values().stream().reduce((one, next) -> next).orElseThrow();
+        SecretKey256 first = SecretKey256.random(random);
+        write(first);
+        return first;
     }
 
-    /** Takes over a key from another process of the cluster. */
+    /** Adds a key from another process. It stays in memory even if it cannot be stored. */
     public synchronized void add(SecretKey256 key) throws IOException {
-        Map<String, SecretKey256> more = new LinkedHashMap<>(read());
-        if (more.putIfAbsent(key.fingerprint(), key) == null) {
-            write(more);
+        try {
+            if (!load().containsKey(key.fingerprint())) {
+                write(key);
+            }
+        } finally {
+            known.putIfAbsent(key.fingerprint(), key);
         }
-        keys = more;
+    }
+
+    /**
+     * Writes the keys in memory and those in the file, and creates the file if it is missing. Only for an operator's command. A
+     * file that cannot be read is left alone.
+     *
+     * @param last the key for new master keys
+     */
+    public synchronized void restore(SecretKey256 last) throws IOException {
+        if (!Files.notExists(path)) {
+            load();
+        }
+        write(last);
+    }
+
+    private Map<String, SecretKey256> load() throws IOException {
+        Map<String, SecretKey256> stored;
+        try {
+            stored = read();
+        } catch (NoSuchFileException e) {
+            refuseIfExpected();
+            stored = Map.of();
+        }
+        found(stored);
+        return stored;
+    }
+
+    private void refuseIfExpected() throws IOException {
+        if (existed || isMarked()) {
+            throw new IOException(path + " no longer exists");
+        }
+    }
+
+    private void found(Map<String, SecretKey256> stored) {
+        known.putAll(stored);
+        contents = new Contents(Set.copyOf(stored.keySet()), Optional.empty());
+        if (!stored.isEmpty() && !existed) {
+            existed = true;
+            mark();
+        }
+    }
+
+    private boolean isMarked() throws IOException {
+        return marker.isPresent()
+                && Files.exists(marker.get())
+                && Arrays.equals(Files.readAllBytes(marker.get()), markerContent());
+    }
+
+    /** A full data disk must not make the keys unusable, so a failure is only logged. */
+    private void mark() {
+        try {
+            if (marker.isPresent() && !isMarked()) {
+                DurableFiles.replace(marker.get(), markerContent());
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot record the location of the encryption key file: {}", IoReason.of(e));
+        }
+    }
+
+    private byte[] markerContent() {
+        return (path + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     private Map<String, SecretKey256> read() throws IOException {
         Map<String, SecretKey256> read = new LinkedHashMap<>();
-        if (!Files.exists(path)) {
-            return read;
-        }
         int number = 0;
         for (String line :
                 Files.readString(path, StandardCharsets.UTF_8).lines().toList()) {
@@ -88,8 +193,11 @@ public final class KeyFile {
         return read;
     }
 
-    /** In one step: a crash leaves the file as it was. */
-    private void write(Map<String, SecretKey256> all) throws IOException {
+    /** Writes all known keys atomically: a crash leaves the file as it was. */
+    private void write(SecretKey256 last) throws IOException {
+        Map<String, SecretKey256> all = new LinkedHashMap<>(known);
+        all.remove(last.fingerprint());
+        all.put(last.fingerprint(), last);
         StringBuilder text = new StringBuilder(HEADING);
         all.values()
                 .forEach(key ->
@@ -100,5 +208,6 @@ public final class KeyFile {
         Files.writeString(temporary, text, StandardCharsets.US_ASCII);
         DurableFiles.sync(temporary);
         DurableFiles.rename(temporary, path);
+        found(all);
     }
 }

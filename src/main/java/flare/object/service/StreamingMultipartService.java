@@ -98,6 +98,10 @@ final class StreamingMultipartService implements MultipartService {
     /** Between any two steps parts may be uploaded again, and others may complete the upload or abort it. */
     private CompletionStage<ObjectInfo> complete(CompleteRequest request, int judgements) {
         return read(new Query.ListParts(request.upload(), 0, PartInfo.MAX_NUMBER))
+                .thenApply(page -> {
+                    page.upload().extras().encryption().ifPresent(keys::requireDurable);
+                    return page;
+                })
                 .thenCompose(page -> submit(
                                 new Completion(request, page.upload(), page.parts(), minPartBytes).command())
                         .exceptionallyCompose(

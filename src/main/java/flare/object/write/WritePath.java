@@ -182,7 +182,11 @@ public final class WritePath {
     /** The key that an upload was begun with. */
     private CompletionStage<SecretKey256> opened(Optional<WrappedKey> key, Optional<CustomerKey> given) {
         CustomerKey.requireForPart(key, given);
-        return keys.opening(key.stream().toList(), given).thenApply(opening -> opening.open(key.orElseThrow()));
+        return keys.opening(key.stream().toList(), given).thenApply(opening -> {
+            SecretKey256 opened = opening.open(key.orElseThrow());
+            keys.requireDurable(key.orElseThrow());
+            return opened;
+        });
     }
 
     /**

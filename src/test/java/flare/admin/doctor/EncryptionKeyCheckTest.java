@@ -7,6 +7,7 @@ import flare.model.WrappedKey;
 import flare.object.EncryptionKeys.State;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class EncryptionKeyCheckTest {
@@ -16,13 +17,13 @@ class EncryptionKeyCheckTest {
 
     @Test
     void saysNothingWhereNothingIsEncrypted() {
-        assertThat(EncryptionKeyCheck.of(new State(List.of(), List.of(), "/k", true)))
+        assertThat(EncryptionKeyCheck.of(new State(List.of(), List.of(), List.of(), "/k", Optional.empty(), true)))
                 .isEmpty();
     }
 
     @Test
     void saysWhatTheLossOfTheFileMeans() {
-        assertThat(EncryptionKeyCheck.of(new State(KEYS, List.of(), "/k", false)))
+        assertThat(EncryptionKeyCheck.of(new State(KEYS, List.of(), List.of(), "/k", Optional.empty(), false)))
                 .singleElement()
                 .satisfies(finding -> {
                     assertThat(finding.severity()).isEqualTo(Severity.OK);
@@ -32,8 +33,19 @@ class EncryptionKeyCheckTest {
 
     @Test
     void warnsOfAKeyBesideItsDataAndFailsWithoutOne() {
-        assertThat(EncryptionKeyCheck.of(new State(KEYS, List.of("f1"), "/k", true)))
+        assertThat(EncryptionKeyCheck.of(new State(KEYS, List.of("f1"), List.of(), "/k", Optional.empty(), true)))
                 .extracting(Finding::severity)
                 .containsExactly(Severity.FAIL, Severity.WARN);
+    }
+
+    @Test
+    void saysNotToRestartWhileAKeyIsOnlyInMemory() {
+        State state = new State(KEYS, List.of("f1"), List.of("f1"), "/k", Optional.of("/k no longer exists"), false);
+
+        assertThat(EncryptionKeyCheck.of(state)).singleElement().satisfies(finding -> {
+            assertThat(finding.severity()).isEqualTo(Severity.FAIL);
+            assertThat(finding.value()).contains("Do not restart", "/k no longer exists");
+            assertThat(finding.wayOut()).contains("flare encryption restore-key");
+        });
     }
 }

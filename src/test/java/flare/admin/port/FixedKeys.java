@@ -26,7 +26,15 @@ final class FixedKeys implements EncryptionKeys {
 
     @Override
     public State known() {
-        return new State(keys, List.of(), "/data/encryption-key", false);
+        return new State(keys, List.of(), List.of(), "/data/encryption-key", Optional.empty(), false);
+    }
+
+    @Override
+    public void checkFile() {}
+
+    @Override
+    public State restoreFile() {
+        return known();
     }
 
     @Override

@@ -3,6 +3,7 @@ package flare.object.base;
 import static flare.object.ObjectFixture.await;
 import static flare.object.ObjectFixture.fault;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.metadata.ClusterSettings;
 import flare.metadata.InMemoryMetadata;
@@ -43,20 +44,24 @@ class KeyRingTest {
     private KeyRing process(String name, Metadata with) {
         return new KeyRing(
                 with,
-                new EncryptionSource(directory.resolve(name), List.of(), new EncryptionKeys.Others() {
-                    @Override
-                    public CompletionStage<Optional<byte[]>> ask(String fingerprint) {
-                        return CompletableFuture.completedStage(reachable.stream()
-                                .flatMap(other -> other.fileKey(fingerprint).stream())
-                                .findFirst());
-                    }
+                new EncryptionSource(
+                        directory.resolve(name),
+                        Optional.of(directory.resolve(name + ".location")),
+                        List.of(),
+                        new EncryptionKeys.Others() {
+                            @Override
+                            public CompletionStage<Optional<byte[]>> ask(String fingerprint) {
+                                return CompletableFuture.completedStage(reachable.stream()
+                                        .flatMap(other -> other.fileKey(fingerprint).stream())
+                                        .findFirst());
+                            }
 
-                    @Override
-                    public CompletionStage<Void> tell() {
-                        told++;
-                        return CompletableFuture.completedStage(null);
-                    }
-                }),
+                            @Override
+                            public CompletionStage<Void> tell() {
+                                told++;
+                                return CompletableFuture.completedStage(null);
+                            }
+                        }),
                 Clock.systemUTC());
     }
 
@@ -159,6 +164,70 @@ class KeyRingTest {
         assertThat(opened(process("a"), anew)).isEqualTo(opened(after, anew));
         assertThat(fault(after.opening(List.of(lost), Optional.empty()).thenApply(opening -> opening.open(lost))))
                 .isEqualTo(Fault.UNAVAILABLE);
+    }
+
+    @Test
+    void restoringAnOlderCopyOfTheFileKeepsEveryKeyAndTheNewestLast() throws Exception {
+        KeyRing ring = process("a");
+        Path file = directory.resolve("a");
+        wrapped(ring);
+        String older = Files.readString(file);
+        await(ring.rotate(true));
+        String complete = Files.readString(file);
+
+        Files.writeString(file, older);
+        assertThat(await(ring.state()).memoryOnly()).hasSize(1);
+        assertThat(fault(ring.newKey(Encryption.BY_CLUSTER))).isEqualTo(Fault.UNAVAILABLE);
+        assertThat(fault(ring.rotate(false))).isEqualTo(Fault.CONFLICT);
+        assertThat(fault(ring.rotate(true))).isEqualTo(Fault.CONFLICT);
+        assertThat(file).hasContent(older);
+
+        assertThat(ring.restoreFile().missing()).isEmpty();
+        assertThat(file).hasContent(complete);
+    }
+
+    @Test
+    void aDamagedFileSuspendsWritesUntilItIsRepairedAndIsNeverOverwritten() throws Exception {
+        KeyRing ring = process("a");
+        Path file = directory.resolve("a");
+        WrappedKey key = wrapped(ring);
+        String fingerprint = opened(ring, key);
+        String good = Files.readString(file);
+
+        Files.writeString(file, "damaged");
+        ring.checkFile();
+        assertThat(ring.known().fileProblem().orElseThrow()).contains("line 1");
+        assertThat(fault(ring.newKey(Encryption.BY_CLUSTER))).isEqualTo(Fault.UNAVAILABLE);
+        assertThat(opened(ring, key)).isEqualTo(fingerprint);
+        assertThatThrownBy(ring::restoreFile).hasMessageContaining("Move a damaged file");
+        assertThat(file).hasContent("damaged");
+
+        Files.writeString(file, good);
+        ring.checkFile();
+        assertThat(wrapped(ring).masterKey()).isEqualTo(key.masterKey());
+    }
+
+    /** The directory of a key file that has disappeared may be an empty mount point. */
+    @Test
+    void aKeyFromAnotherProcessDoesNotRecreateAFileThatHasDisappeared() throws Exception {
+        KeyRing first = process("a");
+        KeyRing second = process("b");
+        reachable.add(first);
+        WrappedKey key = wrapped(first);
+        String fingerprint = opened(second, key);
+        Files.delete(directory.resolve("b"));
+
+        await(first.rotate(true));
+        KeyRing restarted = process("b");
+
+        for (KeyRing ring : List.of(second, restarted)) {
+            assertThat(await(ring.state()).memoryOnly()).hasSize(1);
+            assertThat(opened(ring, key)).isEqualTo(fingerprint);
+            assertThat(fault(ring.newKey(Encryption.BY_CLUSTER))).isEqualTo(Fault.UNAVAILABLE);
+        }
+        assertThat(directory.resolve("b")).doesNotExist();
+        second.restoreFile();
+        assertThat(directory.resolve("b")).hasSameTextualContentAs(directory.resolve("a"));
     }
 
     /** Both begin at once: one makes the key, and the other takes it. */
