@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
@@ -73,12 +72,13 @@ final class Secrets {
                 return read(node.clusterSecretFile().get());
             }
             Path own = node.dataDir().toAbsolutePath().resolve(FILE);
+            DurableFiles.refuseDanglingLink(own);
             if (!Files.exists(own)) {
                 if (!isWholeCluster(settings)) {
                     throw new StartFailedException("flare.cluster-secret is not set: every process of a cluster of"
                             + " several needs the same one (FLARE_CLUSTER_SECRET or FLARE_CLUSTER_SECRET_FILE)");
                 }
-                create(node.dataDir().toAbsolutePath());
+                create(own);
             }
             return read(own);
         } catch (IOException e) {
@@ -121,12 +121,8 @@ final class Secrets {
     }
 
     /** Durable before it is used: chunks are refused to whoever comes with another secret. */
-    private static void create(Path directory) throws IOException {
-        Path temporary = directory.resolve(FILE + ".tmp");
-        Files.deleteIfExists(temporary);
-        Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(temporary, ClusterSecret.randomText(new SecureRandom()) + "\n", StandardCharsets.US_ASCII);
-        DurableFiles.sync(temporary);
-        DurableFiles.rename(temporary, directory.resolve(FILE));
+    private static void create(Path file) throws IOException {
+        String text = ClusterSecret.randomText(new SecureRandom()) + "\n";
+        DurableFiles.replacePrivate(file, text.getBytes(StandardCharsets.US_ASCII));
     }
 }

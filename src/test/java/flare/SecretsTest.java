@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.config.Settings;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +28,16 @@ class SecretsTest {
         assertThatThrownBy(() -> load("flare.roles = [data]"))
                 .isInstanceOf(StartFailedException.class)
                 .hasMessageStartingWith("flare.cluster-secret is not set: ");
+    }
+
+    @Test
+    void aDanglingLinkIsNotReplacedByANewSecret() throws IOException {
+        Path target = directory.resolve("unmounted-secret");
+        Path link = Files.createSymbolicLink(directory.resolve("cluster-secret"), target);
+
+        assertThatThrownBy(() -> load("")).hasMessageContaining("symbolic link to " + target);
+        assertThat(link).isSymbolicLink();
+        assertThat(target).doesNotExist();
     }
 
     private Secrets.Loaded load(String more) {

@@ -3,6 +3,7 @@ package flare.local;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import flare.model.DurableFiles;
 import flare.model.IoReason;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -12,9 +13,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -221,6 +220,7 @@ final class ClusterDirectory {
 
     /** Those there are stay: the nodes know them. */
     static void makeSecret(Path file) throws IOException {
+        DurableFiles.refuseDanglingLink(file);
         if (!Files.exists(file)) {
             byte[] random = new byte[SECRET_BYTES];
             new SecureRandom().nextBytes(random);
@@ -229,11 +229,7 @@ final class ClusterDirectory {
     }
 
     static void replacePrivate(Path file, String content) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-        Files.deleteIfExists(temporary);
-        Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(temporary, content);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DurableFiles.replacePrivate(file, content.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Without symbolic links: whatever path leads to a cluster, its nodes are known by one. What is not there yet has none. */

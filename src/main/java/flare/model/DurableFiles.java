@@ -3,31 +3,69 @@ package flare.model;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemLoopException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Files and names that survive a power loss once a method returns. */
 public final class DurableFiles {
 
+    /** The limit of Linux for a chain of symbolic links. */
+    private static final int MAX_LINKS = 40;
+
     private DurableFiles() {}
 
-    /** Readers see the old content or the new. */
+    /** Replaces a file atomically. A symbolic link stays, and its target is replaced. */
     public static void replace(Path file, byte[] content) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        replaceTarget(file, content);
+    }
+
+    /** Like {@link #replace}, and only the owner can read the new file. */
+    public static void replacePrivate(Path file, byte[] content) throws IOException {
+        replaceTarget(
+                file, content, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+
+    /** Throws for a symbolic link without a target: the target's disk may not be mounted, so the file must not be created. */
+    public static void refuseDanglingLink(Path file) throws IOException {
+        if (Files.isSymbolicLink(file) && Files.notExists(file)) {
+            throw new IOException(file + " is a symbolic link to " + linkTarget(file) + ", which does not exist");
+        }
+    }
+
+    /** Unlike {@link Path#toRealPath}, also works if the target does not exist. */
+    private static Path linkTarget(Path file) throws IOException {
+        Path target = file;
+        for (int links = 0; Files.isSymbolicLink(target); links++) {
+            if (links == MAX_LINKS) {
+                throw new FileSystemLoopException(file.toString());
+            }
+            target = target.resolveSibling(Files.readSymbolicLink(target));
+        }
+        return target;
+    }
+
+    private static void replaceTarget(Path file, byte[] content, FileAttribute<?>... attributes) throws IOException {
+        Path target = linkTarget(file);
+        Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
+        Files.deleteIfExists(temporary);
         try (FileChannel channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+                temporary, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
             ByteBuffer buffer = ByteBuffer.wrap(content);
             while (buffer.hasRemaining()) {
                 channel.write(buffer);
             }
             channel.force(true);
         }
-        rename(temporary, file);
+        rename(temporary, target);
     }
 
     /** Both in one directory, which is synced. */

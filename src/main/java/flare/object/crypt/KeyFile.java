@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -135,6 +134,7 @@ public final class KeyFile {
     }
 
     private void refuseIfExpected() throws IOException {
+        DurableFiles.refuseDanglingLink(path);
         if (existed || isMarked()) {
             throw new IOException(path + " no longer exists");
         }
@@ -202,12 +202,7 @@ public final class KeyFile {
         all.values()
                 .forEach(key ->
                         text.append(HexFormat.of().formatHex(key.bytes())).append('\n'));
-        Path temporary = path.resolveSibling(path.getFileName() + ".tmp");
-        Files.deleteIfExists(temporary);
-        Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(temporary, text, StandardCharsets.US_ASCII);
-        DurableFiles.sync(temporary);
-        DurableFiles.rename(temporary, path);
+        DurableFiles.replacePrivate(path, text.toString().getBytes(StandardCharsets.US_ASCII));
         found(all);
     }
 }

@@ -70,4 +70,39 @@ class KeyFileTest {
                 .hasNoCause();
         assertThat(Files.readString(file().path())).isEqualTo(damaged);
     }
+
+    @Test
+    void writesThroughASymbolicLink() throws IOException {
+        SecretKey256 first = file().latest();
+        Path target = Files.move(
+                file().path(), Files.createDirectory(directory.resolve("disk")).resolve("key"));
+        Files.createSymbolicLink(file().path(), Path.of("disk/key"));
+        SecretKey256 second = SecretKey256.random(random);
+
+        file().add(second);
+
+        assertThat(file().path()).isSymbolicLink();
+        assertThat(Files.readString(target)).contains(hex(first), hex(second));
+        assertThat(Files.getPosixFilePermissions(target)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    /** The target's directory may be an empty mount point. */
+    @Test
+    void createsNoKeyBehindADanglingLink() throws IOException {
+        Path target = Files.createDirectory(directory.resolve("disk")).resolve("key");
+        Files.createSymbolicLink(file().path(), target);
+
+        assertThatThrownBy(() -> file().latest())
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll("symbolic link", target.toString());
+        assertThat(file().path()).isSymbolicLink();
+        assertThat(target).doesNotExist();
+
+        Files.createFile(target);
+        assertThat(hex(file().latest())).isSubstringOf(Files.readString(target));
+    }
+
+    private static String hex(SecretKey256 key) {
+        return HexFormat.of().formatHex(key.bytes());
+    }
 }
