@@ -1,8 +1,10 @@
 package flare.console;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -25,9 +27,12 @@ final class PageFiles {
     private static final String LIBRARIES = "lib/";
     private static final String INDEX = "index.html";
 
-    /** No name begins with a dot, so none leads out of the folder. */
+    /** Far more than a build has. On a file system that ignores case, each spelling of a name would be another entry. */
+    private static final int MAX_CACHED = 512;
+
+    /** No name begins with a dot, so none leads out of the folder. Possessive, so that a long path cannot overflow the stack. */
     private static final Pattern NAME =
-            Pattern.compile("([A-Za-z0-9@_-][A-Za-z0-9._-]*/)*[A-Za-z0-9_-][A-Za-z0-9._-]*");
+            Pattern.compile("([A-Za-z0-9@_-][A-Za-z0-9._-]*/)*+[A-Za-z0-9_-][A-Za-z0-9._-]*");
 
     private static final Pattern IMPORT_MAP =
             Pattern.compile("<script type=\"importmap\">(.*?)</script>", Pattern.DOTALL);
@@ -43,10 +48,20 @@ final class PageFiles {
             "woff2", "font/woff2");
 
     private final Optional<Path> folder;
+    private final Optional<URL> builtIndex;
     private final Map<String, PageFile> built = new ConcurrentHashMap<>();
 
     PageFiles(Optional<Path> folder) {
+        this(folder, Optional.ofNullable(PageFiles.class.getResource(ROOT + INDEX)));
+    }
+
+    /**
+     * @param builtIndex the location of the build's index page. Other files are resolved against it and not by the class loader, which
+     *     caches every name that it was asked for, including those that clients made up.
+     */
+    PageFiles(Optional<Path> folder, Optional<URL> builtIndex) {
         this.folder = folder;
+        this.builtIndex = builtIndex;
     }
 
     /**
@@ -95,13 +110,17 @@ final class PageFiles {
     }
 
     private Optional<PageFile> readBuilt(String name, String type) {
-        try (InputStream in = PageFiles.class.getResourceAsStream(ROOT + name)) {
-            if (in == null) {
-                return Optional.empty();
-            }
+        if (builtIndex.isEmpty()) {
+            return Optional.empty();
+        }
+        try (InputStream in = new URL(builtIndex.get(), name).openStream()) {
             PageFile file = PageFile.of(in.readAllBytes(), type);
-            built.put(name, file);
+            if (built.size() < MAX_CACHED) {
+                built.put(name, file);
+            }
             return Optional.of(file);
+        } catch (FileNotFoundException e) {
+            return Optional.empty();
         } catch (IOException e) {
             throw new UncheckedIOException("the console's file " + name + " can't be read", e);
         }

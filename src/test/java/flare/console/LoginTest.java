@@ -163,6 +163,25 @@ class LoginTest {
         }
     }
 
+    /** Each label value is a time series that stays in memory. */
+    @Test
+    void makesNoMetricLabelsFromUnauthenticatedInput() throws IOException {
+        String word = "made-up";
+        Page s3 = browser.page(flare.objects(), "").at(word + ".example");
+        for (String target : new String[] {
+            "/" + word, "/" + word + "/" + word + "?" + word, "/a?AWSAccessKeyId=" + word + "&Signature=a&Expires=1"
+        }) {
+            assertThat(s3.get(target).status()).isGreaterThanOrEqualTo(400);
+            assertThat(page.get(target).status()).isGreaterThanOrEqualTo(400);
+            assertThat(page.get("/console" + target).status()).isGreaterThanOrEqualTo(400);
+        }
+        assertThat(page.login(word, word).status()).isEqualTo(401);
+
+        assertThat(page.get("/metrics").text())
+                .contains("flare_requests_total{")
+                .doesNotContain(word);
+    }
+
     @Test
     void refusesWhatIsNoLogin() throws IOException {
         assertThat(page.send("POST", "/console/login", JSON, "{").status()).isEqualTo(400);

@@ -3,9 +3,14 @@ package flare.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.junit.jupiter.api.Test;
@@ -85,6 +90,31 @@ class PageFilesTest {
 
         assertThat(files.answer(path, Optional.empty())).isEmpty();
         assertThat(files.answer("screens/a.js", Optional.empty())).isPresent();
+    }
+
+    @Test
+    void rejectAPathOfThousandsOfSegments() {
+        assertThat(new PageFiles(Optional.empty()).answer("a/".repeat(4_000) + "a.js", Optional.empty()))
+                .isEmpty();
+    }
+
+    @Test
+    void areResolvedNextToTheIndexPageOfAJar() throws IOException {
+        Path jar = folder.resolve("with space.jar");
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(jar))) {
+            for (String name : new String[] {"console/index.html", "console/lib/@lit/a.js"}) {
+                zip.putNextEntry(new ZipEntry(name));
+                zip.write(name.getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        URL index = URI.create("jar:" + jar.toUri() + "!/console/index.html").toURL();
+        PageFiles files = new PageFiles(Optional.empty(), Optional.of(index));
+
+        assertThat(files.answer("missing.js", Optional.empty())).isEmpty();
+        assertThat(text(files.answer("lib/@lit/a.js", Optional.empty()).orElseThrow()))
+                .isEqualTo("console/lib/@lit/a.js");
+        // The class loader has this file, and must not be asked.
+        assertThat(files.answer("app.js", Optional.empty())).isEmpty();
     }
 
     @Test

@@ -37,9 +37,12 @@ record RequestHead(
     private static final String TOKEN_SYMBOLS = "!#$%&'*+-.^_`|~";
     private static final int MAX_LENGTH_DIGITS = 18;
 
-    /** Codings that there are beside chunked, in an order that is allowed (RFC 9112 section 7). */
+    /**
+     * Codings that there are beside chunked, in an order that is allowed (RFC 9112 section 7). The repeated group is possessive: a
+     * greedy one recurses for each element, and a long list overflows the stack.
+     */
     private static final Pattern COMPRESSED = Pattern.compile(
-            "((x-)?(gzip|compress)|deflate)(\\s*,\\s*((x-)?(gzip|compress)|deflate))*\\s*,\\s*chunked",
+            "((x-)?(gzip|compress)|deflate)(\\s*,\\s*((x-)?(gzip|compress)|deflate))*+\\s*,\\s*chunked",
             Pattern.CASE_INSENSITIVE);
 
     /** Index behind the empty line that ends the head, or {@link #UNFINISHED}, or {@link #BAD_LINE_END}. */
