@@ -104,6 +104,30 @@ class JudgedRequestsTest {
         assertThat(users.root.ask("GET", "/made-with-tags?tagging", "").body()).contains("<Key>a</Key>");
     }
 
+    @ParameterizedTest
+    @CsvSource({"s3:PutBucketObjectLockConfiguration, 1", "s3:PutBucketVersioning, 2"})
+    void creatingABucketWithObjectLockNeedsThePermissionsForLockAndVersioning(String denied, char id)
+            throws IOException {
+        Who user = users.user(
+                "creator-" + id,
+                id,
+                Optional.of(UsersPort.policy(
+                        "{'Effect': 'Allow', 'Action': 's3:*', 'Resource': '*'}",
+                        "{'Effect': 'Deny', 'Action': '" + denied + "', 'Resource': '*'}")));
+        String header = "x-amz-bucket-object-lock-enabled";
+        String bucket = "/locked-" + id;
+        for (String enabled : List.of("true", "True")) {
+            RawClient.Response response = user.ask("PUT", bucket, "", header, enabled);
+            denied(response);
+            assertThat(response.body()).contains(denied);
+        }
+        denied(user.ask("PUT", bucket + "?" + header + "=true%20", ""));
+        assertThat(users.root.status("HEAD", bucket, "")).isEqualTo(404);
+        assertThat(user.status("PUT", bucket, "", header, "false")).isEqualTo(200);
+        assertThat(users.alice.status("PUT", bucket + "-allowed", "", header, "true"))
+                .isEqualTo(200);
+    }
+
     @Test
     void tagsOfADocumentAreJudgedWithoutThoseOfAHeader() throws IOException {
         String bucket = users.bucketOf(users.alice);

@@ -20,6 +20,7 @@ import flare.model.PolicyName;
 import flare.s3.route.BucketRoute;
 import flare.s3.route.CopySource;
 import flare.s3.route.ExpectedOwner;
+import flare.s3.route.HeaderList;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
 import flare.s3.route.Router;
@@ -88,16 +89,31 @@ public final class Authorization implements Authorizer {
         if (head.headers().has("x-amz-object-ownership")) {
             actions.add("s3:PutBucketOwnershipControls");
         }
-        Consumer<String> ask = action -> require(
-                Judgement.of(new Question(
-                        caller, action, Question.bucket(what.bucket().value()), facts)),
-                who,
-                what);
+        if (enablesObjectLock(head.headers())) {
+            actions.addAll(List.of("s3:PutBucketObjectLockConfiguration", "s3:PutBucketVersioning"));
+        }
+        Consumer<String> ask = action -> {
+            Question question =
+                    new Question(caller, action, Question.bucket(what.bucket().value()), facts);
+            if (Judgement.of(question) != Verdict.ALLOWED) {
+                throw denied(who, action);
+            }
+        };
         actions.forEach(ask);
         return CompletableFuture.completedFuture(Rights.ALL.with(
                 true,
                 tags -> CompletableFuture.completedFuture("s3:PutBucketTagging").thenAccept(ask),
                 Rights.Keys.ANY));
+    }
+
+    /** Returns true if CreateBucket enables object lock. Throws {@link FlareException} with INVALID_ARGUMENT unless the header is true or false. */
+    public static boolean enablesObjectLock(Headers headers) {
+        String value = headers.first(HeaderList.OBJECT_LOCK).map(String::strip).orElse("false");
+        if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
+            throw FlareException.ofArgument(
+                    HeaderList.OBJECT_LOCK, value, HeaderList.OBJECT_LOCK + " is true or false");
+        }
+        return value.equalsIgnoreCase("true");
     }
 
     private CompletionStage<Rights> in(BucketName name, Caller caller, Principal who, Operation what, S3Request head) {

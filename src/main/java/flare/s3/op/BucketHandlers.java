@@ -10,6 +10,7 @@ import flare.model.BucketRef;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.object.BucketService;
+import flare.s3.allow.Authorization;
 import flare.s3.allow.AuthorizedRequest;
 import flare.s3.route.BucketHosts;
 import flare.s3.route.ServiceRoute;
@@ -151,7 +152,7 @@ public final class BucketHandlers {
                         name.name(),
                         request.principal().owner().orElse(""),
                         documents,
-                        NewBucketConfig.withObjectLock(request.head().headers()))
+                        Authorization.enablesObjectLock(request.head().headers()))
                 .<Void>thenApply(id -> null)
                 .exceptionallyCompose(failure -> {
                     boolean again = Refusals.of(failure).fault() == Fault.BUCKET_ALREADY_OWNED

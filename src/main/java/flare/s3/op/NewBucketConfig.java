@@ -12,9 +12,9 @@ import flare.model.BucketInfo.DocumentKind;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.s3.allow.AclHeaders;
+import flare.s3.allow.Authorization;
 import flare.s3.allow.AuthorizedRequest;
 import flare.s3.allow.Grantees;
-import flare.s3.route.HeaderList;
 import flare.s3.wire.S3Xml;
 import flare.s3.wire.Services;
 import java.nio.charset.StandardCharsets;
@@ -99,7 +99,7 @@ public final class NewBucketConfig {
         boolean sameTags = !documents.containsKey(DocumentKind.TAGGING)
                 || Objects.equals(
                         documents.get(DocumentKind.TAGGING), bucket.documents().get(DocumentKind.TAGGING));
-        boolean sameLock = bucket.lock().isPresent() || !withObjectLock(headers);
+        boolean sameLock = bucket.lock().isPresent() || !Authorization.enablesObjectLock(headers);
         if (!sameOwnership || !sameAcl || !sameTags || !sameLock) {
             String other = !sameLock
                     ? "no object lock"
@@ -109,19 +109,6 @@ public final class NewBucketConfig {
                     "bucket " + bucket.name() + " is yours already, with " + other + " than this: "
                             + "PutBucketOwnershipControls, PutBucketAcl and PutBucketTagging change them, CreateBucket does not");
         }
-    }
-
-    /** Throws {@link FlareException} with INVALID_ARGUMENT for neither true nor false. */
-    static boolean withObjectLock(Headers headers) {
-        Optional<String> asked = headers.first(HeaderList.OBJECT_LOCK).map(String::strip);
-        if (asked.isEmpty() || asked.get().equalsIgnoreCase("false")) {
-            return false;
-        }
-        if (!asked.get().equalsIgnoreCase("true")) {
-            throw FlareException.ofArgument(
-                    HeaderList.OBJECT_LOCK, asked.get(), HeaderList.OBJECT_LOCK + " is true or false");
-        }
-        return true;
     }
 
     private static Document document(String text) {
