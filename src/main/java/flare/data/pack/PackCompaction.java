@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +25,9 @@ import java.util.concurrent.Executor;
  *
  * <p>What is left behind has an end on record, or another copy in its place. The absence of a row is no reason: an index
  * that has lost something must not cost a copy.
+ *
+ * <p>One instance is one run. A run terminates because it only considers the packs that existed when it began. Later runs leave
+ * its output alone, because a pack's tombstones that are still needed count as live data, like its copies.
  */
 final class PackCompaction {
 
@@ -46,7 +48,9 @@ final class PackCompaction {
     private final Claims claims;
     private final Executor threads;
     private final Packs.Store store;
-    /** Those in which too many ends must live on; looked at again once another pack has gone. */
+    /** The packs that this run may free. */
+    private final Set<Long> candidates;
+    /** Packs that could not be freed, mostly for lack of space. They are tried again once another pack has been freed. */
     private final Set<Long> notYet = new HashSet<>();
 
     PackCompaction(
@@ -57,26 +61,43 @@ final class PackCompaction {
         this.claims = claims;
         this.threads = threads;
         this.store = store;
+        this.candidates = Set.copyOf(packs.index.packs().keySet());
     }
 
-    /**
-     * Frees one pack, if one is worth its while.
-     *
-     * @param isShort whether space is
-     * @param pace told after each step how much was moved; false ends the compaction where it is, which does no harm
-     */
-    boolean run(boolean isShort, Pace pace) throws IOException {
-        Optional<Long> chosen = choose(isShort);
-        while (chosen.isPresent()) {
-            if (free(chosen.get(), isShort, pace)) {
-                notYet.clear();
-                return true;
+    /** Frees packs until none is worth the work, or until the pace ends the run. Ending early does no harm. */
+    void run(Pace pace) throws IOException {
+        boolean freed;
+        do {
+            freed = false;
+            try {
+                while (freeOne(pace)) {
+                    freed = true;
+                }
+            } finally {
+                if (freed) {
+                    // The tombstones that name the freed packs are no longer needed.
+                    packs.neededTombstones.clear();
+                }
             }
-            if (pace.isOver()) {
+        } while (freed);
+    }
+
+    private boolean freeOne(Pace pace) throws IOException {
+        while (!pace.isOver()) {
+            Optional<Long> chosen = choose(pace.isShortOfSpace());
+            if (chosen.isEmpty()) {
                 return false;
             }
-            notYet.add(chosen.get());
-            chosen = choose(isShort);
+            long number = chosen.get();
+            if (!packs.neededTombstones.containsKey(number)) {
+                // The index does not count tombstones. With them, the pack may not be chosen again.
+                packs.neededTombstones.put(number, countNeededTombstones(records(number)));
+            } else if (free(number, pace)) {
+                notYet.clear();
+                return true;
+            } else {
+                notYet.add(number);
+            }
         }
         return false;
     }
@@ -88,48 +109,69 @@ final class PackCompaction {
 
         boolean isOver();
 
+        /** Returns true if packs with a larger share of live data should be freed too. */
+        boolean isShortOfSpace();
+
         /** Whether so many bytes may be moved, and the disk has room for others, too. */
         boolean hasRoom(long bytes);
     }
 
-    private Optional<Long> choose(boolean isShort) {
-        List<Map.Entry<Long, Tally>> settled = packs.index.packs().entrySet().stream()
-                .filter(pack -> pack.getValue().state() != State.OPEN && !notYet.contains(pack.getKey()))
-                .sorted(Comparator.comparingLong(pack -> pack.getValue().liveBytes()))
-                .toList();
-        Optional<Long> worthIt = settled.stream()
-                .filter(pack -> pack.getValue().state() == State.UNFINISHED
-                        || isWorthIt(pack.getValue(), pack.getValue().liveBytes(), isShort))
-                .map(Map.Entry::getKey)
-                .findFirst();
-        List<Long> small = settled.stream()
-                .filter(pack -> pack.getValue().liveBytes() < limits.bytes() * SMALL_SHARE
-                        && pack.getValue().liveCopies() < limits.records() * SMALL_SHARE)
-                .map(Map.Entry::getKey)
-                .toList();
-        return worthIt.or(() -> small.size() >= SMALL_PACKS ? Optional.of(small.get(0)) : Optional.empty());
+    /** A pack that is no longer written, with the amount that would have to be moved out of it. */
+    private record Candidate(long number, Tally tally, long tombstones) {
+
+        long neededBytes() {
+            return tally.liveBytes() + tombstones * PackFile.RECORD_HEADER_BYTES;
+        }
+
+        boolean isWorthFreeing(double liveShare) {
+            return tally.state() == State.UNFINISHED
+                    || neededBytes() == 0
+                    || neededBytes() < (tally.mark() - PackFile.HEADER_BYTES) * liveShare;
+        }
+
+        boolean isSmall(PackLimits limits) {
+            return neededBytes() < limits.bytes() * SMALL_SHARE
+                    && tally.liveCopies() + tombstones < limits.records() * SMALL_SHARE;
+        }
     }
 
-    private static boolean isWorthIt(Tally pack, long needed, boolean isShort) {
-        return needed < pack.mark() * (isShort ? LIVE_SHARE_WHEN_SHORT : LIVE_SHARE);
+    private Optional<Long> choose(boolean isShort) {
+        List<Candidate> settled = packs.index.packs().entrySet().stream()
+                .filter(pack -> candidates.contains(pack.getKey()) && !notYet.contains(pack.getKey()))
+                .filter(pack -> pack.getValue().state() != State.OPEN)
+                .map(pack -> new Candidate(
+                        pack.getKey(), pack.getValue(), packs.neededTombstones.getOrDefault(pack.getKey(), 0L)))
+                .sorted(Comparator.comparingLong(Candidate::neededBytes))
+                .toList();
+        List<Candidate> small =
+                settled.stream().filter(pack -> pack.isSmall(limits)).toList();
+        return settled.stream()
+                .filter(pack -> pack.isWorthFreeing(isShort ? LIVE_SHARE_WHEN_SHORT : LIVE_SHARE))
+                .findFirst()
+                .or(() -> small.size() >= SMALL_PACKS ? Optional.of(small.get(0)) : Optional.empty())
+                .map(Candidate::number);
+    }
+
+    private Deque<Located> records(long number) throws IOException {
+        int mark = tally(number).mark();
+        PackContents contents = packs.open.reading(
+                number, file -> PackContents.read(folder.format(number), file, PackFile.HEADER_BYTES));
+        Deque<Located> records = new ArrayDeque<>(contents.records());
+        records.removeIf(record -> record.place().offset() >= mark);
+        return records;
+    }
+
+    private long countNeededTombstones(Deque<Located> records) {
+        return records.stream()
+                .filter(record -> endOfAnother(record).isPresent())
+                .count();
     }
 
     /** False if it must stay for now. */
-    private boolean free(long number, boolean isShort, Pace pace) throws IOException {
-        Tally tally = packs.index.packs().get(number);
-        if (tally == null) {
-            return false;
-        }
-        PackContents contents = packs.open.reading(
-                number, file -> PackContents.read(folder.format(number), file, PackFile.HEADER_BYTES));
-        Deque<Located> left = new ArrayDeque<>(contents.records());
-        left.removeIf(record -> record.place().offset() >= tally.mark());
-        long ends =
-                left.stream().filter(record -> endOfAnother(record).isPresent()).count();
-        boolean full = tally.state() == State.CLOSED && tally.mark() > limits.bytes() * SMALL_SHARE;
-        if (full && !isWorthIt(tally, tally.liveBytes() + ends * PackFile.RECORD_HEADER_BYTES, isShort)) {
-            return false;
-        }
+    private boolean free(long number, Pace pace) throws IOException {
+        Tally tally = tally(number);
+        Deque<Located> left = records(number);
+        long ends = countNeededTombstones(left);
         if (tally.liveCopies() + ends > 0 && !pace.hasRoom(tally.liveBytes() + ends * PackFile.RECORD_HEADER_BYTES)) {
             return false;
         }
@@ -241,13 +283,17 @@ final class PackCompaction {
     }
 
     private int liveCopies(long number) {
-        return packs.index.packs().getOrDefault(number, Tally.NEW).liveCopies();
+        return tally(number).liveCopies();
+    }
+
+    private Tally tally(long number) {
+        return packs.index.packs().getOrDefault(number, Tally.NEW);
     }
 
     /** The pack's name is durably gone before its rows are: until then all that ends a place in it is kept. */
     private boolean remove(long number) throws IOException {
         packs.index.flush();
-        if (packs.index.packs().getOrDefault(number, Tally.NEW).isDamaged()) {
+        if (tally(number).isDamaged()) {
             folder.setAside(number);
         } else {
             store.discard(folder.path(number));

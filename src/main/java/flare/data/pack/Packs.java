@@ -60,9 +60,7 @@ public final class Packs implements AutoCloseable {
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Spare spare;
     /** The compaction under way. */
-    private final AtomicReference<@Nullable CompletableFuture<Void>> compaction = new AtomicReference<>();
-    /** An operator wants all that can be freed, at once. */
-    private volatile boolean hurried;
+    private final AtomicReference<@Nullable Run> compaction = new AtomicReference<>();
 
     /** Bytes since compaction looked last: it keeps up with them. */
     private final AtomicLong justEnded = new AtomicLong();
@@ -329,53 +327,62 @@ public final class Packs implements AutoCloseable {
                 new PackWriter(disk, folder, index, limits, new PackWriter.Threads(threads, threads), indexFailed));
     }
 
-    /** Frees what is ended, in the background; completes when nothing is worth it any more. */
+    /** One run of compaction. The unthrottled mode belongs to the run, so it cannot outlast the run. */
+    private static final class Run {
+        final CompletableFuture<Void> done = new CompletableFuture<>();
+        volatile boolean unthrottled;
+    }
+
+    /** Compacts the packs that exist now, in the background, or joins the run in progress. */
     public CompletionStage<Void> compact() {
-        CompletableFuture<Void> mine = new CompletableFuture<>();
-        CompletableFuture<Void> before = compaction.compareAndExchange(null, mine);
-        if (before != null) {
-            return before;
+        return compact(false);
+    }
+
+    private CompletionStage<Void> compact(boolean unthrottled) {
+        Run mine = new Run();
+        mine.unthrottled = unthrottled;
+        Run running = compaction.compareAndExchange(null, mine);
+        if (running != null) {
+            if (unthrottled) {
+                running.unthrottled = true;
+            }
+            return running.done;
         }
         try {
             own.execute(() -> {
                 try {
                     start();
                     spare.keep();
-                    free();
+                    free(mine);
                 } finally {
                     compaction.set(null);
-                    mine.complete(null);
+                    mine.done.complete(null);
                 }
             });
         } catch (RejectedExecutionException closed) {
             compaction.set(null);
-            mine.complete(null);
+            mine.done.complete(null);
         }
-        return mine;
+        return mine.done;
     }
 
     /** Frees all that is worth it, as fast as the disk can, also in the packs that are being written. */
     public CompletionStage<Void> compactAll() {
-        hurried = true;
         PackSet now = lifecycle.current();
         CompletionStage<Void> closed = now == null || endedBytes() == 0
                 ? CompletableFuture.completedStage(null)
                 : now.writer.closePack().thenCompose(done -> now.mover.closePack());
-        return closed.thenCompose(done -> compact())
-                .thenCompose(done -> compact())
-                .whenComplete((done, failure) -> hurried = false);
+        // The first call may join a run that began before the latest packs existed.
+        return closed.thenCompose(done -> compact(true)).thenCompose(done -> compact(true));
     }
 
-    private void free() {
+    private void free(Run run) {
         PackSet now = lifecycle.current();
         if (now == null || disk.failure().isPresent()) {
             return;
         }
-        PackCompaction packs = new PackCompaction(now, folder, limits, claims, threads, store);
         try {
-            while (packs.run(hurried || store.isTight(), new Steady(now))) {
-                LOG.debug("a pack of {} is freed", folder);
-            }
+            new PackCompaction(now, folder, limits, claims, threads, store).run(new Steady(now, run));
         } catch (IOException | DataNodeException | CompletionException e) {
             LOG.info("compaction of {} ends early: {}", folder, e.getMessage());
             if (FlareException.unwrap(e) instanceof IndexRows.FailedException failure) {
@@ -388,15 +395,22 @@ public final class Packs implements AutoCloseable {
     private final class Steady implements PackCompaction.Pace {
 
         private final PackSet of;
+        private final Run run;
 
-        Steady(PackSet of) {
+        Steady(PackSet of, Run run) {
             this.of = of;
+            this.run = run;
+        }
+
+        @Override
+        public boolean isShortOfSpace() {
+            return run.unthrottled || store.isTight();
         }
 
         @Override
         public void moved(long bytes) {
             long ahead = bytes - justEnded.getAndSet(0);
-            if (ahead <= 0 || hurried || store.isFull()) {
+            if (ahead <= 0 || run.unthrottled || store.isFull()) {
                 return;
             }
             try {

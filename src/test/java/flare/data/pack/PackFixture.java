@@ -43,6 +43,7 @@ final class PackFixture implements AutoCloseable {
     private DiskThreads threads;
     Packs packs;
     volatile boolean tight = true;
+    volatile Runnable afterDiscard = () -> {};
     final List<ChunkId> setAside = new ArrayList<>();
 
     PackFixture(long seed, PackLimits limits) {
@@ -90,6 +91,7 @@ final class PackFixture implements AutoCloseable {
         public void discard(Path pack) {
             latched.rename(pack, TRASH.resolve(pack.getFileName() + "-" + life));
             latched.syncDirectory(TRASH);
+            afterDiscard.run();
         }
 
         @Override
