@@ -55,6 +55,16 @@ public final class Judgement {
         return ofPolicies(question) == Effect.ALLOW ? Verdict.ALLOWED : Verdict.DENIED;
     }
 
+    /** Returns true if a Deny statement in one of the caller's own policies applies. */
+    public static boolean isDeniedByUserPolicy(Question question) {
+        return ofPolicies(question) == Effect.DENY;
+    }
+
+    /** Returns true if one of the caller's own policies allows the action on some resource, under some condition. */
+    public static boolean isEverAllowed(Caller.User user, String action) {
+        return user.policies().stream().anyMatch(policy -> policy.hasAllowFor(action));
+    }
+
     /** Of a bucket, or of what is in it whatever that is. */
     public static Verdict of(Question question, BucketAccess bucket) {
         if (question.caller() instanceof Caller.Root) {

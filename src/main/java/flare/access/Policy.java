@@ -72,6 +72,12 @@ public final class Policy {
         return effect;
     }
 
+    boolean hasAllowFor(String action) {
+        return statements.stream()
+                .anyMatch(statement ->
+                        statement.allows() && statement.actions().match(Pattern.lowerCase(action), Facts.NONE));
+    }
+
     /** Whether an answer may need the tags of the object. */
     boolean asksForTags() {
         return statements.stream().anyMatch(Statement::asksForTags);

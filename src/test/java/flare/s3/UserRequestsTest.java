@@ -117,11 +117,9 @@ class UserRequestsTest {
     }
 
     @Test
-    void aUserSeesItsOwnBucketsAndRootSeesAll() throws IOException {
+    void listBucketsNamesTheCallerAsOwner() throws IOException {
         assertThat(asAnna("PUT", "/annas-bucket").status()).isEqualTo(200);
-        assertThat(asAnna("GET", "/").body())
-                .contains("<Name>annas-bucket</Name>", "<ID>" + ANNA + "</ID>")
-                .doesNotContain("<Name>object</Name>");
+        assertThat(asAnna("GET", "/").body()).contains("<Name>annas-bucket</Name>", "<ID>" + ANNA + "</ID>");
         assertThat(asRoot("GET", "/").body())
                 .contains("<Name>annas-bucket</Name>", "<Name>object</Name>")
                 .contains("<ID>" + port.settings.s3().rootId() + "</ID>");

@@ -72,11 +72,10 @@ public final class Authorization implements Authorizer {
             return in(of.bucket(), caller, who, what, head);
         }
         Facts facts = RequestFacts.of(who, what, head, account(who.owner().orElse("")), clock.instant());
-        require(
-                Judgement.of(new Question(caller, what.route().rule().action(), Question.EVERYTHING, facts)),
-                who,
-                what);
-        return CompletableFuture.completedFuture(Rights.ALL);
+        Question listing = new Question(caller, what.route().rule().action(), Question.EVERYTHING, facts);
+        VisibleBuckets visible =
+                VisibleBuckets.of(listing, this::account).orElseThrow(() -> denied(who, listing.action()));
+        return CompletableFuture.completedFuture(Rights.ALL.withVisibleBuckets(visible));
     }
 
     /** A bucket that is not there yet would be the caller's. */
@@ -220,12 +219,6 @@ public final class Authorization implements Authorizer {
             return new Caller.User(user.info().id().value(), user.info().name().value(), policies);
         }
         return who instanceof Principal.Root ? Caller.ROOT : Caller.ANONYMOUS;
-    }
-
-    private static void require(Verdict verdict, Principal who, Operation what) {
-        if (verdict != Verdict.ALLOWED) {
-            throw denied(who, what.name());
-        }
     }
 
     public static FlareException denied(Principal who, String what) {

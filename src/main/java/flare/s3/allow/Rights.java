@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param reading asked of the version that is sent, described or copied: another may have come since it was judged; throws
  *     ACCESS_DENIED
  * @param others rights that change what the operation does or tells, but do not decide whether it may be done
+ * @param visibleBuckets the buckets that ListBuckets returns
  */
 public record Rights(
         Optional<BucketInfo> bucket,
@@ -38,7 +39,8 @@ public record Rights(
         Locking locking,
         Keys keys,
         Consumer<ObjectInfo> reading,
-        Others others) {
+        Others others,
+        VisibleBuckets visibleBuckets) {
 
     static final Consumer<ObjectInfo> ANY_VERSION = version -> {};
 
@@ -87,7 +89,8 @@ public record Rights(
             Locking.ANY,
             Keys.ANY,
             ANY_VERSION,
-            Others.ANY);
+            Others.ANY,
+            VisibleBuckets.ALL);
 
     /** Owner and ACL of what is written. */
     public ObjectExtras written(ObjectExtras extras) {
@@ -106,31 +109,57 @@ public record Rights(
     }
 
     Rights withBucket(BucketInfo known) {
-        return new Rights(Optional.of(known), source, writer, acl, mayList, tagging, locking, keys, reading, others);
+        return new Rights(
+                Optional.of(known),
+                source,
+                writer,
+                acl,
+                mayList,
+                tagging,
+                locking,
+                keys,
+                reading,
+                others,
+                visibleBuckets);
     }
 
     Rights withSource(BucketInfo known, boolean mayListSource, Consumer<ObjectInfo> readingSource) {
         return new Rights(
-                bucket, Optional.of(known), writer, acl, mayListSource, tagging, locking, keys, readingSource, others);
+                bucket,
+                Optional.of(known),
+                writer,
+                acl,
+                mayListSource,
+                tagging,
+                locking,
+                keys,
+                readingSource,
+                others,
+                visibleBuckets);
     }
 
     Rights withWritten(Optional<String> owner, Optional<Acl> with) {
-        return new Rights(bucket, source, owner, with, mayList, tagging, locking, keys, reading, others);
+        return new Rights(
+                bucket, source, owner, with, mayList, tagging, locking, keys, reading, others, visibleBuckets);
     }
 
     Rights with(boolean list, Tagging tags, Keys deletes) {
-        return new Rights(bucket, source, writer, acl, list, tags, locking, deletes, reading, others);
+        return new Rights(bucket, source, writer, acl, list, tags, locking, deletes, reading, others, visibleBuckets);
     }
 
     Rights withLocking(Locking asked) {
-        return new Rights(bucket, source, writer, acl, mayList, tagging, asked, keys, reading, others);
+        return new Rights(bucket, source, writer, acl, mayList, tagging, asked, keys, reading, others, visibleBuckets);
     }
 
     Rights withReading(Consumer<ObjectInfo> check) {
-        return new Rights(bucket, source, writer, acl, mayList, tagging, locking, keys, check, others);
+        return new Rights(bucket, source, writer, acl, mayList, tagging, locking, keys, check, others, visibleBuckets);
     }
 
     Rights withOthers(Others more) {
-        return new Rights(bucket, source, writer, acl, mayList, tagging, locking, keys, reading, more);
+        return new Rights(bucket, source, writer, acl, mayList, tagging, locking, keys, reading, more, visibleBuckets);
+    }
+
+    Rights withVisibleBuckets(VisibleBuckets visible) {
+        return new Rights(bucket, source, writer, acl, mayList, tagging, locking, keys, reading, others, visible);
     }
 }

@@ -15,7 +15,6 @@ import flare.s3.allow.AuthorizedRequest;
 import flare.s3.route.BucketHosts;
 import flare.s3.route.ServiceRoute;
 import flare.s3.wire.Owners;
-import flare.s3.wire.Principal;
 import flare.s3.wire.Refusals;
 import flare.s3.wire.Responses;
 import flare.s3.wire.S3Xml;
@@ -96,7 +95,9 @@ public final class BucketHandlers {
                             owners.of(request.principal()),
                             new S3Xml.BucketPage(List.of(), region, prefix, Optional.empty()))));
         }
-        return buckets.list(shownTo(request.principal()), prefix, after, limit)
+        return request.rights()
+                .visibleBuckets()
+                .list(buckets, prefix, after, limit)
                 .thenApply(page -> Responses.xml(
                         200,
                         S3Xml.buckets(
@@ -106,11 +107,6 @@ public final class BucketHandlers {
                                         region,
                                         prefix,
                                         page.next().map(next -> ContinuationToken.ofText(next, scope))))));
-    }
-
-    /** A user sees the user's own; who administers the store sees all. */
-    private static Set<String> shownTo(Principal principal) {
-        return principal.owner().map(Set::of).orElse(Set.of());
     }
 
     public CompletionStage<HttpResponse> create(BucketRef name, AuthorizedRequest request) {
