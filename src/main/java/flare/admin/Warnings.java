@@ -27,7 +27,8 @@ final class Warnings {
                 .map(risk -> risk + ". The way out: " + LoneVoter.WAY_OUT);
         Optional<String> shortage =
                 metadata.shortage().map(why -> "nothing new is taken here, deletes and reads go on: " + why);
-        return Stream.of(lone.stream(), shortage.stream(), keys.warnings().stream())
+        Optional<String> diskLoss = DiskLossRisk.warning(copies, nodes);
+        return Stream.of(lone.stream(), shortage.stream(), keys.warnings().stream(), diskLoss.stream())
                 .flatMap(Function.identity())
                 .toList();
     }

@@ -47,10 +47,22 @@ final class Text {
                                 Double.toString(node.weight()),
                                 Long.toString(node.copies()),
                                 bytes(node.bytes()),
-                                node.freeBytes() < 0 ? "?" : bytes(node.freeBytes()),
+                                free(node, nodes),
                                 node.url(),
                                 note(node)))
                         .toList());
+    }
+
+    /** Shows the free space of a shared disk once, with the first node on it. */
+    private static String free(NodeStatus node, List<NodeStatus> nodes) {
+        NodeStatus first = nodes.stream()
+                .filter(other -> !other.wasRemoved() && node.sharesDiskWith(other))
+                .findFirst()
+                .orElse(node);
+        if (first.id() != node.id()) {
+            return "same disk as " + first.id();
+        }
+        return node.freeBytes() < 0 ? "?" : bytes(node.freeBytes());
     }
 
     private static String note(NodeStatus node) {

@@ -42,6 +42,19 @@ class StatusCommandTest extends FlareCommandFixture {
     }
 
     @Test
+    void showsTheFreeSpaceOfASharedDiskOnce() {
+        String node = NODE.replace("\"id\":3", "\"id\":%d,\"volume\":\"%s\"");
+        answer = """
+                {"version":"0.1.0","nodes":[%s,%s,%s],"workers":[]}""".formatted(node.formatted(1, "a"), node.formatted(2, "b"), node.formatted(3, "a"));
+
+        assertThat(run("status")).isZero();
+        assertThat(out.toString())
+                .containsPattern("\n1 .* 10 bytes ")
+                .containsPattern("\n2 .* 10 bytes ")
+                .containsPattern("\n3 .* same disk as 1 ");
+    }
+
+    @Test
     void showsTheCertificate() {
         answer = """
                 {"version":"0.1.0","nodes":[],"workers":[],"certificate":{"names":["a","*.a"],\

@@ -37,6 +37,11 @@ public record NodeStatus(
         long trashBytes,
         @Nullable String volume) {
 
+    /** Returns false if the disk of either node is not known. */
+    public boolean sharesDiskWith(NodeStatus other) {
+        return volume != null && !volume.isEmpty() && volume.equals(other.volume);
+    }
+
     /** It stays in the list, so that its number is never given to another. */
     public boolean wasRemoved() {
         return state.equals("removed");

@@ -1,0 +1,31 @@
+package flare.admin;
+
+import flare.admin.json.NodeStatus;
+import java.util.List;
+import java.util.Optional;
+
+/** Detects that the failure of a single disk would lose data. Several healthy data nodes can look redundant when they are not. */
+final class DiskLossRisk {
+
+    private static final String ADVICE =
+            " Back up the objects to another place, or use several machines (docs/cluster.md).";
+
+    private DiskLossRisk() {}
+
+    /** Returns the warning, or nothing if there are several copies and they are not known to share one disk. */
+    static Optional<String> warning(int wantedCopies, List<NodeStatus> nodes) {
+        List<NodeStatus> present = nodes.stream()
+                .filter(node -> node.state().equals("active") || node.state().equals("draining"))
+                .toList();
+        if (present.isEmpty()) {
+            return Optional.empty();
+        }
+        if (present.stream().skip(1).allMatch(node -> node.sharesDiskWith(present.get(0)))) {
+            String copies = wantedCopies == 1 ? "one copy" : "all " + wantedCopies + " copies are";
+            return Optional.of(copies + " on one disk: if this disk fails, the data is lost." + ADVICE);
+        }
+        return wantedCopies == 1
+                ? Optional.of("one copy only: if a disk fails, the data on it is lost." + ADVICE)
+                : Optional.empty();
+    }
+}
