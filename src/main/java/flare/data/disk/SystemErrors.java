@@ -24,14 +24,17 @@ import org.slf4j.LoggerFactory;
  * launcher sees to English; a JVM that embeds Flare may speak any language. An error that is provoked tells which, and the
  * system's own translations then tell the rest.
  */
-final class SystemErrors {
+public final class SystemErrors {
 
     private static final Logger LOG = LoggerFactory.getLogger(SystemErrors.class);
 
     private static final String DIRECTORY = "Is a directory";
     private static final List<String> OUT_OF_FILES = List.of("Too many open files", "Too many open files in system");
     private static final List<String> OUT_OF_SPACE = List.of("No space left on device", "Disk quota exceeded");
-    private static final Set<String> WANTED = Stream.of(List.of(DIRECTORY), OUT_OF_FILES, OUT_OF_SPACE)
+    /** EIO, EUCLEAN and EBADMSG, which Linux returns when a file system has lost a file's metadata. */
+    private static final List<String> DAMAGE = List.of("Input/output error", "Structure needs cleaning", "Bad message");
+
+    private static final Set<String> WANTED = Stream.of(List.of(DIRECTORY), OUT_OF_FILES, OUT_OF_SPACE, DAMAGE)
             .flatMap(List::stream)
             .collect(Collectors.toUnmodifiableSet());
 
@@ -46,11 +49,13 @@ final class SystemErrors {
 
     private final Set<String> outOfFiles;
     private final Set<String> outOfSpace;
+    private final Set<String> damage;
 
     /** @param translations from English; what is missing in one stays English */
     private SystemErrors(List<Map<String, String>> translations) {
         this.outOfFiles = translated(OUT_OF_FILES, translations);
         this.outOfSpace = translated(OUT_OF_SPACE, translations);
+        this.damage = translated(DAMAGE, translations);
     }
 
     private static Set<String> translated(List<String> english, List<Map<String, String>> translations) {
@@ -60,7 +65,7 @@ final class SystemErrors {
     }
 
     /** Found out once, at the first use: later there may be no file to open. */
-    static SystemErrors ofThisProcess() {
+    public static SystemErrors ofThisProcess() {
         return OfThisProcess.ERRORS;
     }
 
@@ -154,6 +159,11 @@ final class SystemErrors {
     /** Whether the disk is full, or what this user may have of it. */
     boolean isOutOfSpace(IOException error) {
         return says(error, outOfSpace);
+    }
+
+    /** Returns true if the file system reports that the file is damaged. */
+    public boolean isDamage(FileSystemException error) {
+        return damage.contains(String.valueOf(error.getReason()));
     }
 
     private static boolean says(IOException error, Set<String> texts) {

@@ -24,25 +24,27 @@ final class OpenPack {
     private final PackFile format;
     private final Disk.DiskFile file;
     private final PackFolder folder;
+    private final Spare spare;
     private final ByteArrayOutputStream contents = new ByteArrayOutputStream();
     private int end = PackFile.HEADER_BYTES;
     private int synced;
 
-    private OpenPack(LatchedDisk disk, PackFolder folder, PackFile format, Disk.DiskFile file) {
+    private OpenPack(LatchedDisk disk, PackFolder folder, Spare spare, PackFile format, Disk.DiskFile file) {
         this.disk = disk;
         this.folder = folder;
+        this.spare = spare;
         this.format = format;
         this.file = file;
     }
 
     /** A new pack, which is durable with its first group. */
-    static OpenPack create(LatchedDisk disk, PackFolder folder) throws IOException {
+    static OpenPack create(LatchedDisk disk, PackFolder folder, Spare spare) throws IOException {
         long number = folder.next();
         PackFile format = folder.format(number);
         Disk.DiskFile file = disk.create(folder.path(number));
         try {
             write(file, format.header());
-            return new OpenPack(disk, folder, format, file);
+            return new OpenPack(disk, folder, spare, format, file);
         } catch (IOException | RuntimeException e) {
             file.close();
             if (disk.failure().isEmpty()) {
@@ -135,18 +137,34 @@ final class OpenPack {
             return;
         }
         try {
-            long size = file.size();
-            for (Located located : written) {
-                int at = located.place().offset();
-                if (at < size) {
-                    int bytes = (int) Math.min(PackFile.RECORD_HEADER_BYTES, size - at);
-                    file.writeOver(ByteBuffer.allocate(bytes), at);
+            try {
+                eraseHeaders(written);
+            } catch (DataNodeException e) {
+                // On a copy-on-write file system, such as btrfs or ZFS, overwriting needs free space.
+                if (e.kind() != DataNodeException.Kind.FULL || !spare.give()) {
+                    throw e;
                 }
+                eraseHeaders(written);
             }
-            file.sync();
         } catch (IOException | DataNodeException e) {
             disk.fail("what was written from " + from + " on to pack " + number() + " can't be taken back: "
                     + e.getMessage());
+        }
+    }
+
+    /** Skips a record that the end of the file cuts off: a start never accepts it, and this pack does not grow any more. */
+    private void eraseHeaders(List<Located> written) throws IOException {
+        long size = file.size();
+        boolean erased = false;
+        for (Located located : written) {
+            long at = located.place().offset();
+            if (at + located.record().bytes() <= size) {
+                file.writeOver(ByteBuffer.allocate(PackFile.RECORD_HEADER_BYTES), at);
+                erased = true;
+            }
+        }
+        if (erased) {
+            file.sync();
         }
     }
 

@@ -37,6 +37,7 @@ final class PackWriter {
 
     private final LatchedDisk disk;
     private final PackFolder folder;
+    private final Spare spare;
     private final PackIndex index;
     private final PackLimits limits;
     private final Threads threads;
@@ -70,12 +71,14 @@ final class PackWriter {
     PackWriter(
             LatchedDisk disk,
             PackFolder folder,
+            Spare spare,
             PackIndex index,
             PackLimits limits,
             Threads threads,
             Consumer<IOException> indexFailed) {
         this.disk = disk;
         this.folder = folder;
+        this.spare = spare;
         this.index = index;
         this.limits = limits;
         this.threads = threads;
@@ -210,7 +213,7 @@ final class PackWriter {
 
     private OpenPack open() throws IOException {
         if (pack == null) {
-            pack = OpenPack.create(disk, folder);
+            pack = OpenPack.create(disk, folder, spare);
         }
         return pack;
     }

@@ -320,11 +320,13 @@ public final class Packs implements AutoCloseable {
                 new PackWriter(
                         disk,
                         folder,
+                        spare,
                         index,
                         limits,
                         new PackWriter.Threads(threads, threads::behindLaneOrNow),
                         indexFailed),
-                new PackWriter(disk, folder, index, limits, new PackWriter.Threads(threads, threads), indexFailed));
+                new PackWriter(
+                        disk, folder, spare, index, limits, new PackWriter.Threads(threads, threads), indexFailed));
     }
 
     /** One run of compaction. The unthrottled mode belongs to the run, so it cannot outlast the run. */

@@ -4,6 +4,7 @@ import flare.chunk.BlockCrcs;
 import flare.data.CorruptChunkException;
 import flare.data.DataNode;
 import flare.data.disk.Disk;
+import flare.data.disk.SystemErrors;
 import flare.data.store.ChunkFile.Footer;
 import flare.data.store.ChunkFile.Header;
 import flare.model.ChunkId;
@@ -14,7 +15,6 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
-import java.util.Set;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
@@ -26,9 +26,6 @@ final class ChunkReader implements Closeable {
 
     /** Blocks read at once: large enough that the hand-over between threads costs little. */
     static final int PIECE_BLOCKS = 4;
-
-    /** What Linux says where a file system has lost what it knew of the file: EIO, EUCLEAN, EBADMSG. */
-    private static final Set<String> DAMAGES = Set.of("Input/output error", "Structure needs cleaning", "Bad message");
 
     private final Disk.DiskFile file;
     private final Header header;
@@ -85,7 +82,7 @@ final class ChunkReader implements Closeable {
         } catch (Disk.IrregularFileException | AccessDeniedException e) {
             throw new CorruptChunkException("it can't be opened: " + e.getMessage(), e);
         } catch (FileSystemException e) {
-            if (DAMAGES.contains(String.valueOf(e.getReason()))) {
+            if (SystemErrors.ofThisProcess().isDamage(e)) {
                 throw new CorruptChunkException("it can't be opened: " + e.getMessage(), e);
             }
             throw e;

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,6 +82,20 @@ class SystemErrorsTest {
         SystemErrors french = SystemErrors.of("est un dossier", List.of(locales));
         assertThat(french.isOutOfFiles(new IOException("/a: Trop de fichiers ouverts")))
                 .isTrue();
+    }
+
+    @Test
+    void recognizesADamagedFileInTheLanguageOfTheProcess() throws IOException {
+        SystemErrors german = german(locales);
+        for (String reason :
+                List.of("Eingabe-/Ausgabefehler", "Input/output error", "Structure needs cleaning", "Bad message")) {
+            assertThat(german.isDamage(new FileSystemException("/a", null, reason)))
+                    .as(reason)
+                    .isTrue();
+        }
+        assertThat(german.isDamage(new FileSystemException("/Bad message", null, "Zu viele offene Dateien")))
+                .isFalse();
+        assertThat(german.isDamage(new FileSystemException("/a"))).isFalse();
     }
 
     @Test

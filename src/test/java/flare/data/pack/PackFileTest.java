@@ -36,9 +36,12 @@ class PackFileTest {
     private final Path path = ROOT.resolve("0000000000000007.pack");
     private final PackFile format = new PackFile(PackFixture.CLUSTER, PackFixture.SALT, 7);
 
+    private final LatchedDisk latched =
+            new LatchedDisk(disk, ROOT, new ReadFaults(1, Duration.ofMinutes(1), System::nanoTime));
+    private final Spare spare = new Spare(latched, ROOT, 16 * 1024);
+
     private OpenPack create() throws IOException {
-        LatchedDisk latched = new LatchedDisk(disk, ROOT, new ReadFaults(1, Duration.ofMinutes(1), System::nanoTime));
-        return OpenPack.create(latched, new PackFolder(disk, ROOT, PackFixture.CLUSTER, PackFixture.SALT, 6));
+        return OpenPack.create(latched, new PackFolder(disk, ROOT, PackFixture.CLUSTER, PackFixture.SALT, 6), spare);
     }
 
     private static PackWriter.Order order(int number, int length) {
@@ -160,6 +163,22 @@ class PackFileTest {
                 .isInstanceOfSatisfying(
                         DataNodeException.class, e -> assertThat(e.kind()).isEqualTo(Kind.FULL));
         assertThat(disk.size(path)).as("the first of the two fits").isGreaterThan(3L * PackFile.copyBytes(LENGTH));
+        assertThat(readable()).containsExactly(0);
+    }
+
+    @Test
+    void releasesTheSpareToEraseARejectedGroupOnACopyOnWriteDisk() throws IOException {
+        disk.useCopyOnWrite();
+        spare.keep();
+        OpenPack pack = create();
+        ByteBuffer buffer = ByteBuffer.allocate(200);
+        pack.append(List.of(order(0, LENGTH)), buffer);
+        disk.leaveFree(2_000);
+        assertThatThrownBy(() -> pack.append(List.of(order(1, LENGTH), order(2, 100_000)), buffer))
+                .isInstanceOfSatisfying(
+                        DataNodeException.class, e -> assertThat(e.kind()).isEqualTo(Kind.FULL));
+        assertThat(latched.failure()).isEmpty();
+        disk.crashAtRandom();
         assertThat(readable()).containsExactly(0);
     }
 
