@@ -10,6 +10,7 @@ describe('the console', { concurrency: short ? 2 : 1 }, async () => {
   await import('./objects.js');
   await import('./uploads.js');
   await import('./settings.js');
+  await import('./locks.js');
   // Its server starts while other tests go on.
   describe('with a login', async () => {
     await import('./users.js');

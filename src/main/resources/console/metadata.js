@@ -126,7 +126,9 @@ export async function setTags(bucket, key, pairs) {
  * @param {string} key
  * @param {string} what the query
  * @param {string} body
+ * @param {{ version?: string, headers?: Record<string, string> }} [more]
  */
-export async function putXml(bucket, key, what, body) {
-  await s3('PUT', bucket, key, { query: { [what]: '' }, headers: { 'x-amz-checksum-crc32c': checksumOf(body) }, body });
+export async function putXml(bucket, key, what, body, { version, headers } = {}) {
+  const query = { [what]: '', versionId: version };
+  await s3('PUT', bucket, key, { query, headers: { ...headers, 'x-amz-checksum-crc32c': checksumOf(body) }, body });
 }

@@ -8,6 +8,7 @@ import { Dialog } from '../parts/dialog.js';
 import { icon } from '../parts/icon.js';
 import { menuButton } from '../parts/menu.js';
 import { CopyDialog, ShareDialog } from '../parts/object-dialogs.js';
+import '../parts/object-lock.js';
 import '../parts/object-preview.js';
 import '../parts/object-versions.js';
 import '../parts/object-where.js';
@@ -96,6 +97,7 @@ class ObjectScreen extends Part {
         <flare-preview .bucket=${bucket} .key=${key} .version=${query.version} .facts=${this.facts}></flare-preview>
         <div class="stack">
           ${this.about()}
+          <flare-object-lock .bucket=${bucket} .key=${key} .facts=${this.facts}></flare-object-lock>
           <flare-versions .bucket=${bucket} .key=${key} .facts=${this.facts} @changed=${this.load}></flare-versions>
           ${me().administrator ? html`<flare-where .bucket=${bucket} .key=${key} .version=${query.version}></flare-where>` : nothing}
         </div>
