@@ -63,6 +63,12 @@ groups:
         annotations:
           summary: "the encryption key of {{ $labels.instance }} is only in memory: do not restart it"
           command: flare doctor
+      - alert: FlareMetadataFilesLost
+        expr: flare_metadata_files_lost > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "the metadata directory of {{ $labels.instance }} is incomplete and writes are refused: do not restart it"
+          command: flare status
       - alert: FlareSnapshotFails
         expr: flare_snapshot_failures > 0
         for: 10m

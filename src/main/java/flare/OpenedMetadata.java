@@ -60,7 +60,15 @@ final class OpenedMetadata {
         RaftMetadata opened = closing.interrupts(() -> start(onFailure));
         raft = opened;
         metadata = new MeteredMetadata(opened, metrics.registry(), System::nanoTime);
-        return closing.interrupts(this::initialise);
+        ClusterState state = closing.interrupts(this::initialise);
+        known.filter(cluster -> !cluster.equals(state.clusterId())).ifPresent(cluster -> {
+            throw new StartFailedException("The data directories of this process belong to cluster " + cluster
+                    + ", but the metadata in " + metaDirectory()
+                    + (founded ? " was empty" : " belongs to cluster " + state.clusterId())
+                    + ". No chunk was changed. Put the right metadata directory back, or move this one away and import a"
+                    + " backup ('flare metadata import').");
+        });
+        return state;
     }
 
     RaftMetadata raft() {

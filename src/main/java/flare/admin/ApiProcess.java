@@ -114,6 +114,7 @@ public final class ApiProcess implements AdminOperations {
     /** @param first what the metadata or the data nodes have against it */
     private List<String> obstacles(Optional<String> first) {
         List<String> obstacles = new ArrayList<>(first.stream().toList());
+        metadata.lostFiles().ifPresent(obstacles::add);
         if (!metadata.status().sessionLive()) {
             obstacles.add("this process has no live session with the metadata, so it can't write");
         }

@@ -47,6 +47,11 @@ public interface Metadata {
     /** This process's registration; blob ids and read pins come from it. */
     Session session();
 
+    /** Returns the loss of metadata files that has made this process read-only, with its remedy; empty if there is none. */
+    default Optional<String> lostFiles() {
+        return Optional.empty();
+    }
+
     /** Why nothing new can be recorded here now, though deletes and reads go on; empty while it can. */
     default Optional<String> shortage() {
         return Optional.empty();

@@ -51,6 +51,11 @@ public final class MeteredMetadata implements Metadata {
     }
 
     @Override
+    public Optional<String> lostFiles() {
+        return metered.lostFiles();
+    }
+
+    @Override
     public Optional<String> shortage() {
         return metered.shortage();
     }

@@ -4,8 +4,11 @@ import flare.model.DurableFiles;
 import flare.model.LockFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -221,9 +224,59 @@ public final class MetaDirectory implements AutoCloseable {
         }
         if (!Files.exists(current(identity).resolve("raft-meta"))) {
             throw new IOException("peer " + identity.peer() + " was initialised, but its Raft directory " + raft()
-                    + " is empty: its votes and its log are lost, and starting it could lose committed data. Empty "
-                    + root + ". " + comeBack(identity.peer()));
+                    + " is empty: its votes and its log are lost, and starting it could lose committed data. Put the"
+                    + " directory back. If it is gone, move " + root + " away. A single server then needs a backup"
+                    + " ('flare metadata import'), and a peer of a cluster joins again. " + comeBack(identity.peer()));
         }
+    }
+
+    /** Describes what has happened to the identity file; empty if it still has this identity. */
+    Optional<String> identityLoss(Identity identity) throws IOException {
+        try {
+            return Arrays.equals(
+                            Files.readAllBytes(identityFile()), render(identity).getBytes(StandardCharsets.UTF_8))
+                    ? Optional.empty()
+                    : Optional.of(identityFile() + " was changed");
+        } catch (NoSuchFileException e) {
+            return Optional.of(identityFile() + " was deleted or moved");
+        } catch (AccessDeniedException e) {
+            return Optional.of(identityFile() + " is not readable");
+        }
+    }
+
+    /**
+     * Records how far the log had reached when files were lost, if a directory that a start would accept is left. Otherwise a lone
+     * peer would start silently from an older state, and treat the chunks of newer objects as orphans.
+     */
+    public void recordExpectedIndex(long index) throws IOException {
+        if (Files.exists(identityFile()) && !Files.exists(expectedIndexFile())) {
+            DurableFiles.replace(expectedIndexFile(), (index + "\n").getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+
+    /** Throws {@link IOException} if {@code last}, the end of the log, is before the index that {@link #recordExpectedIndex} stored. */
+    public void requireExpectedIndex(long last) throws IOException {
+        Path file = expectedIndexFile();
+        if (!Files.exists(file)) {
+            return;
+        }
+        String expected = Files.readString(file).strip();
+        if (!expected.matches("-?\\d{1,18}") || last < Long.parseLong(expected)) {
+            throw new IOException(
+                    "The log in " + root + " ends at entry " + last + ", but it had reached entry " + expected
+                            + " when its files were deleted or replaced under the running server. Put the original files back, or"
+                            + " import a backup ('flare metadata import'). To accept the loss of the newer writes, delete "
+                            + file);
+        }
+        forgetExpectedIndex();
+    }
+
+    public void forgetExpectedIndex() throws IOException {
+        Files.deleteIfExists(expectedIndexFile());
+    }
+
+    private Path expectedIndexFile() {
+        return root.resolve("expected-index");
     }
 
     /** How many vote, as far as Ratis' files say; empty where they don't, as before the first start. */
@@ -232,7 +285,7 @@ public final class MetaDirectory implements AutoCloseable {
     }
 
     /** Where Ratis keeps the group's log and vote. */
-    private Path current(Identity identity) {
+    Path current(Identity identity) {
         return raft().resolve(identity.group().toString()).resolve("current");
     }
 

@@ -192,7 +192,12 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
         CompletableFuture<Object> result = new CompletableFuture<>();
+        // Reads need a live session, so its commands go on after a loss of files.
+        boolean mustBeDurable = !CommandSpecs.of(command).is(Trait.KEEPS_SESSION);
         try {
+            if (mustBeDurable) {
+                refuseAfterLoss();
+            }
             Command<R> allowed = allowed(command);
             if (CommandSpecs.of(allowed).is(Trait.GROWS)) {
                 refuseWithoutRoom();
@@ -201,7 +206,39 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         } catch (FlareException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return typed(result);
+        return typed(mustBeDurable ? acknowledged(result) : result);
+    }
+
+    /** Withholds the result of a command that was in flight when the files were lost. Failures pass through unwrapped. */
+    private CompletableFuture<Object> acknowledged(CompletableFuture<Object> committed) {
+        CompletableFuture<Object> acknowledged = new CompletableFuture<>();
+        var unused = committed.whenComplete((value, failure) -> {
+            if (failure != null) {
+                acknowledged.completeExceptionally(failure);
+            } else if (lostFiles().isPresent()) {
+                acknowledged.completeExceptionally(readOnly());
+            } else {
+                acknowledged.complete(value);
+            }
+        });
+        return acknowledged;
+    }
+
+    private void refuseAfterLoss() {
+        if (lostFiles().isPresent()) {
+            throw readOnly();
+        }
+    }
+
+    /** S3 clients see this error, so it names no path. */
+    private static FlareException readOnly() {
+        return Unavailable.because("The server is read-only because its metadata directory was deleted, moved or"
+                + " replaced. An administrator can run 'flare status' for the remedy.");
+    }
+
+    @Override
+    public Optional<String> lostFiles() {
+        return node.lostFiles();
     }
 
     /** As all processes of the cluster know it: nothing else may reach the log, where an older one would stop at it. */
@@ -217,6 +254,10 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     @Override
     public Optional<String> shortage() {
+        if (lostFiles().isPresent()) {
+            // There may be no directory to measure.
+            return Optional.empty();
+        }
         return room.refusal().map(refusal -> String.valueOf(refusal.getMessage()));
     }
 
@@ -326,6 +367,12 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
                         this,
                         metadata -> metadata.shortage().isPresent() ? 1 : 0)
                 .description("1 while the metadata's disk has too little room for anything new")
+                .register(metrics);
+        Gauge.builder(
+                        "flare.metadata.files.lost",
+                        node,
+                        peer -> peer.lostFiles().isPresent() ? 1 : 0)
+                .description("1 while writes are refused because the metadata directory was deleted, moved or replaced")
                 .register(metrics);
         Gauge.builder("flare.snapshot.index", node, RatisNode::snapshotIndex)
                 .description("Log index of the last snapshot, -1 before the first: the log is kept from there on")

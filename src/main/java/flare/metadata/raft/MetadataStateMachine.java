@@ -65,6 +65,9 @@ final class MetadataStateMachine extends BaseStateMachine {
         /** Enough was applied since the last snapshot: replaying it would make the next start slow. */
         void snapshotDue();
 
+        /** Returns true if the peer's directory was deleted or replaced: nothing may be created at its path. */
+        boolean hasLostFiles();
+
         /** Whether another peer still needs the log that a snapshot would purge. */
         boolean isBringingUpAPeer();
 
@@ -140,6 +143,10 @@ final class MetadataStateMachine extends BaseStateMachine {
         });
     }
 
+    boolean isInstallingSnapshot() {
+        return getLifeCycleState() != LifeCycle.State.RUNNING;
+    }
+
     /** Snapshots that failed since one was taken. */
     int snapshotFailures() {
         return pace.failuresInARow();
@@ -162,7 +169,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         long replayed = getLastAppliedTermIndex().getIndex();
         Snapshots.Snapshot latest = snapshots.latest();
         boolean stillReplaying = position.index() > replayed;
-        if (failed || stillReplaying || position.index() <= 0) {
+        if (failed || stillReplaying || position.index() <= 0 || host.hasLostFiles()) {
             return latest == null ? -1 : latest.position().index();
         }
         if (latest == null || latest.position().index() < position.index()) {

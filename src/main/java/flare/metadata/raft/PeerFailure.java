@@ -37,6 +37,14 @@ final class PeerFailure {
                 + " as it is: it is a member still"));
     }
 
+    void lostFiles(String cause, boolean stateOnly) {
+        tell(new IllegalStateException("Peer " + peer + " stops because its metadata directory is incomplete: " + cause
+                + (stateOnly
+                        ? ". Start it again: it rebuilds the state from its snapshot and log."
+                        : ". Move the original files back and start it again. If they are gone, empty " + directory
+                                + ". " + MetaDirectory.comeBack(peer))));
+    }
+
     void tell(Throwable cause) {
         if (told.compareAndSet(false, true)) {
             happened = true;

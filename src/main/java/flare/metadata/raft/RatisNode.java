@@ -8,6 +8,7 @@ import flare.metadata.codec.EntryCodec;
 import flare.metadata.codec.OutcomeCodec;
 import flare.metadata.codec.WrittenEnvelope;
 import flare.metadata.files.MetaDirectory;
+import flare.metadata.files.OpenPeerFiles;
 import flare.metadata.group.GroupAdmin;
 import flare.metadata.group.LeadershipTransfer;
 import flare.metadata.group.Membership;
@@ -69,6 +70,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final LogDiskWatch diskWatch;
     private final LogClock clock;
     private final GroupCalls calls;
+    private volatile Optional<DirectoryWatch> directoryWatch = Optional.empty();
     private volatile boolean closing;
 
     /** @param directory the caller's until the peer is open */
@@ -130,6 +132,9 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     void open(RaftMembers members) throws IOException {
         server.start();
         endListenersTimer();
+        OpenPeerFiles files = new OpenPeerFiles(directory, membership.identity());
+        directoryWatch = Optional.of(new DirectoryWatch(directory, files, division, stateMachine, failure));
+        directoryWatch.get().start();
         begin(members);
     }
 
@@ -159,9 +164,12 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         }
     }
 
-    /** After a start that failed; the directory is the caller's. */
+    /** Stops the peer and leaves the directory open; after a start that failed it is the caller's. */
     void abandon() throws IOException {
         closing = true;
+        if (directoryWatch.isPresent()) {
+            directoryWatch.get().close();
+        }
         watch.close();
         diskWatch.close();
         peers.close();
@@ -193,6 +201,11 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     public void stateFailed(Throwable cause) {
         LOG.error("the metadata state can't be read; this process must stop", cause);
         failure.tell(cause);
+    }
+
+    /** Returns the loss of files that the next start needs, with its remedy. No write may be acknowledged meanwhile. */
+    public Optional<String> lostFiles() {
+        return directoryWatch.flatMap(DirectoryWatch::problem);
     }
 
     public LiveState live() {
@@ -284,17 +297,12 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     @Override
     public void close() throws IOException {
         transfer.finish();
-        closing = true;
-        watch.close();
-        diskWatch.close();
-        peers.close();
-        leaderClient.close();
-        server.close();
-        live.close();
+        abandon();
         directory.close();
     }
 
     private Committed committed(RaftClientReply reply) {
+        directoryWatch.ifPresent(DirectoryWatch::checkLogDirectory);
         if (!reply.isSuccess()) {
             throw Unavailable.because("the metadata log did not take an entry", reply.getException());
         }
@@ -329,7 +337,14 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
         @Override
         public void reaches(Path current, long last) throws IOException {
+            directory.requireExpectedIndex(last);
             rollback.check(current, last);
+        }
+
+        @Override
+        public boolean hasLostFiles() {
+            directoryWatch.ifPresent(DirectoryWatch::checkLogDirectory);
+            return lostFiles().isPresent();
         }
 
         @Override

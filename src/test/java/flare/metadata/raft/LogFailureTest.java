@@ -32,6 +32,11 @@ class LogFailureTest {
                 new SnapshotPace(Long.MAX_VALUE, Long.MAX_VALUE, System::nanoTime),
                 new MetadataStateMachine.Host() {
                     @Override
+                    public boolean hasLostFiles() {
+                        return false;
+                    }
+
+                    @Override
                     public void reaches(Path current, long last) {}
 
                     @Override

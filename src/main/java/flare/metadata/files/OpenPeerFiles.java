@@ -1,0 +1,122 @@
+package flare.metadata.files;
+
+import flare.metadata.files.LogFiles.Segment;
+import flare.metadata.files.MetaDirectory.Identity;
+import flare.model.IoReason;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Checks that the files of a running peer are still where the next start will look for them. Writes to an open file succeed after
+ * it was deleted, moved or replaced, so no write error reveals such a loss.
+ *
+ * <p>Each check returns a description of the loss. It throws if it cannot decide, for example without a free file descriptor.
+ */
+public final class OpenPeerFiles implements Closeable {
+
+    /** A directory that is kept open, so that a replacement cannot reuse its inode number. */
+    private record Pinned(Path path, Optional<Object> inode, FileChannel channel) {
+
+        static Pinned open(Path path) throws IOException {
+            return new Pinned(path, inodeOf(path), FileChannel.open(path, StandardOpenOption.READ));
+        }
+
+        Optional<String> loss() {
+            try {
+                return inodeOf(path).equals(inode) ? Optional.empty() : Optional.of(path + " was replaced");
+            } catch (NoSuchFileException e) {
+                return Optional.of(path + " was deleted or moved");
+            } catch (IOException e) {
+                return Optional.of(path + " is not accessible (" + IoReason.of(e) + ")");
+            }
+        }
+
+        private static Optional<Object> inodeOf(Path path) throws IOException {
+            return Optional.ofNullable(
+                    Files.readAttributes(path, BasicFileAttributes.class).fileKey());
+        }
+    }
+
+    private final MetaDirectory directory;
+    private final Identity identity;
+    private final Pinned log;
+    private final Pinned state;
+
+    public OpenPeerFiles(MetaDirectory directory, Identity identity) throws IOException {
+        this.directory = directory;
+        this.identity = identity;
+        this.log = Pinned.open(directory.current(identity));
+        try {
+            this.state = Pinned.open(directory.state());
+        } catch (IOException e) {
+            log.channel.close();
+            throw e;
+        }
+    }
+
+    /** Checks the log's directory, and thereby all directories above it, with one system call. */
+    public Optional<String> logDirectoryLoss() {
+        return log.loss();
+    }
+
+    /** Checks the identity file and the file with the peer's vote. */
+    public Optional<String> identityLoss() throws IOException {
+        Path vote = log.path.resolve("raft-meta");
+        if (Files.notExists(vote)) {
+            return Optional.of(vote + " was deleted or moved");
+        }
+        return directory.identityLoss(identity);
+    }
+
+    /**
+     * Checks that the log segments have every entry after the last snapshot.
+     *
+     * @param flushed the last durable entry, determined before the call
+     * @param snapshotIndex read after the segments are listed, because a snapshot precedes the purge of its segments
+     */
+    public Optional<String> segmentLoss(long flushed, LongSupplier snapshotIndex) throws IOException {
+        List<Segment> segments = LogFiles.segments(log.path).stream()
+                .sorted(Comparator.comparingLong(Segment::first))
+                .toList();
+        long covered = snapshotIndex.getAsLong();
+        for (Segment segment : segments) {
+            if (segment.first() <= covered + 1) {
+                covered = Math.max(covered, segment.last().orElse(flushed));
+            }
+        }
+        return covered >= flushed
+                ? Optional.empty()
+                : Optional.of("the log segment with entry " + (covered + 1) + " is missing from " + log.path);
+    }
+
+    /** Checks the state directory. A start rebuilds it from the snapshot and the log. */
+    public Optional<String> stateLoss() throws IOException {
+        Optional<String> loss = state.loss();
+        if (loss.isPresent()) {
+            return loss;
+        }
+        try (Stream<Path> children = Files.list(state.path)) {
+            return children.findAny().isPresent() ? Optional.empty() : Optional.of(state.path + " was emptied");
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            log.channel.close();
+        } finally {
+            state.channel.close();
+        }
+    }
+}

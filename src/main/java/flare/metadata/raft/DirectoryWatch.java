@@ -1,0 +1,157 @@
+package flare.metadata.raft;
+
+import flare.metadata.files.MetaDirectory;
+import flare.metadata.files.OpenPeerFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops a peer from acknowledging writes when its directory was deleted, moved or replaced.
+ *
+ * <p>A peer with other voters ends its process, because its votes and acknowledgements would count towards a majority. A lone voter
+ * may hold the last copy of the metadata in its open files. It stays up read-only, so that the operator can put the directory back
+ * or copy the objects out, and it accepts writes again when its files are back.
+ */
+final class DirectoryWatch implements Closeable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryWatch.class);
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
+
+    private static final String RESCUE =
+            "Do not restart this process: it may hold the last copy of the metadata. Move the"
+                    + " original files back. If they are gone, copy all objects to another server while reads still work"
+                    + " (docs/troubleshooting.md)";
+    private static final String REBUILD = "Restart this process: it rebuilds the state from its snapshot and log";
+
+    /** @param stateOnly true if the log is intact, so that a restart loses nothing */
+    private record Loss(String cause, boolean stateOnly) {
+
+        String message() {
+            return "The metadata directory is incomplete, so writes are refused: " + cause + ". "
+                    + (stateOnly ? REBUILD : RESCUE);
+        }
+    }
+
+    private final MetaDirectory directory;
+    private final OpenPeerFiles files;
+    private final OwnDivision division;
+    private final MetadataStateMachine stateMachine;
+    private final PeerFailure failure;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread thread = new Thread(work, "raft-directory");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private final AtomicReference<@Nullable Loss> loss = new AtomicReference<>();
+
+    // Only the timer's thread uses the following fields.
+    private Optional<Loss> logged = Optional.empty();
+    private boolean segmentWasMissing;
+
+    DirectoryWatch(
+            MetaDirectory directory,
+            OpenPeerFiles files,
+            OwnDivision division,
+            MetadataStateMachine stateMachine,
+            PeerFailure failure) {
+        this.directory = directory;
+        this.files = files;
+        this.division = division;
+        this.stateMachine = stateMachine;
+        this.failure = failure;
+    }
+
+    void start() {
+        var unused =
+                timer.scheduleWithFixedDelay(this::check, PERIOD.toMillis(), PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns the loss with its remedy, or empty while all files are in place. */
+    Optional<String> problem() {
+        return Optional.ofNullable(loss.get()).map(Loss::message);
+    }
+
+    /** A quick check of the log's directory, to run after an entry is committed and before it is acknowledged. */
+    void checkLogDirectory() {
+        files.logDirectoryLoss().ifPresent(cause -> loss.set(new Loss(cause, false)));
+    }
+
+    private void check() {
+        try {
+            Loss before = loss.get();
+            Optional<Loss> found = findLoss();
+            // A loss that checkLogDirectory found in the meantime is newer than this result.
+            if (loss.compareAndSet(before, found.orElse(null))) {
+                react(found);
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Cannot check the metadata directory", e);
+        }
+    }
+
+    private Optional<Loss> findLoss() throws IOException {
+        Optional<String> cause = files.logDirectoryLoss();
+        if (cause.isEmpty()) {
+            cause = files.identityLoss();
+        }
+        if (cause.isEmpty()) {
+            cause = segmentLoss();
+        }
+        return cause.isPresent()
+                ? Optional.of(new Loss(cause.get(), false))
+                : files.stateLoss().map(state -> new Loss(state, true));
+    }
+
+    /** Ratis renames, truncates and purges segments concurrently, so only a gap in two consecutive checks is a loss. */
+    private Optional<String> segmentLoss() throws IOException {
+        boolean installing = stateMachine.isInstallingSnapshot();
+        Optional<String> missing = files.segmentLoss(division.flushed(), stateMachine::snapshotIndex)
+                .filter(gap -> !installing && !stateMachine.isInstallingSnapshot());
+        boolean confirmed = segmentWasMissing || loss.get() != null;
+        segmentWasMissing = missing.isPresent();
+        return confirmed ? missing : Optional.empty();
+    }
+
+    private void react(Optional<Loss> found) throws IOException {
+        if (found.isPresent() && !division.isAlone()) {
+            failure.lostFiles(found.get().cause(), found.get().stateOnly());
+            return;
+        }
+        boolean changed = !found.equals(logged);
+        logged = found;
+        if (changed) {
+            found.ifPresentOrElse(
+                    lost -> LOG.error("{}", lost.message()),
+                    () -> LOG.info(
+                            "The metadata directory {} is complete again. Writes are accepted.", directory.root()));
+        }
+        if (found.isPresent() && !found.get().stateOnly()) {
+            directory.recordExpectedIndex(stateMachine.appliedIndex());
+        } else if (changed) {
+            directory.forgetExpectedIndex();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        timer.shutdown();
+        try {
+            if (!timer.awaitTermination(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("A check of the metadata directory {} is still waiting for the disk", directory.root());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        files.close();
+    }
+}
