@@ -28,7 +28,7 @@ def transfers(c, endpoint, certificate):
     url, small = f"s3://{c.bucket}", os.path.join(c.tree, "plain.txt")
     for name in ("one", "two"):
         with open(c.path(name), "wb") as f:
-            f.write(os.urandom(32))
+            f.write(name.encode().ljust(32, b"\xff"))
 
     def aws(*arguments, at=endpoint, **options):
         return c.run(c.installed, "--endpoint-url", at, "--ca-bundle", certificate, *arguments, **options).decode()

@@ -3,6 +3,7 @@ package flare.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.access.Judgement.Verdict;
+import flare.testing.Seed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -53,7 +54,7 @@ class JudgementTest {
 
     @Test
     void denyWinsOrderDoesNotMatterAndMoreAllowsTakeNothing() {
-        long seed = System.nanoTime();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int round = 0; round < 2000; round++) {
             List<String> ofUser = statements(random, false);

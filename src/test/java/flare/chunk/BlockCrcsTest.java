@@ -3,6 +3,7 @@ package flare.chunk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.testing.Seed;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.zip.CRC32C;
@@ -34,7 +35,7 @@ class BlockCrcsTest {
 
     @Test
     void combinesTheChecksumsOfPartsIntoThatOfTheWhole() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 2_000; i++) {
             byte[] bytes = randomBytes(random, random.nextInt(5_000));
@@ -64,7 +65,7 @@ class BlockCrcsTest {
 
     @Test
     void foldsToTheChecksumOfTheWholeChunk() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int length : new int[] {0, 1, 65_535, 65_536, 65_537, 131_072, 1_000_000}) {
             byte[] bytes = randomBytes(random, length);

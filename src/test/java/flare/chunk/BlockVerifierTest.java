@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.model.ByteRange;
+import flare.testing.Seed;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -76,7 +77,7 @@ class BlockVerifierTest {
 
     @Test
     void givesAnyRangeOutOfAnyCut() throws Exception {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 300; i++) {
             byte[] chunk = BlockCrcsTest.randomBytes(random, 1 + random.nextInt(400_000));
@@ -91,7 +92,7 @@ class BlockVerifierTest {
 
     @Test
     void releasesNoByteOfAWrongBlock() throws Exception {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 300; i++) {
             byte[] chunk = BlockCrcsTest.randomBytes(random, 1 + random.nextInt(400_000));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import flare.testing.Seed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,7 @@ class ChunkerTest {
 
     @Test
     void anyCutOfTheBodyGivesTheSameChunks() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 150; i++) {
             int chunkBytes = 1 + random.nextInt(random.nextBoolean() ? 100 : 400_000);

@@ -2,6 +2,7 @@ package flare.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.testing.Seed;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ class ZipNamesTest {
 
     @Test
     void stayInTheirFolderWhateverTheKeyIs() {
-        long seed = System.nanoTime();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         String characters = "./\\a: \u0000";
         for (int i = 0; i < 20_000; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -71,7 +72,7 @@ class AbortedUploadsTest {
     /** What it had stored of them is on the disks of other processes, which nobody tells. */
     @Test
     void leavesNothingOfWhatAKilledApiProcessTook() throws IOException {
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         SplittableRandom random = new SplittableRandom(seed);
         try (Topology topology = new Topology(directory, 1, 2, 2)
                 .set("flare.chunk-size", CHUNK_BYTES)

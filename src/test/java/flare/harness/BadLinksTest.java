@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,7 @@ class BadLinksTest {
     private static final int ROUNDS_A_NODE = 5;
     private static final int WRITERS_EACH = 2;
     private static final Duration CALM_LIMIT = Duration.ofMinutes(3);
-    private static final long SEED = Long.getLong("storm.seed", System.nanoTime());
+    private static final long SEED = Seed.VALUE;
 
     @TempDir
     Path directory;

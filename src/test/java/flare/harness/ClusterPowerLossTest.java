@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ class ClusterPowerLossTest {
 
     @Test
     void losesNothingAcknowledgedAndStartsAgainByItself() throws IOException {
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         Ledger ledger = new Ledger();
         List<String> wrong = new ArrayList<>();
         double longestSeconds = 0;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -76,7 +77,7 @@ class ConditionalLeaderKillTest {
     }
 
     private void race(int rounds) throws Exception {
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         SplittableRandom random = new SplittableRandom(seed);
         Map<String, String> stored = new TreeMap<>();
         try (Topology topology = new Topology(directory, 3, 3, 3)) {

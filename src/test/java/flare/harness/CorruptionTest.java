@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import flare.Flare;
 import flare.config.Settings;
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ class CorruptionTest {
     @TempDir
     Path directory;
 
-    private final long seed = Long.getLong("storm.seed", 42);
+    private final long seed = Seed.VALUE;
     private final SplittableRandom random = new SplittableRandom(seed);
     private final List<Body> bodies = new ArrayList<>();
     /** Every chunk file as it was before anything happened to it. */

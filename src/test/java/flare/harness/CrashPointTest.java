@@ -3,6 +3,7 @@ package flare.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.telemetry.CrashPoint;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -35,10 +37,10 @@ class CrashPointTest {
 
     private final Ledger ledger = new Ledger();
 
-    /** All of them, or as many as named, drawn anew each time. */
+    /** All of them, or as many as named, chosen by the seed. */
     static List<CrashPoint> points() {
         List<CrashPoint> points = new ArrayList<>(List.of(CrashPoint.values()));
-        Collections.shuffle(points);
+        Collections.shuffle(points, new Random(Seed.VALUE));
         return points.subList(0, Math.min(points.size(), Integer.getInteger("storm.crash-points", points.size())));
     }
 

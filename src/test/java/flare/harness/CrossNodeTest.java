@@ -3,6 +3,7 @@ package flare.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ class CrossNodeTest {
     @Test
     void eachNodeKnowsAtOnceWhatAnotherAcknowledged() throws Exception {
         int perClient = Integer.getInteger("storm.cross-reads", 50_000) / CLIENTS;
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         try (Topology topology = new Topology(directory, 3, 3, 2)) {
             topology.start();
             List<Thread> threads = new ArrayList<>();

@@ -3,6 +3,7 @@ package flare.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -46,7 +47,7 @@ class CutLogTest {
 
     @Test
     void eachWriteHasOneEffectHoweverOftenTheProcessRepeatsIt() throws Exception {
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         List<TcpProxy> links = new ArrayList<>();
         try (Topology topology = new Topology(directory, 3, 1, 1)) {
             for (ServerProcess api : topology.apis()) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +32,7 @@ class CutOffCoordinatorTest {
 
     private static final Duration CALM_LIMIT = Duration.ofSeconds(60);
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final long SEED = Long.getLong("storm.seed", System.nanoTime());
+    private static final long SEED = Seed.VALUE;
 
     @TempDir
     Path directory;

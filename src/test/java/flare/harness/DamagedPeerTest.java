@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ class DamagedPeerTest {
     /** Of RocksDB's tables. */
     private static final int BLOCK_BYTES = 4096;
 
-    private final long seed = Long.getLong("storm.seed", System.nanoTime());
+    private final long seed = Seed.VALUE;
     private final SplittableRandom random = new SplittableRandom(seed);
     private final Ledger ledger = new Ledger();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ class FailedSyncsTest {
     /** What {@code ./flare server} ends with when its metadata can't go on. */
     private static final int HALTED = 70;
 
-    private final long seed = Long.getLong("storm.seed", System.nanoTime());
+    private final long seed = Seed.VALUE;
     private final SplittableRandom random = new SplittableRandom(seed);
     private final Ledger ledger = new Ledger();
 

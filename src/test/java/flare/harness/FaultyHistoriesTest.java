@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ class FaultyHistoriesTest {
     private static final int CLIENTS = 18;
     private static final int HEALTHY_MILLIS = 2_000;
     private static final int LONGEST_FAULT_MILLIS = 5_000;
-    private static final long SEED = Long.getLong("storm.seed", System.nanoTime());
+    private static final long SEED = Seed.VALUE;
 
     private enum Fault {
         LEADER_KILLED,

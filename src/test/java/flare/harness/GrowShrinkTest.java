@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +38,7 @@ class GrowShrinkTest {
 
     @Test
     void noReadFailsAndNothingIsLostWhileNodesComeAndGo() throws Exception {
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         Ledger ledger = new Ledger();
         try (Topology topology = new Topology(directory, 1, 4, 2)) {
             topology.set("flare.chunk-size", CHUNK_BYTES)

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import flare.harness.Readers.Reading;
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +39,7 @@ class HealUnderLoadTest {
 
     @Test
     void aKilledNodesCopiesAreMadeAgainAndNoReadFails() throws Exception {
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         Ledger ledger = new Ledger();
         try (Topology topology = new Topology(directory, 1, 5, COPIES)) {
             topology.set("flare.chunk-size", CHUNK_BYTES)

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +54,7 @@ class HungLogDiskTest {
 
     @Test
     void anotherPeerLeadsWhereTheLeadersDiskHangs() throws Exception {
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         try (Topology topology = new Topology(directory, PEERS, 3, 2)) {
             topology.start();
             RegisterLoad load = RegisterLoad.on(topology, CLIENTS, seed);

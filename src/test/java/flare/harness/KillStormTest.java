@@ -3,6 +3,7 @@ package flare.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +41,7 @@ class KillStormTest {
 
     @Test
     void losesNothingAcknowledgedWhenProcessesAreKilled() throws IOException {
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         SplittableRandom random = new SplittableRandom(seed);
         Ledger ledger = new Ledger();
         try (Topology topology = new Topology(directory, API_NODES, DATA_NODES, 3)

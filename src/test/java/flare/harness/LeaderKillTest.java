@@ -3,6 +3,7 @@ package flare.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +31,7 @@ class LeaderKillTest {
 
     @Test
     void resumesWritesWithinFiveSecondsAndStaysLinearizable() throws Exception {
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         List<Long> gapsMillis = new ArrayList<>();
         List<String> broken;
         long operations;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ class LostDiskTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final double SECONDS_FOR_ONE_GIBIBYTE = 60;
 
-    private final long seed = Long.getLong("storm.seed", System.nanoTime());
+    private final long seed = Seed.VALUE;
     private final Ledger ledger = new Ledger();
 
     @TempDir

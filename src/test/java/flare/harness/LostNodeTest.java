@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +36,7 @@ class LostNodeTest {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
-    private final long seed = Long.getLong("storm.seed", System.nanoTime());
+    private final long seed = Seed.VALUE;
     private final Map<String, Optional<Body>> fixed = new TreeMap<>();
     private int bodies;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.harness.MultipartClient.Answer;
 import flare.harness.MultipartClient.Part;
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,7 +24,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class MultipartRaceTest {
 
+    private static final Random API_CHOICE = new Random(Seed.VALUE);
     private static final int API_NODES = 3;
     private static final int CLIENTS = 6;
     /** So that many parts share an fsync of the log. */
@@ -69,7 +71,7 @@ class MultipartRaceTest {
     /** An answer, and whether it took more than one try: then an earlier one may have had its effect. */
     private record Settled<T>(T answer, boolean again) {}
 
-    private final long seed = Long.getLong("storm.seed", System.nanoTime());
+    private final long seed = Seed.VALUE;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final Map<Race, AtomicInteger> races = new ConcurrentHashMap<>();
@@ -186,8 +188,8 @@ class MultipartRaceTest {
 
     /** Each request goes to any of the API nodes. */
     private static ObjectClient client(Topology topology) {
-        return new ObjectClient(() ->
-                topology.api(1 + ThreadLocalRandom.current().nextInt(API_NODES)).object("/"));
+        return new ObjectClient(
+                () -> topology.api(1 + API_CHOICE.nextInt(API_NODES)).object("/"));
     }
 
     private void run(ObjectClient client, int number) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +29,7 @@ class PartitionTest {
     private static final int CUT_MILLIS = 12_000;
     private static final Duration RESUME_LIMIT = Duration.ofSeconds(5);
     private static final Duration REFUSAL_LIMIT = Duration.ofSeconds(10);
-    private static final long SEED = Long.getLong("storm.seed", System.nanoTime());
+    private static final long SEED = Seed.VALUE;
 
     @TempDir
     Path directory;

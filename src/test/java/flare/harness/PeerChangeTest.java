@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +34,7 @@ class PeerChangeTest {
 
     @Test
     void nothingIsLostWhilePeersComeAndGoAndTheLeaderLeaves() throws Exception {
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         Ledger ledger = new Ledger();
         AtomicReference<ServerProcess> target = new AtomicReference<>();
         try (Topology topology = new Topology(directory, 1, 3, 3)) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,7 @@ class PowerLossTest {
     /** What {@code ./flare server} ends with when its metadata can't go on. */
     private static final int HALTED = 70;
 
-    private final long seed = Long.getLong("storm.seed", System.nanoTime());
+    private final long seed = Seed.VALUE;
 
     @TempDir
     Path directory;

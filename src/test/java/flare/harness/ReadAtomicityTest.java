@@ -3,6 +3,7 @@ package flare.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,7 +56,7 @@ class ReadAtomicityTest {
 
     @Test
     void eachReadIsOfOneVersion() throws Exception {
-        long seed = Long.getLong("storm.seed", ThreadLocalRandom.current().nextLong());
+        long seed = Seed.VALUE;
         try (Topology topology = new Topology(directory, 2, 3, 2)) {
             // It runs for minutes.
             topology.all().forEach(process -> process.jvm("-XX:TieredStopAtLevel=4"));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ class ReadErrorsTest {
 
     @Test
     void noReadFailsTheDiskIsToldAsFailedAndItsCopiesAreMadeElsewhere() throws Exception {
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         try (Topology topology = new Topology(directory, 1, 4, COPIES)) {
             topology.set("flare.chunk-size", CHUNK_BYTES)
                     .set("flare.data.packs", false)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class RollingPowerLossTest {
 
+    private static final Random API_CHOICE = new Random(Seed.VALUE);
     private static final int PEERS = 3;
     private static final int DATA_NODES = 4;
     private static final int COPIES = 3;
@@ -42,7 +43,7 @@ class RollingPowerLossTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Duration HEAL_LIMIT = Duration.ofSeconds(60);
 
-    private final long seed = Long.getLong("storm.seed", System.nanoTime());
+    private final long seed = Seed.VALUE;
     private final Ledger ledger = new Ledger();
     /** From when the power went until all nodes were usable again, and from then until every chunk had its copies. */
     private final List<Double> awaySeconds = new ArrayList<>();
@@ -163,6 +164,6 @@ class RollingPowerLossTest {
 
     private static ServerProcess anyAlive(List<ServerProcess> apis) {
         List<ServerProcess> alive = apis.stream().filter(ServerProcess::isAlive).toList();
-        return alive.get(ThreadLocalRandom.current().nextInt(alive.size()));
+        return alive.get(API_CHOICE.nextInt(alive.size()));
     }
 }

@@ -3,6 +3,7 @@ package flare.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class RollingRestartTest {
     @Test
     void nobodyWhoTriesAgainNoticesThatEachProcessIsRestarted() throws Exception {
         int rounds = Integer.getInteger("storm.rolling", 3);
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         try (Topology topology = new Topology(directory, 3, 3, 2);
                 PatientClients clients = new PatientClients(topology)) {
             topology.start();

@@ -3,6 +3,7 @@ package flare.harness;
 import flare.Flare;
 import flare.config.Settings;
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ class S3ModelTest {
     private static final int RESTART_ONE_IN = 2_000;
 
     private static final int WORK_ONE_IN = 100;
-    private static final long SEED = Long.getLong("storm.seed", System.nanoTime());
+    private static final long SEED = Seed.VALUE;
 
     @TempDir
     Path directory;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -116,7 +117,7 @@ class ScrubTest {
     /** Clients read the objects that were there before, and none of those that are damaged. */
     @Test
     void findsEachFlippedCopyOfAThousandChunksInOnePassBesideClients() throws IOException {
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         SplittableRandom random = new SplittableRandom(seed);
         Map<String, Optional<Body>> read = new TreeMap<>();
         for (int i = 0; i < OBJECTS; i++) {

@@ -3,6 +3,7 @@ package flare.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ class SlowLinkTest {
     private static final int CLIENTS = 4;
     private static final long EIGHT_MEGABIT = 1_000_000;
     private static final long DELAY_MILLIS = 200;
-    private static final long SEED = Long.getLong("storm.seed", System.nanoTime());
+    private static final long SEED = Seed.VALUE;
     /** What a copy that gives nothing at all may cost: flare.read-stall-timeout. */
     private static final long STALL_LIMIT_MILLIS = 10_000;
 

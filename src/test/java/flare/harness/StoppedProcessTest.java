@@ -3,6 +3,7 @@ package flare.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ class StoppedProcessTest {
     @Tag("full")
     @Test
     void staysLinearizableWhileProcessesStandStill() throws Exception {
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         try (Topology topology = new Topology(directory, 3, 3, 2)) {
             topology.start();
             RegisterLoad load = RegisterLoad.on(topology, CLIENTS, seed);

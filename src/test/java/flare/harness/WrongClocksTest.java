@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -42,7 +43,7 @@ class WrongClocksTest {
     /** A new leader's log time stands still until it has heard of the others' clocks. */
     private static final Duration TIME_LIMIT = Duration.ofSeconds(20);
 
-    private static final long SEED = Long.getLong("storm.seed", System.nanoTime());
+    private static final long SEED = Seed.VALUE;
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @TempDir

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.model.ByteRange;
 import flare.model.FlareException;
+import flare.testing.Seed;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -56,7 +57,7 @@ class RangeHeaderTest {
     /** The dumb twin asks of each byte whether it is in the range. */
     @Test
     void agreesWithItsTwin() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 5_000; i++) {
             int size = 1 + random.nextInt(12);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.PercentCode;
+import flare.testing.Seed;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -59,7 +60,7 @@ class RawTargetTest {
 
     @Test
     void decodesWhatItEncoded() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 2_000; i++) {
             String text = random.ints(random.nextInt(20), 1, 0x10FFFF)
@@ -74,7 +75,7 @@ class RawTargetTest {
 
     @Test
     void answersOrRefusesAnyBytes() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 5_000; i++) {
             byte[] bytes = new byte[random.nextInt(40)];

@@ -17,6 +17,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -292,7 +293,8 @@ class LocalClusterTest {
 
     /** Below the kernel's ephemeral range, in blocks that no other test uses. */
     private static int freeBase() {
-        Random random = new Random();
+        // Not seeded: test processes that run at the same time should try different ports.
+        Random random = new SecureRandom();
         while (true) {
             int base = 30_500 + 500 * random.nextInt(3);
             if (isFree(base) && isFree(base + 100) && isFree(base + 200) && isFree(base + 300) && isFree(base + 400)) {

@@ -3,6 +3,7 @@ package flare.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.testing.Seed;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -46,7 +47,7 @@ class AddressBlockTest {
 
     @Test
     void containsWhatItsDumbTwinContains() throws UnknownHostException {
-        long seed = System.nanoTime();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int round = 0; round < 5_000; round++) {
             byte[] block = new byte[random.nextBoolean() ? 4 : 16];

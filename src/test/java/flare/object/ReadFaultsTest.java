@@ -17,6 +17,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.object.ObjectService.ObjectRead;
+import flare.testing.Seed;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -98,7 +99,7 @@ class ReadFaultsTest extends ReadFixture {
 
     @Test
     void damageToFewerThanAllCopiesGivesEveryByteRightAndIsReported() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int round = 0; round < 12; round++) {
             ObjectFixture flare = stored(3, 3);
@@ -198,7 +199,7 @@ class ReadFaultsTest extends ReadFixture {
 
     @Test
     void withEveryCopyDamagedTheEndIsNeverCleanAndNoWrongByteIsSeen() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int ordinal = 0; ordinal < 4; ordinal++) {
             ObjectFixture flare = stored(3, 3);

@@ -12,6 +12,7 @@ import flare.config.ObjectSettings.Etag;
 import flare.metadata.Command;
 import flare.model.ByteRange;
 import flare.model.ObjectInfo;
+import flare.testing.Seed;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -96,7 +97,7 @@ class RoundTripTest {
     @Test
     void givesEveryRange() {
         byte[] bytes = randomBytes(5, 3 * CHUNK_BYTES + 777);
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         try (ObjectFixture flare = ObjectFixture.of(system, 2, 1)) {
             flare.put(bytes);

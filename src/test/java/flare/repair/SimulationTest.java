@@ -6,12 +6,13 @@ import flare.metadata.Query;
 import flare.repair.check.ReclaimWorker;
 import flare.repair.work.Ask;
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
 
-    private static final long FIRST = Long.getLong("storm.seed", 1);
+    private static final long FIRST = Seed.VALUE;
     private static final int SEEDS = Integer.getInteger("storm.simulations", 60);
     private static final int STEPS = 400;
 

@@ -10,6 +10,7 @@ import flare.model.ObjectKey;
 import flare.model.WriteCondition;
 import flare.object.BodyChecks;
 import flare.object.ObjectService.PutRequest;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.Map;
@@ -224,7 +225,7 @@ public class FormUploadTest {
     /** Flips and cuts of a good form: an answer each time, and only ever whole files. */
     @Test
     void survivesMutatedForms() throws IOException {
-        long seed = Long.getLong("storm.seed", 1);
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         String good = form("key", "fuzz");
         for (int i = 0; i < 150; i++) {

@@ -2,6 +2,7 @@ package flare.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.testing.Seed;
 import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
@@ -178,7 +179,7 @@ class SmugglingTest {
     /** One byte anywhere in the framing: whatever it makes of the request, the one in its body is not done. */
     @Test
     void doesNotDoWhatIsHiddenWhereverAByteIsChanged() throws IOException {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         String head = "PUT /object/outer HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n";
         String framed = head + CHUNKED_HIDDEN;

@@ -3,6 +3,7 @@ package flare.sigv4;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import flare.testing.Seed;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -144,7 +145,7 @@ class AwsChunkedParserTest {
 
     @Test
     void saysTheSameInPiecesOfAnySizeWhateverComes() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         String[] bodies = {
             "A\r\n0123456789\r\n06\r\nabcdef\r\n0\r\na:b\r\n\r\n", "10\r\n0123456789abcdef\r\n0\r\na:1\n\r\n\r\n",

@@ -3,6 +3,7 @@ package flare.sigv4;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.model.PercentCode;
+import flare.testing.Seed;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ class CanonicalRequestTest {
 
     @Test
     void agreesWithANaiveTwin() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 5_000; i++) {
             WireRequest request = RandomRequests.any(random);

@@ -2,6 +2,7 @@ package flare.sigv4;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.testing.Seed;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +37,7 @@ class ChunkedBodyTest {
 
     @Test
     void decodesRandomBodiesInRandomPieces() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 300; i++) {
             byte[] object = new byte[random.nextInt(20_000)];

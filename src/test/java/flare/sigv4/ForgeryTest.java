@@ -3,6 +3,7 @@ package flare.sigv4;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,7 +35,7 @@ class ForgeryTest {
     }
 
     private static void require(int mutations) {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         List<SignedRequests.Signed> recorded = SignedRequests.requests();
         Set<String> signers = new TreeSet<>();

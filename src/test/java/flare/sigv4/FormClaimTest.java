@@ -6,6 +6,7 @@ import static flare.sigv4.Examples.faultOf;
 import static flare.sigv4.Examples.verifier;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.testing.Seed;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
@@ -89,7 +90,7 @@ class FormClaimTest {
 
     @Test
     void answersOrRefusesByNameWhateverComes() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 5_000; i++) {
             Map<String, String> form = new HashMap<>(random.nextBoolean() ? FORM : OLD_FORM);

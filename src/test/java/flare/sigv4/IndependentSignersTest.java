@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.sigv4.SignedRequests.Form;
 import flare.sigv4.SignedRequests.Signed;
+import flare.testing.Seed;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -45,7 +46,7 @@ class IndependentSignersTest {
 
     @Test
     void refusesEveryRequestWithOneByteChanged() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (Signed signed : SignedRequests.requests()) {
             for (int i = 0; i < MUTATIONS; i++) {

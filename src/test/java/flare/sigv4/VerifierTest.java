@@ -16,6 +16,7 @@ import static flare.sigv4.Examples.withTarget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import flare.testing.Seed;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -323,7 +324,7 @@ class VerifierTest {
 
     @Test
     void answersOrRefusesByNameWhateverComes() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         String authorization = SIGNED.values("authorization").get(0);
         for (int i = 0; i < 20_000; i++) {

@@ -5,6 +5,7 @@ import static flare.sigv4.Examples.request;
 import static flare.sigv4.Examples.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.testing.Seed;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +90,7 @@ class Version2UrlTest {
     @ParameterizedTest
     @FieldSource("SIGNED_BY_BOTO3")
     void refusesAnyOtherTarget(WireRequest request) {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 300; i++) {
             WireRequest changed = Mutation.ofTarget(request, random);

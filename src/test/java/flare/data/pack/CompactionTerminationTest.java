@@ -5,6 +5,7 @@ import static flare.data.pack.PackFixture.bytes;
 import static flare.data.pack.PackFixture.chunk;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.testing.Seed;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Random;
@@ -83,7 +84,7 @@ class CompactionTerminationTest {
 
     @Test
     void terminatesAfterAnyHistory() {
-        for (long seed = 1; seed <= HISTORIES; seed++) {
+        for (long seed = Seed.VALUE; seed < Seed.VALUE + HISTORIES; seed++) {
             Random random = new Random(seed);
             PackLimits limits = new PackLimits(1 << (10 + random.nextInt(11)), 1 + random.nextInt(24), 1L << 40);
             String history = "seed " + seed + ", " + limits;

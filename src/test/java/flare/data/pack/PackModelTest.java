@@ -3,13 +3,14 @@ package flare.data.pack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.data.pack.PackModel.Forgotten;
+import flare.testing.Seed;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** {@code -Dpacks.steps=100000000} has the model run for longer, {@code -Dpacks.seed} elsewhere. */
+/** {@code -Dpacks.steps=100000000} has the model run for longer, {@code -Dstorm.seed} with other histories. */
 class PackModelTest {
 
     private static final int STEPS_OF_A_HISTORY = 1_000;
@@ -18,7 +19,7 @@ class PackModelTest {
     @Test
     void keepsAllThatWasAcknowledgedWhateverHappens() {
         int histories = Integer.getInteger("packs.steps", 500_000) / STEPS_OF_A_HISTORY;
-        long first = Long.getLong("packs.seed", 1);
+        long first = Seed.VALUE;
         for (long seed = first; seed < first + histories; seed++) {
             run(seed, EnumSet.noneOf(Forgotten.class));
         }

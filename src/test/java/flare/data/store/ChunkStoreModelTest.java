@@ -8,6 +8,7 @@ import flare.data.disk.ForgetfulDisk;
 import flare.data.store.ChunkStore.WriteOrder;
 import flare.model.ChunkId;
 import flare.testing.Results;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ class ChunkStoreModelTest {
     @Tag("full")
     @Test
     void agreesWithAMapInAThousandHistories() {
-        long seed = Long.getLong("storm.seed", System.nanoTime());
+        long seed = Seed.VALUE;
         int histories = Integer.getInteger("storm.store-histories", 1_000);
         run(seed, histories, 100);
         Results.of("D10 chunk store against a map")

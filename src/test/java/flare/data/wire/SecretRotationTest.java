@@ -7,6 +7,7 @@ import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.http.server.HttpServer;
 import flare.http.token.ClusterSecretFile;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -100,7 +101,7 @@ class SecretRotationTest {
 
     @Test
     void noCallIsRefusedInThreePassesUnderLoad() throws Exception {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         start(2);
         AtomicBoolean ends = new AtomicBoolean();

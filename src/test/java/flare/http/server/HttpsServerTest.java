@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.http.tls.TlsFiles;
+import flare.testing.Seed;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -70,7 +71,7 @@ final class HttpsServerTest extends HttpsFixture {
 
     @Test
     void readsRecordsHoweverTheSocketCutsThem() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         byte[] body = new byte[300_000];
         random.nextBytes(body);

@@ -12,6 +12,7 @@ import flare.model.ByteRange;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
 import flare.model.NodeId;
+import flare.testing.Seed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -112,7 +113,7 @@ class ChunkPagesTest {
 
     @Test
     void anyRangeOfAnySlicesComesOutByteForByte() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int round = 0; round < 400; round++) {
             Blobs blobs = new Blobs();

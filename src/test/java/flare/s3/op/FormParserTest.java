@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.model.FlareException;
 import flare.s3.op.FormParser.Event;
+import flare.testing.Seed;
 import java.util.List;
 import java.util.Random;
 import org.apache.pekko.util.ByteString;
@@ -80,7 +81,7 @@ class FormParserTest {
 
     @Test
     void preservesContentThatResemblesADelimiter() {
-        Random random = new Random(Long.getLong("storm.seed", 1));
+        Random random = new Random(Seed.VALUE);
         List<String> fragments = List.of("\r", "\n", "\r\n", "-", "--", "--edg", "x--edge--", "--edgex", "--edge-x");
         for (int i = 0; i < 300; i++) {
             StringBuilder content = new StringBuilder();

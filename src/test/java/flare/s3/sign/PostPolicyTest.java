@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.testing.Seed;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -173,7 +174,7 @@ class PostPolicyTest {
 
     @Test
     void answersOrRefusesByNameWhateverComes() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 20_000; i++) {
             StringBuilder garbled = new StringBuilder(POLICY);

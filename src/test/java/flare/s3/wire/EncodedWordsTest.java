@@ -2,6 +2,7 @@ package flare.s3.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.testing.Seed;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -93,7 +94,7 @@ class EncodedWordsTest {
     /** Read by the rules of the RFC alone, every answer is the text that was stored. */
     @Test
     void losesNothing() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 2_000; i++) {
             int top = List.of(0x7F, 0x250, 0x3000, 0x1FFFF).get(random.nextInt(4));
