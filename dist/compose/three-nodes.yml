@@ -45,6 +45,14 @@ services:
     volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro"]
     depends_on: [node-1, node-2, node-3]
     restart: unless-stopped
+    networks:
+      default:
+        ipv4_address: 172.30.83.2
+networks:
+  default:
+    ipam:
+      # Fixed, so that three-nodes.conf can trust the proxy alone. If the subnet is in use, change it in both files.
+      config: [{subnet: 172.30.83.0/24, gateway: 172.30.83.1, ip_range: 172.30.83.128/25}]
 volumes:
   node-1:
   node-2:

@@ -10,6 +10,7 @@ License: Apache-2.0
 %global _binary_payload w1.gzdio
 AutoReqProv: no
 Requires: bash, libc.so.6(GLIBC_@GLIBC@)(64bit), libgcc_s.so.1()(64bit), libstdc++.so.6()(64bit), libz.so.1()(64bit)
+Recommends: e2fsprogs
 Requires(pre): shadow-utils
 Provides: flare = %{version}-%{release}
 

@@ -1,0 +1,110 @@
+package flare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The launcher and the scripts in dist/, run in a temporary directory with fakes of Java and of the system's tools. */
+@EnabledOnOs(OS.LINUX)
+class PackagingTest {
+
+    @TempDir
+    Path root;
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "openjdk version \"25.0.1\" 2025-10-21 | true",
+                "openjdk version \"17.0.9\" 2023-10-17 | false",
+                "Picked up JAVA_TOOL_OPTIONS: -Xss1m;openjdk version \"25.0.1\" 2025-10-21 | true",
+                "NOTE: Picked up JDK_JAVA_OPTIONS: -Xss1m;java version \"24\" 2025-03-18 | true",
+                "Picked up _JAVA_OPTIONS: -Dx=version \"99\";openjdk version \"21.0.2\" 2024-01-16 | false",
+            })
+    void theLauncherFindsTheJavaVersionAfterOtherLines(String lines, boolean atLeast24) throws Exception {
+        Path version = write("version", lines.replace(';', '\n') + "\n");
+        write("runtime/bin/java", "#!/bin/sh\n[ $1 = -version ] && cat '" + version + "' >&2 || echo \"$@\"\n");
+        Path launcher = write("bin/flare", Files.readString(Path.of("flare")));
+
+        String arguments = run("bash", launcher.toString(), "status");
+
+        assertThat(arguments).endsWith("flare.Flare status\n");
+        assertThat(arguments.contains("--enable-native-access=ALL-UNNAMED")).isEqualTo(atLeast24);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"etc/flare/flare.conf", "etc/default/flare"})
+    void theDebianPackageStartsTheServiceAlthoughAConffileWasRemoved(String remaining) throws Exception {
+        Path conffile = write(remaining, "");
+        write("usr/share/debconf/confmodule", "db_stop() { :; }\n");
+        Files.createDirectories(root.resolve("var/lib/flare"));
+        Files.createDirectories(root.resolve("run/systemd/system"));
+        for (String tool : List.of("getent", "chgrp", "systemctl", "deb-systemd-helper", "deb-systemd-invoke")) {
+            write("tools/" + tool, "#!/bin/sh\necho " + tool + " \"$@\" >&2\n");
+        }
+        String script = Files.readString(Path.of("dist/deb/postinst")).replaceAll(" (/(etc|usr|var|run)/)", " .$1");
+
+        String calls = run("sh", write("postinst", script).toString(), "configure");
+
+        assertThat(calls).contains("deb-systemd-invoke start flare.service");
+        assertThat(Files.getPosixFilePermissions(conffile)).isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+    }
+
+    @Test
+    void theImageHasChattr() throws Exception {
+        for (String file : List.of("runtime/release", "lib/native/x", "bin/flare", "conf/x", "licenses/x")) {
+            write("flare/" + file, "");
+        }
+        write("flare/LICENSE", "");
+        write("flare/flare.jar", "");
+
+        run("bash", Path.of("dist/image").toAbsolutePath().toString(), root + "/flare", "1", root + "/image.tar");
+
+        assertThat(run("sh", "-c", "tar -xOf image.tar system.tar | tar -t")).contains("bin/chattr\n", "/libe2p.so");
+    }
+
+    @Test
+    void theComposeClusterTrustsOnlyItsProxy() throws IOException {
+        List<String> fixedAddresses = Pattern.compile("ipv4_address: ([0-9.]+)")
+                .matcher(Files.readString(Path.of("dist/compose/three-nodes.yml")))
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+
+        assertThat(ConfigFactory.parseFile(new File("dist/compose/three-nodes.conf"))
+                        .getStringList("flare.http.trusted-proxies"))
+                .hasSize(1)
+                .isEqualTo(fixedAddresses);
+    }
+
+    private Path write(String name, String text) throws IOException {
+        Path file = root.resolve(name);
+        Files.createDirectories(file.getParent());
+        return Files.setPosixFilePermissions(
+                Files.writeString(file, text), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    private String run(String... command) throws IOException, InterruptedException {
+        ProcessBuilder builder =
+                new ProcessBuilder(command).directory(root.toFile()).redirectErrorStream(true);
+        builder.environment().put("PATH", root.resolve("tools") + ":" + System.getenv("PATH"));
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+}
