@@ -39,7 +39,7 @@ const screens = () => [
   [`bucket/${bucket}`, 'The bucket’s owner'],
   ['users', /No users yet|Enabled/],
   ['nodes', 'API nodes'],
-  ['work', 'Even spread'],
+  ['work', 'Rebalance'],
 ];
 
 for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {

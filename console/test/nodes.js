@@ -37,6 +37,19 @@ visit('tells where an object is, and that its copies are sound', async (page) =>
   await where.getByText('Sound').first().waitFor();
 });
 
+visit('warns that one copy on one disk is not redundant, and shows the free space of that disk once', async (page) => {
+  await open(page, '');
+  await page.getByText('One copy on one disk: if this disk fails, the data is lost.').waitFor();
+  assert.equal(await page.getByText('All is well').count(), 0);
+  for (const address of ['', 'nodes']) {
+    await open(page, address);
+    await page.getByRole('heading', { name: address ? 'Nodes' : 'Overview', exact: true }).waitFor();
+    await page.getByRole('row', { name: /^Node 3.*Same disk as node 1/ }).waitFor();
+    assert.equal(await page.getByText('Same disk as node 1').count(), 2);
+  }
+  await page.getByRole('row', { name: /^Node 1.*\d chunks?\b.* free/ }).waitFor();
+});
+
 visitLong('finds and heals a flipped byte', async (page) => {
   await order('settings?copies=2');
   const bucket = await newBucket();
@@ -54,8 +67,8 @@ visitLong('finds and heals a flipped byte', async (page) => {
   writeFileSync(copy, damaged);
 
   await open(page, 'work');
-  const check = page.getByRole('region', { name: 'Check for damage' });
-  await check.getByRole('button', { name: 'Check now' }).click();
+  const check = page.getByRole('region', { name: 'Scrub' });
+  await check.getByRole('button', { name: 'Scrub now' }).click();
   await check.getByText('1 bad copy found and made anew').waitFor({ timeout: 90_000 });
   await open(page, `object/${bucket}/precious.bin`);
   const where = page.getByRole('region', { name: 'Where it is' });
@@ -142,10 +155,10 @@ visitLong('refuses to remove a node that holds data, tells how long emptying it 
 visit('examines the server, its metadata and its disks', async (page) => {
   await open(page, 'work');
   const checks = page.getByRole('region', { name: 'Checks' });
-  await checks.getByRole('button', { name: 'Check the metadata' }).click();
+  await checks.getByRole('button', { name: 'Check the metadata (fsck)' }).click();
   await checks.getByText(/rows checked: they agree/).waitFor({ timeout: 60_000 });
-  await checks.getByRole('button', { name: 'Compare the disks' }).click();
+  await checks.getByRole('button', { name: 'Check the disks (fsck)' }).click();
   await checks.getByText(/Every disk has what it should have|missing/).waitFor({ timeout: 60_000 });
-  await checks.getByRole('button', { name: 'Examine the server' }).click();
+  await checks.getByRole('button', { name: 'Run doctor' }).click();
   await checks.getByText(/finding|all as they should be/).waitFor({ timeout: 60_000 });
 });

@@ -170,6 +170,20 @@ visit('finds names by what is within them, and packs a folder', async (page) => 
   assert.match(list, /other\.txt/);
 });
 
+visit('downloads a selection as a ZIP archive', async (page) => {
+  const bucket = await newBucket();
+  for (const key of ['a b+c.txt', 'skipped.txt', 'sub/inner.txt']) {
+    await server.s3('PUT', `${bucket}/top/${key.split('/').map(encodeURIComponent).join('/')}`, 'x');
+  }
+  await open(page, `browse/${bucket}/top/`);
+  for (const name of [/a b\+c\.txt/, /sub/]) {
+    await page.getByRole('row', { name }).getByRole('checkbox').check();
+  }
+  const { path } = await saved(page, page.getByRole('group', { name: 'Selected objects' }).getByRole('link', { name: 'Download as ZIP' }));
+  const list = execFileSync('python3', ['-m', 'zipfile', '--list', path], { encoding: 'utf8' });
+  assert.deepEqual(list.match(/^.*\.txt/gm), ['a b+c.txt', 'sub/inner.txt']);
+});
+
 const MARKUP = '<img src=x onerror="document.title=\'run\'">&amp;\'".txt';
 
 visit('shows names full of markup as they are, everywhere', async (page) => {

@@ -98,7 +98,7 @@ const PICTURES = [
   ['object', 'object/photos/2026/Iceland/hills.png', 'Versions', 'dark'],
   ['settings', 'bucket/photos', 'It holds', 'light', 'Quota'],
   ['nodes', 'nodes', 'Leads', 'dark'],
-  ['overview', '', 'Every object has all of its copies', 'light'],
+  ['overview', '', 'Data nodes', 'light'],
 ];
 
 /** What is above the end of a part, without the navigation beside it. @param {import('playwright-core').Page} page @param {string} part */

@@ -40,8 +40,10 @@ visit('saves each setting, and shows it after a reload', async (page) => {
     await panel(name).getByRole('button', { name: 'Save' }).click();
     await panel(name).getByRole('button', { name: 'Save' }).waitFor({ state: 'detached' });
   };
-  await panel('Older versions').getByRole('radio', { name: 'Keep them', exact: false }).first().check();
-  await save('Older versions');
+  await panel('Versioning')
+    .getByRole('radio', { name: /^Enabled/ })
+    .check();
+  await save('Versioning');
   await panel('Tags').getByRole('button', { name: 'Add tag' }).click();
   await page.getByLabel('Name of tag 1').fill('team');
   await page.getByLabel('Value of tag 1').fill('<b>&"ü"</b>');
@@ -56,7 +58,7 @@ visit('saves each setting, and shows it after a reload', async (page) => {
   await page.reload();
   assert.equal(await page.getByLabel('Value of tag 1').inputValue(), '<b>&"ü"</b>');
   assert.match(await panel('Web pages elsewhere').getByRole('textbox').inputValue(), /www\.example\.com/);
-  assert.ok(await panel('Older versions').getByRole('radio').first().isChecked());
+  assert.ok(await panel('Versioning').getByRole('radio').first().isChecked());
   assert.ok(await panel('Protection from public access').getByRole('checkbox').first().isChecked());
   // The server refuses what the protection forbids, and says so.
   await panel('Who may use it')
@@ -122,7 +124,7 @@ visit('deletes by age, and keeps rules that say more than it shows', async (page
   await page.reload();
   assert.equal(await panel.getByLabel('Delete older versions').inputValue(), '7');
   await open(page, 'work');
-  const job = page.getByRole('region', { name: 'Deletion by age' });
+  const job = page.getByRole('region', { name: 'Lifecycle rules' });
   await job.getByRole('button', { name: 'Pause' }).click();
   await job.getByText('Paused', { exact: true }).waitFor();
   await job.getByRole('button', { name: 'Resume' }).click();
@@ -135,12 +137,42 @@ visit('deletes by age, and keeps rules that say more than it shows', async (page
   await assert.rejects(server.s3('GET', `${bucket}?lifecycle`));
 });
 
+visit('asks before it saves a new lifecycle rule for the whole bucket', async (page) => {
+  const bucket = await newBucket();
+  await open(page, `bucket/${bucket}`);
+  const panel = page.getByRole('region', { name: 'Deletion by age' });
+  const save = panel.getByRole('button', { name: 'Save' });
+  const dialog = page.getByRole('dialog');
+  await panel.getByRole('button', { name: 'Add rule' }).click();
+  await save.click();
+  await dialog.getByText('every object older than 30 days').waitFor();
+  await dialog.getByRole('button', { name: 'Cancel' }).click();
+  await dialog.waitFor({ state: 'detached' });
+  await assert.rejects(server.s3('GET', `${bucket}?lifecycle`), /NoSuchLifecycleConfiguration/);
+
+  await save.click();
+  await dialog.getByRole('button', { name: 'Apply to the whole bucket' }).click();
+  await save.waitFor({ state: 'detached' });
+  assert.match(String(await server.s3('GET', `${bucket}?lifecycle`)), /<Days>30</);
+
+  // The stored rule is not asked about again, unless it changes.
+  await page.reload();
+  await panel.getByRole('button', { name: 'Add rule' }).click();
+  await panel.getByLabel('Only names that begin with').last().fill('logs/');
+  await save.click();
+  await save.waitFor({ state: 'detached' });
+  await page.reload();
+  await panel.getByLabel('Delete objects').first().fill('1');
+  await save.click();
+  await dialog.getByText('every object older than 1 day.').waitFor();
+});
+
 visit('locks new objects for a time, which the object’s deletion then names', async (page) => {
   const bucket = await newBucket({ versions: true });
   await open(page, `bucket/${bucket}`);
   const panel = page.getByRole('region', { name: 'Protection from deletion' });
   await panel.getByRole('button', { name: 'Switch it on' }).click();
-  await panel.getByRole('radio', { name: /For a time that nobody can end/ }).check();
+  await panel.getByRole('radio', { name: /^Compliance mode/ }).check();
   await panel.getByLabel('How long').fill('2');
   await panel.getByRole('button', { name: 'Save' }).click();
   await panel.getByRole('button', { name: 'Save' }).waitFor({ state: 'detached' });

@@ -96,13 +96,18 @@ visit('does not replace another object unasked, and takes the same file as done'
   const bucket = await newBucket();
   await server.s3('PUT', `${bucket}/a.txt`, 'theirs');
   await server.s3('PUT', `${bucket}/b.txt`, 'same');
+  await page.clock.install();
   await open(page, `browse/${bucket}`);
   await choose(page, 'Upload files', [file('a.txt', 'mine'), file('b.txt', 'same')]);
   await page.getByRole('heading', { name: '1 of 2 files uploaded' }).waitFor();
+  // The list stays while it needs a decision, and closes by itself afterwards.
+  await page.clock.fastForward(60_000);
   assert.equal(String(await server.s3('GET', `${bucket}/a.txt`)), 'theirs');
   await page.getByRole('button', { name: 'Replace a.txt' }).click();
   await page.getByRole('heading', { name: '2 files uploaded', exact: true }).waitFor();
   assert.equal(String(await server.s3('GET', `${bucket}/a.txt`)), 'mine');
+  await page.clock.fastForward(60_000);
+  await page.getByRole('region', { name: 'Uploads' }).waitFor({ state: 'detached' });
 });
 
 /** @param {import('playwright-core').Page} page @param {number} mebibytes */

@@ -92,8 +92,13 @@ visit('makes a user for one bucket, whose shown key opens that bucket alone, unt
   await logIn(hers, { access, secret });
   await hers.getByRole('heading', { name: 'Buckets', exact: true }).waitFor();
   assert.equal(await hers.getByRole('link', { name: 'Nodes' }).count(), 0);
-  await open(hers, 'browse/hers', closed);
+  await hers.getByRole('link', { name: 'hers', exact: true }).waitFor();
+  assert.equal(await hers.getByRole('link', { name: 'theirs' }).count(), 0);
+  await hers.getByRole('link', { name: 'hers', exact: true }).click();
   await hers.getByRole('link', { name: 'KEY' }).waitFor();
+  await open(hers, 'browse/theirs', closed);
+  await hers.locator('main .note.warn').waitFor();
+  assert.equal(await hers.locator('.waits').count(), 0);
 
   await page.getByRole('button', { name: 'Disable' }).click();
   await page.getByText('This user is disabled').waitFor();
@@ -101,6 +106,34 @@ visit('makes a user for one bucket, whose shown key opens that bucket alone, unt
   await hers.reload();
   await hers.getByRole('heading', { name: 'Log in' }).waitFor();
   await context.close();
+});
+
+visit('lets a user who may not list buckets open one by its name', async (page) => {
+  await open(page, '', closed);
+  await logIn(page, ROOT);
+  await makeBucket(page, 'unlisted');
+  const Statement = [
+    { Effect: 'Allow', Action: 's3:ListBucket', Resource: 'arn:aws:s3:::unlisted' },
+    { Effect: 'Deny', Action: 's3:ListAllMyBuckets', Resource: '*' },
+  ];
+  const user = { access: 'cleo-key', secret: 'the secret key of cleo' };
+  for (const [path, body] of [
+    ['users/cleo', { accessKey: user.access, secretKey: user.secret }],
+    ['users/cleo/policies/own', { Version: '2012-10-17', Statement }],
+  ]) {
+    const headers = { 'Content-Type': 'application/json' };
+    const response = await fetch(`${closed.admin}/admin/${path}`, { method: 'PUT', headers, body: JSON.stringify(body) });
+    assert.ok(response.ok, await response.text());
+  }
+  await page.context().clearCookies();
+  await open(page, 'buckets', closed);
+  await page.reload();
+  await logIn(page, user);
+  await page.getByRole('heading', { name: 'You don’t have permission to list buckets' }).waitFor();
+  assert.equal(await page.locator('.waits').count(), 0);
+  await page.getByLabel('Bucket name').fill(' Unlisted ');
+  await page.getByRole('button', { name: 'Open' }).click();
+  await page.getByText('This bucket is empty').waitFor();
 });
 
 /** What the AWS CLI says to a listing, with the files that the console told to write. @param {string} text @param {string} bucket */

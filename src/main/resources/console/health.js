@@ -8,9 +8,9 @@ export const WORKERS = /** @type {Record<string, string>} */ ({
   heal: 'Making missing copies',
   reclaim: 'Freeing space of deleted objects',
   'orphan-sweep': 'Removing leftovers of failed writes',
-  rebalance: 'Spreading data evenly',
-  scrub: 'Checking stored copies for damage',
-  lifecycle: 'Deleting by age',
+  rebalance: 'Rebalancing',
+  scrub: 'Scrubbing',
+  lifecycle: 'Applying lifecycle rules',
   policy: 'Applying the number of copies',
   space: 'Counting space',
   upgrade: 'Finishing an upgrade',
@@ -61,7 +61,12 @@ function ofNode(node) {
   const name = `Data node ${node.id}`;
   if (node.state === 'lost' && node.copies > 0) {
     return [
-      { kind: 'bad', title: `${name} is lost`, words: `Its ${count(node.copies, 'copy', 'copies')} are made again from the others.`, href },
+      {
+        kind: 'bad',
+        title: `${name} is lost`,
+        words: `It held ${count(node.copies, 'chunk')}. They are rebuilt from copies on other nodes.`,
+        href,
+      },
     ];
   }
   if (node.state === 'active' && !node.usable) {

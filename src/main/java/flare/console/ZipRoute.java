@@ -4,6 +4,8 @@ import flare.console.ZipWriter.Piece;
 import flare.model.PercentCode;
 import flare.s3.ObjectWalk;
 import flare.s3.ObjectWalk.Item;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,7 +20,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * {@code GET /console/zip?bucket=…&prefix=…}: all objects of a folder as one archive, made while it is sent. What goes wrong on the way
- * cuts it off, so that nobody takes a part for the whole.
+ * cuts it off, so that nobody takes a part for the whole. Each {@code &name=…} selects one object or subfolder instead, relative to the prefix.
  */
 final class ZipRoute {
 
@@ -37,23 +39,45 @@ final class ZipRoute {
 
     static CompletionStage<HttpResponse> answer(ConsoleRequest request, ObjectWalk walk) {
         String prefix = request.parameter("prefix");
+        List<String> selected = request.target().query().stream()
+                .filter(parameter -> parameter.name().equals("name"))
+                .map(parameter -> prefix + parameter.value())
+                .distinct()
+                .toList();
+        // The first listing also checks the bucket and the permission, while an error status can still be sent.
         return walk.list(prefix, "").thenApply(first -> {
             if (first.items().isEmpty()) {
                 throw new RefusedException(404, "there are no objects here");
             }
+            ZipRoute route = new ZipRoute(walk, prefix);
+            Source<Item, NotUsed> items = selected.isEmpty()
+                    ? route.listing(prefix, first)
+                    : Source.from(selected).flatMapConcat(route::select);
             String path = (request.parameter("bucket") + "/" + prefix).replaceFirst("/+$", "");
             String name = PercentCode.encodePath(path.substring(path.lastIndexOf('/') + 1) + ".zip");
             return HttpResponse.create()
-                    .withEntity(HttpEntities.createChunked(
-                            ContentTypes.parse("application/zip"), new ZipRoute(walk, prefix).archive(first)))
+                    .withEntity(HttpEntities.createChunked(ContentTypes.parse("application/zip"), route.archive(items)))
                     .addHeader(RawHeader.create("Content-Disposition", "attachment; filename*=UTF-8''" + name));
         });
     }
 
-    private Source<ByteString, NotUsed> archive(ObjectWalk.Page first) {
-        return Source.from(first.items())
-                .concat(first.more() ? after(last(first)) : Source.empty())
-                .zipWithIndex()
+    /** Lists a selected folder, or finds a selected object. An object that is gone is kept, so that the archive reports it as missing. */
+    private Source<Item, NotUsed> select(String key) {
+        return Source.completionStage(walk.list(key, ""))
+                .flatMapConcat(page -> key.endsWith("/")
+                        ? listing(key, page)
+                        : Source.single(page.items().stream()
+                                .filter(item -> item.key().equals(key))
+                                .findFirst()
+                                .orElseGet(() -> new Item(key, 0, Instant.EPOCH.toString()))));
+    }
+
+    private Source<Item, NotUsed> listing(String folder, ObjectWalk.Page first) {
+        return Source.from(first.items()).concat(first.more() ? after(folder, last(first)) : Source.empty());
+    }
+
+    private Source<ByteString, NotUsed> archive(Source<Item, NotUsed> items) {
+        return items.zipWithIndex()
                 .takeWhile(item -> item.second() <= MAX_OBJECTS)
                 .flatMapConcat(item -> item.second() < MAX_OBJECTS ? pieces(item.first()) : rest(item.first()))
                 .concat(Source.single(new Piece.End()))
@@ -64,12 +88,12 @@ final class ZipRoute {
                 .filter(bytes -> !bytes.isEmpty());
     }
 
-    private Source<Item, NotUsed> after(String key) {
+    private Source<Item, NotUsed> after(String folder, String key) {
         return Source.unfoldAsync(
                         Optional.of(key),
                         from -> from.isEmpty()
                                 ? CompletableFuture.completedStage(Optional.empty())
-                                : walk.list(prefix, from.get())
+                                : walk.list(folder, from.get())
                                         .thenApply(page -> Optional.of(Pair.create(
                                                 page.more() ? Optional.of(last(page)) : Optional.empty(),
                                                 page.items()))))

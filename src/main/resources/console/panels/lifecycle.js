@@ -1,5 +1,7 @@
 import { html } from 'lit';
+import { count } from '../format.js';
 import { putXml } from '../metadata.js';
+import { confirm } from '../parts/dialog.js';
 import { Panel } from '../parts/panel.js';
 import { children, escaped, or, s3, text } from '../s3.js';
 
@@ -28,6 +30,22 @@ class Lifecycle extends Panel {
   async read() {
     const answer = await or(s3('GET', this.bucket, '', { query: { lifecycle: '' } }), null);
     return children(answer?.xml?.documentElement, 'Rule').map(ruleOf);
+  }
+
+  /** Asks about new and changed rules without a prefix. @param {Rule[]} value */
+  async confirmSave(value) {
+    const stored = new Set(this.stored?.map(xmlOf));
+    const effects = value.filter((rule) => rule.prefix === '' && !stored.has(xmlOf(rule))).flatMap(effectsOf);
+    if (effects.length === 0) {
+      return true;
+    }
+    const confirmed = await confirm({
+      heading: 'Apply to the whole bucket?',
+      words: `A rule without a prefix covers all of ${this.bucket}. It will delete ${new Intl.ListFormat('en').format(effects)}. This includes existing data and starts within minutes.`,
+      action: 'Apply to the whole bucket',
+      dangerous: true,
+    });
+    return confirmed === true;
   }
 
   /** @param {Rule[]} value */
@@ -80,6 +98,15 @@ class Lifecycle extends Panel {
   }
 }
 customElements.define('flare-panel-lifecycle', Lifecycle);
+
+/** Describes what a rule deletes. @param {Rule} rule */
+function effectsOf({ objects, versions, uploads }) {
+  return [
+    objects > 0 ? `every object older than ${count(objects, 'day')}` : '',
+    versions > 0 ? `every older version ${count(versions, 'day')} after it was replaced or deleted` : '',
+    uploads > 0 ? `every unfinished upload older than ${count(uploads, 'day')}` : '',
+  ].filter(Boolean);
+}
 
 /** @param {Element} rule @returns {Rule} */
 function ruleOf(rule) {

@@ -46,15 +46,15 @@ class LockPanel extends Panel {
     if (!value.on) {
       return html`<div><button type="button" class="button" @click=${() => change({ on: true })}>Switch it on</button></div>`;
     }
-    return html`${this.stored?.on ? nothing : note('This can’t be switched off again. The bucket must keep older versions.', 'warn')}
-      <fieldset><legend>New objects are locked</legend>
+    return html`${this.stored?.on ? nothing : note('This can’t be switched off again. Versioning must be enabled.', 'warn')}
+      <fieldset><legend>Default retention of new objects</legend>
         ${oneOf(
           'lock',
           value.mode,
           [
             ['', 'Only if the program that writes them asks for it', 'As backup tools such as Veeam and Kopia do.'],
-            ['GOVERNANCE', 'For a time, which administrators can end early', ''],
-            ['COMPLIANCE', 'For a time that nobody can end', 'Not even the root: the space is taken until then.'],
+            ['GOVERNANCE', 'Governance mode', 'For a time that users with the bypass permission can end early.'],
+            ['COMPLIANCE', 'Compliance mode', 'For a time that nobody can end, not even the root user. The space stays in use until then.'],
           ],
           (mode) => change({ mode: /** @type {Lock["mode"]} */ (mode) }),
         )}

@@ -5,8 +5,8 @@ import { oneOf, Panel } from '../parts/panel.js';
 
 /** @extends {Panel<string>} */
 class Versions extends Panel {
-  heading = 'Older versions';
-  words = 'With older versions, what was replaced or deleted can be restored.';
+  heading = 'Versioning';
+  words = 'Versioning keeps older versions, so that replaced or deleted objects can be restored.';
 
   async read() {
     return (await versioning(this.bucket)) === 'Enabled' ? 'Enabled' : 'Suspended';
@@ -24,8 +24,8 @@ class Versions extends Panel {
         'versions',
         value,
         [
-          ['Enabled', 'Keep them', 'They take space until they are deleted.'],
-          ['Suspended', 'Don’t keep them', 'Versions that are there already stay.'],
+          ['Enabled', 'Enabled', 'Older versions take space until they are deleted.'],
+          ['Suspended', 'Off (suspended)', 'No new versions are kept. Existing versions stay.'],
         ],
         (chosen) => {
           this.value = chosen;

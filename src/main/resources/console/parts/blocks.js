@@ -44,10 +44,15 @@ export const note = (words, kind = '') =>
 export const trouble = (failure) =>
   failure ? html`<div class="note warn" role="status">${icon('alert')}<div>${sentence(failure)}</div></div>` : nothing;
 
-/** Rows that will be there in a moment: nothing jumps when they come. @param {number} columns @param {number} [rows] */
-export const waitingRows = (columns, rows = 6) =>
+/**
+ * Placeholder rows while a table loads, so that the page does not jump. There are none after a failure.
+ * @param {number} columns
+ * @param {unknown} failure
+ * @param {number} [rows]
+ */
+export const waitingRows = (columns, failure, rows = 6) =>
   Array.from(
-    { length: rows },
+    { length: failure ? 0 : rows },
     () =>
       html`<tr aria-hidden="true">${Array.from({ length: columns }, (_, n) => html`<td><span class="waits ${n > 0 ? 'short' : ''}"></span></td>`)}</tr>`,
   );

@@ -29,7 +29,7 @@ export class NewBucketDialog extends Dialog {
         }} /><small>3 to 63 small letters, digits, dots and hyphens, such as family-photos.</small></label>
       <label class="choice"><input type="checkbox" .checked=${this.versions} @change=${(/** @type {any} */ event) => {
         this.versions = event.target.checked;
-      }} />Keep older versions
+      }} />Keep older versions (versioning)
         <small>What is replaced or deleted can be restored. Older versions take space until they are deleted.</small></label>`;
   }
 

@@ -88,8 +88,8 @@ class Checks extends Part {
       <div class="card-body stack">
         <p class="muted">They change nothing, and can run while the server works.</p>
         <div class="actions">
-          ${button('Examine the server', () => this.doctor())} ${button('Check the metadata', () => this.metadata())}
-          ${button('Compare the disks', () => this.disks())}
+          ${button('Run doctor', () => this.doctor())} ${button('Check the metadata (fsck)', () => this.metadata())}
+          ${button('Check the disks (fsck)', () => this.disks())}
         </div>
         ${this.failure ? problem(this.failure) : nothing} ${this.result?.words} ${this.result?.more.length ? html`<ul class="stack">${this.result.more}</ul>` : nothing}
       </div>

@@ -130,6 +130,6 @@ customElements.define('flare-confirm', Confirm);
 
 /**
  * Asks before something is done, does it, and tells whether it was.
- * @param {{ heading: string, words: unknown, action: string, dangerous?: boolean, does: () => Promise<unknown> }} question
+ * @param {{ heading: string, words: unknown, action: string, dangerous?: boolean, does?: () => Promise<unknown> }} question
  */
 export const confirm = (question) => new Confirm().ask(question);

@@ -44,7 +44,7 @@ export class NodeStateDialog extends Dialog {
   }
 
   content() {
-    const holds = this.node.copies > 0 ? html`<p>It holds ${count(this.node.copies, 'copy', 'copies')} now.</p>` : nothing;
+    const holds = this.node.copies > 0 ? html`<p>It holds ${count(this.node.copies, 'chunk')} now.</p>` : nothing;
     return html`<p>${ORDERS[this.state].words}</p>${holds}`;
   }
 

@@ -9,6 +9,7 @@ import { empty } from './blocks.js';
 import { icon } from './icon.js';
 import { menuButton } from './menu.js';
 import { CopyDialog, ShareDialog } from './object-dialogs.js';
+import { tell } from './toast.js';
 
 /** @typedef {import('../objects.js').Item} Item */
 
@@ -88,8 +89,24 @@ export async function restored(bucket, item) {
   }
 }
 
-/** @param {string} bucket @param {string} prefix */
-export const zipAddress = (bucket, prefix) => `zip?${new URLSearchParams({ bucket, prefix })}`;
+/** The server accepts request targets of up to 8 KiB. */
+const MAX_ADDRESS_LENGTH = 8000;
+
+/** @param {string} bucket @param {string} prefix @param {string[]} [keys] a selection below the prefix; none: the whole folder */
+export function zipAddress(bucket, prefix, keys = []) {
+  const names = keys.map((key) => ['name', key.slice(prefix.length)]);
+  return `zip?${new URLSearchParams([['bucket', bucket], ['prefix', prefix], ...names])}`;
+}
+
+/** @param {string} bucket @param {string} prefix @param {string[]} keys */
+export function zipButton(bucket, prefix, keys) {
+  const href = zipAddress(bucket, prefix, keys);
+  const content = html`${icon('download')}Download as ZIP`;
+  const explain = () => tell('The selection is too large for one download. Select fewer objects, or download the whole folder.');
+  return href.length <= MAX_ADDRESS_LENGTH
+    ? html`<a class="button" href=${href} download>${content}</a>`
+    : html`<button class="button" @click=${explain}>${content}</button>`;
+}
 
 /**
  * Why a folder shows nothing, and what to do.

@@ -41,6 +41,11 @@ export class Panel extends Part {
   /** @param {Value} _value */
   async write(_value) {}
 
+  /** Lets a subclass ask the user before a dangerous value is saved. @param {Value} _value @returns {Promise<boolean>} */
+  async confirmSave(_value) {
+    return true;
+  }
+
   /** @param {Value} _value @returns {unknown} */
   form(_value) {
     return nothing;
@@ -70,13 +75,14 @@ export class Panel extends Part {
   /** @param {Event} event */
   async save(event) {
     event.preventDefault();
-    if (this.value === undefined) {
+    const { value } = this;
+    if (value === undefined || !(await this.confirmSave(value))) {
       return;
     }
     this.busy = true;
     this.failure = undefined;
     try {
-      await this.write(this.value);
+      await this.write(value);
       await this.load();
       tell(`${this.heading}: saved.`);
       this.dispatchEvent(new Event('saved', { bubbles: true }));

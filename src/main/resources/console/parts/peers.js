@@ -37,7 +37,7 @@ class Peers extends Part {
       ${this.peers.failure ? html`<div class="card-body">${trouble(this.peers.failure)}</div>` : nothing}
       <table aria-busy=${peers === undefined}>
         <thead><tr><th>Node</th><th>Role</th><th class="number extra">Behind by</th><th><span class="spoken">Actions</span></th></tr></thead>
-        <tbody>${peers === undefined ? waitingRows(4, 1) : peers.map((peer) => this.row(peer, peers.length))}</tbody>
+        <tbody>${peers === undefined ? waitingRows(4, this.peers.failure, 1) : peers.map((peer) => this.row(peer, peers.length))}</tbody>
       </table>
     </section>`;
   }

@@ -16,6 +16,9 @@ const ORDER = ['exists', 'failed', 'sending', 'waiting', 'done'];
 /** More rows tell nobody more. */
 const MAX_ROWS = 50;
 
+/** The list closes by itself this long after every upload has succeeded. */
+const CLOSE_AFTER_MILLIS = 10_000;
+
 /** What is being uploaded, what went wrong, and what a reload interrupted; it stays while people go elsewhere. */
 class UploadsList extends Part {
   static properties = { folded: { state: true }, lost: { state: true } };
@@ -23,6 +26,8 @@ class UploadsList extends Part {
   folded = false;
   /** @type {import('../interrupted.js').Known[]} */
   lost = [];
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer;
 
   connectedCallback() {
     super.connectedCallback();
@@ -38,6 +43,14 @@ class UploadsList extends Part {
   }
 
   changed = () => this.requestUpdate();
+
+  updated() {
+    clearTimeout(this.#timer);
+    const succeeded = () => uploads.all.size > 0 && [...uploads.all].every((each) => each.state === 'done');
+    if (succeeded()) {
+      this.#timer = setTimeout(() => succeeded() && uploads.clear(), CLOSE_AFTER_MILLIS);
+    }
+  }
 
   render() {
     const all = [...uploads.all];

@@ -8,7 +8,7 @@ import { DeleteDialog } from '../parts/delete-dialog.js';
 import { icon } from '../parts/icon.js';
 import { menuButton } from '../parts/menu.js';
 import { NewFolderDialog } from '../parts/object-dialogs.js';
-import { nothingHere, objectRow, restored, sortedBy, zipAddress } from '../parts/object-rows.js';
+import { nothingHere, objectRow, restored, sortedBy, zipAddress, zipButton } from '../parts/object-rows.js';
 import { Part, whenLate } from '../parts/part.js';
 import '../parts/path.js';
 import { tell } from '../parts/toast.js';
@@ -228,6 +228,7 @@ class Browse extends Part {
   selection() {
     return html`<div class="actions end" role="group" aria-label="Selected objects">
       <span>${number(this.chosen.size)} selected</span>
+      ${has('zip') && !this.route.query.deleted ? zipButton(this.route.name, this.route.path, [...this.chosen]) : nothing}
       <button class="button" @click=${() => this.delete([...this.chosen])}>${icon('trash')}Delete</button>
       <button class="button quiet" @click=${() => {
         this.chosen = new Set();
@@ -253,7 +254,7 @@ class Browse extends Part {
         ${column('name', 'Name', '')} ${column('size', 'Size', 'number')} ${column('modified', this.route.query.deleted ? 'Deleted' : 'Changed', 'extra')}
         <th><span class="spoken">Actions</span></th>
       </tr></thead>
-      <tbody>${items === undefined ? waitingRows(5) : items.slice(0, this.shown).map((item) => objectRow(this, item))}</tbody>
+      <tbody>${items === undefined ? waitingRows(5, this.failure) : items.slice(0, this.shown).map((item) => objectRow(this, item))}</tbody>
     </table>`;
   }
 

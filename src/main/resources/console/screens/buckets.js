@@ -1,5 +1,5 @@
 import { html, nothing } from 'lit';
-import { admin, me } from '../api.js';
+import { admin, me, Refused } from '../api.js';
 import { count, date, number, size } from '../format.js';
 import { listBuckets } from '../objects.js';
 import { empty, heading, trouble, waitingRows } from '../parts/blocks.js';
@@ -47,7 +47,12 @@ class Buckets extends Part {
     const all = this.buckets.value;
     const create = html`<button class="button primary" @click=${this.create}>${icon('plus')}New bucket</button>`;
     const found = all?.filter((bucket) => bucket.name.includes(this.find));
-    return html`${heading('Buckets', create)} ${trouble(this.buckets.failure)}
+    const { failure } = this.buckets;
+    const denied = failure instanceof Refused && failure.code === 'AccessDenied';
+    if (denied || (all?.length === 0 && !me().administrator)) {
+      return html`${heading('Buckets', denied ? nothing : create)} ${denied ? nothing : trouble(failure)} ${this.openByName(denied)}`;
+    }
+    return html`${heading('Buckets', create)} ${trouble(failure)}
       <div class="toolbar">
         <div class="find">${icon('search')}<input type="search" aria-label="Find a bucket" placeholder="Find a bucket" .value=${this.find} @input=${(
           /** @type {any} */ event,
@@ -67,6 +72,21 @@ class Buckets extends Part {
       </section>`;
   }
 
+  /** A user can have access to a bucket that the list does not show, for example through a bucket policy. @param {boolean} denied */
+  openByName(denied) {
+    const submit = (/** @type {SubmitEvent} */ event) => {
+      event.preventDefault();
+      const name = new FormData(/** @type {HTMLFormElement} */ (event.target)).get('bucket');
+      go(link('browse', String(name).trim().toLowerCase()));
+    };
+    const form = html`<form class="actions" @submit=${submit}>
+      <div><input name="bucket" aria-label="Bucket name" placeholder="Bucket name" required pattern=".*\\S.*" autocapitalize="none" spellcheck="false" /></div>
+      <button class="button">Open</button>
+    </form>`;
+    const title = denied ? 'You don’t have permission to list buckets' : 'No buckets to show';
+    return html`<section class="card" aria-label="Buckets">${empty('bucket', title, 'If you were given access to a bucket, enter its name.', form)}</section>`;
+  }
+
   /** @param {Bucket[] | undefined} buckets */
   table(buckets) {
     const counted = me().administrator;
@@ -80,7 +100,7 @@ class Buckets extends Part {
         }
         <th><span class="spoken">Actions</span></th>
       </tr></thead>
-      <tbody>${buckets === undefined ? waitingRows(counted ? 7 : 3) : this.growing.rows(buckets, (bucket) => this.row(bucket, counted))}</tbody>
+      <tbody>${buckets === undefined ? waitingRows(counted ? 7 : 3, this.buckets.failure) : this.growing.rows(buckets, (bucket) => this.row(bucket, counted))}</tbody>
     </table>`;
   }
 

@@ -1,5 +1,6 @@
 import { html, nothing } from 'lit';
 import { admin } from '../api.js';
+import { sharedDisk } from '../disks.js';
 import { count, duration, number, sentence, size } from '../format.js';
 import { Pace } from '../pace.js';
 import { badge, bar, heading, trouble, waitingRows } from '../parts/blocks.js';
@@ -65,15 +66,15 @@ class Nodes extends Part {
           <header><h2>Data nodes</h2></header>
           <table aria-busy=${nodes === undefined}>
             <thead><tr><th>Node</th><th>State</th><th class="number">Holds</th><th class="extra">Disk</th><th><span class="spoken">Actions</span></th></tr></thead>
-            <tbody>${nodes === undefined ? waitingRows(5, 3) : nodes.map((node) => this.row(node))}</tbody>
+            <tbody>${nodes === undefined ? waitingRows(5, this.nodes.failure, 3) : nodes.map((node) => this.row(node, sharedDisk(node, nodes)))}</tbody>
           </table>
         </section>
         <flare-peers></flare-peers>
       </div>`;
   }
 
-  /** @param {any} node */
-  row(node) {
+  /** @param {any} node @param {string} shared names an earlier node on the same disk, or is empty */
+  row(node, shared) {
     const share = this.shares.value?.nodes.find((/** @type {any} */ each) => each.id === node.id);
     const used = node.totalBytes - node.freeBytes;
     const trouble = [node.stuck, node.state === 'active' && !node.usable ? node.reason : null, node.lags && `Slow in ${node.lags}`].filter(
@@ -82,12 +83,12 @@ class Nodes extends Part {
     return html`<tr>
       <th scope="row">Node ${node.id}${node.zone ? html` <span class="muted">in ${node.zone}</span>` : nothing}<span class="extra small muted"><br />${node.url}</span></th>
       <td>${nodeState(node)} ${this.progress(node)} ${trouble.map((words) => html`<div class="small">${sentence(words)}</div>`)}</td>
-      <td class="number">${size(node.bytes)}<span class="extra small muted"><br />${count(node.copies, 'copy', 'copies')}${
-        share ? `, share ${size(share.shareBytes)}` : nothing
+      <td class="number">${size(node.bytes)}<span class="extra small muted"><br />${count(node.copies, 'chunk')}${
+        share ? `, target ${size(share.shareBytes)}` : nothing
       }</span></td>
       <td class="extra">${
-        node.totalBytes < 0
-          ? html`<span class="muted">Not known</span>`
+        shared || node.totalBytes < 0
+          ? html`<span class="muted">${shared || 'Not known'}</span>`
           : html`${bar(used, node.totalBytes, `Disk of node ${node.id}`)}<span class="small muted">${size(node.freeBytes)} of ${size(node.totalBytes)} free</span>`
       }</td>
       <td class="number">${menuButton(`More for node ${node.id}`, () => this.choices(node))}</td>

@@ -1,5 +1,6 @@
 import { html, nothing } from 'lit';
 import { admin, has } from '../api.js';
+import { sharedDisk } from '../disks.js';
 import { count, number, sentence, size } from '../format.js';
 import { concerns, repair } from '../health.js';
 import { bar, heading, note, trouble, waiting } from '../parts/blocks.js';
@@ -113,7 +114,7 @@ class Overview extends Part {
               <th scope="row">Node ${node.id}${node.zone ? html` <span class="muted">in ${node.zone}</span>` : nothing}</th>
               <td>${nodeState(node)}</td>
               <td class="number">${size(node.bytes)}</td>
-              <td class="number extra">${size(node.freeBytes)}</td>
+              <td class="number extra">${sharedDisk(node, present) || size(node.freeBytes)}</td>
             </tr>`,
           )}
         </tbody>

@@ -60,7 +60,7 @@ class Users extends Part {
       <thead><tr><th>Name</th><th>State</th><th class="extra">Rights</th><th class="number extra">Keys</th></tr></thead>
       <tbody>${
         users === undefined
-          ? waitingRows(4)
+          ? waitingRows(4, this.users.failure)
           : users.map(
               (user) => html`<tr>
                 <th scope="row"><a class="name" href=${link('user', user.name)}>${icon('user')}<span>${user.name}</span></a></th>

@@ -95,53 +95,53 @@ class Work extends Part {
   scrubbing() {
     const scrub = this.scrub.value;
     if (!scrub) {
-      return this.job('Check for damage', nothing, waiting(2), nothing);
+      return this.job('Scrub', nothing, waiting(2), nothing);
     }
     const { pass, last } = scrub;
     const paused = scrub.state === 'paused';
     const left = pass && scrub.bytesPerSecond > 0 ? Math.max(0, scrub.heldBytes - pass.bytes) / scrub.bytesPerSecond : 0;
     const words = pass
       ? html`<p>${size(pass.bytes)} of ${size(scrub.heldBytes)} read${left > 0 ? `, about ${duration(left)} left` : ''}.</p>${bar(pass.bytes, scrub.heldBytes, 'Read so far')}${findings(pass)}`
-      : html`<p class="muted">${last ? `Last one ended ${ago(last.ended)}.` : 'Every copy is read regularly, since disks lose bits in silence.'}</p>${last ? findings(last) : nothing}`;
+      : html`<p class="muted">${last ? `Last one ended ${ago(last.ended)}.` : 'A scrub reads every copy to find silent disk corruption.'}</p>${last ? findings(last) : nothing}`;
     return this.job(
-      'Check for damage',
+      'Scrub',
       paused ? badge('Paused', 'warn') : pass ? badge('Under way', 'warn') : badge('Waiting', ''),
       words,
-      html`${paused ? this.button('Resume', 'scrub/resume', 'The check goes on.', this.scrub) : nothing}
-        ${pass && !paused ? this.button('Pause', 'scrub/pause', 'The check is paused.', this.scrub) : nothing}
-        ${pass ? nothing : this.button('Check now', 'scrub/start', 'Every copy is being read.', this.scrub)}`,
+      html`${paused ? this.button('Resume', 'scrub/resume', 'The scrub continues.', this.scrub) : nothing}
+        ${pass && !paused ? this.button('Pause', 'scrub/pause', 'The scrub is paused.', this.scrub) : nothing}
+        ${pass ? nothing : this.button('Scrub now', 'scrub/start', 'Every copy is being read.', this.scrub)}`,
     );
   }
 
   balancing() {
     const balance = this.balance.value;
     if (!balance) {
-      return this.job('Even spread', nothing, waiting(2), nothing);
+      return this.job('Rebalance', nothing, waiting(2), nothing);
     }
     const moving = balance.state === 'moving';
     return this.job(
-      'Even spread',
-      { balanced: badge('Even', 'good'), moving: badge('Moving', 'warn'), called_off: badge('Stopped', 'warn') }[String(balance.state)],
+      'Rebalance',
+      { balanced: badge('Balanced', 'good'), moving: badge('Moving', 'warn'), called_off: badge('Stopped', 'warn') }[String(balance.state)],
       html`<p class="muted">${moving ? 'Copies move until each node has its share.' : 'Each node holds its share of the data, by its weight.'}</p>`,
       moving
         ? this.button('Stop', 'rebalance/cancel', 'Nothing more moves.', this.balance)
-        : this.button('Spread now', 'rebalance/start', 'Copies move to where they should be.', this.balance),
+        : this.button('Rebalance now', 'rebalance/start', 'Copies move to where they should be.', this.balance),
     );
   }
 
   expiring() {
     const lifecycle = this.lifecycle.value;
     if (!lifecycle) {
-      return this.job('Deletion by age', nothing, waiting(2), nothing);
+      return this.job('Lifecycle rules', nothing, waiting(2), nothing);
     }
     const { state, buckets, last } = lifecycle;
     const deleted = last ? last.objects + last.noncurrent + last.deleteMarkers + last.uploads : 0;
     const badges = { paused: badge('Paused', 'warn'), restored: badge('Paused', 'warn'), expiring: badge('Under way', 'warn') };
     return this.job(
-      'Deletion by age',
+      'Lifecycle rules',
       badges[/** @type {keyof typeof badges} */ (state)] ?? badge('Waiting', ''),
-      html`<p class="muted">${buckets === 0 ? 'No bucket has rules for it.' : `${count(buckets, 'bucket has', 'buckets have')} rules for it.`}
-        ${last ? `Last time, ${ago(last.ended)}, ${count(deleted, 'item')} went.` : nothing}</p>`,
+      html`<p class="muted">${buckets === 0 ? 'No bucket has lifecycle rules.' : `${count(buckets, 'bucket has', 'buckets have')} lifecycle rules.`}
+        ${last ? `The last run ended ${ago(last.ended)} and deleted ${count(deleted, 'item')}.` : nothing}</p>`,
       state === 'paused'
         ? this.button('Resume', 'lifecycle/resume', 'What is due is deleted again.', this.lifecycle)
         : buckets > 0 && state !== 'restored'
@@ -195,5 +195,5 @@ function findings(pass) {
   }
   return bad > 0
     ? note(`${count(bad, 'bad copy', 'bad copies')} found and made anew from good ones.`, 'good')
-    : html`<p class="muted">No damage found in ${count(pass.copies, 'copy', 'copies')}.</p>`;
+    : html`<p class="muted">No damage found in ${count(pass.copies, 'chunk copy', 'chunk copies')}.</p>`;
 }

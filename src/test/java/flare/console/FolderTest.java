@@ -122,6 +122,25 @@ class FolderTest {
     }
 
     @Test
+    void packsOnlyTheSelectedObjectsAndFolders() throws IOException {
+        for (String name : List.of("a +&ü", "a +&ü.bak", "b", "sub/c", "sub/deep/d", "subway")) {
+            put("some/" + name, name);
+        }
+
+        Answer zip = page.get(
+                "/console/zip?bucket=mine&prefix=some/&name=" + encoded("a +&ü") + "&name=sub/&name=sub/&name=gone");
+
+        Map<String, String> files = new LinkedHashMap<>();
+        try (ZipInputStream in = new ZipInputStream(new ByteArrayInputStream(zip.body()), StandardCharsets.UTF_8)) {
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                files.put(entry.getName(), new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        assertThat(files.remove("NOT IN THIS ARCHIVE.txt")).startsWith("some/gone: ");
+        assertThat(files).isEqualTo(Map.of("a +&ü", "a +&ü", "sub/c", "sub/c", "sub/deep/d", "sub/deep/d"));
+    }
+
+    @Test
     void packsAFolderThatOthersUnpackWhole() throws IOException {
         Map<String, byte[]> files = new LinkedHashMap<>();
         byte[] large = new byte[20 << 20];
