@@ -6,6 +6,7 @@ import flare.config.Settings;
 import flare.http.GuardHeaders;
 import flare.http.Origins;
 import flare.model.BucketName;
+import flare.model.Fault;
 import flare.model.FlareException;
 import flare.s3.BucketFeatures;
 import flare.s3.Login;
@@ -14,6 +15,7 @@ import flare.s3.ObjectPort;
 import flare.s3.ObjectWalk;
 import flare.s3.RefusedWalkException;
 import flare.telemetry.BuildInfo;
+import flare.telemetry.RequestIds;
 import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -53,6 +55,7 @@ import org.slf4j.LoggerFactory;
 public final class Console {
 
     private static final Logger LOG = LoggerFactory.getLogger(Console.class);
+    private static final RequestIds REQUEST_IDS = new RequestIds();
 
     /** More than this is neither read nor skipped, but by the object port: the connection ends. */
     private static final long MAX_BODY_BYTES = 64 * 1024;
@@ -276,7 +279,7 @@ public final class Console {
         request.entity().withSizeLimit(MAX_BODY_BYTES).getDataBytes().runWith(Sink.ignore(), system);
     }
 
-    private static HttpResponse failed(HttpRequest request, Throwable failure) {
+    static HttpResponse failed(HttpRequest request, Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
         if (cause instanceof RefusedException refused) {
             return Answers.sealed(Answers.refusal(refused.status(), String.valueOf(refused.getMessage())));
@@ -284,10 +287,20 @@ public final class Console {
         if (cause instanceof RefusedWalkException refused) {
             return Answers.sealed(Answers.refusal(refused.status(), String.valueOf(refused.getMessage())));
         }
-        if (cause instanceof FlareException known) {
-            return Answers.sealed(Answers.refusal(Refusal.statusOf(known.fault()), String.valueOf(known.getMessage())));
+        FlareException known = cause instanceof FlareException flare
+                ? flare
+                : new FlareException(Fault.INTERNAL, cause.toString(), cause);
+        String message = known.clientMessage();
+        if (known.isHiddenFromClients()) {
+            String id = REQUEST_IDS.next();
+            String path = request.getUri().path();
+            if (known.fault() == Fault.INTERNAL) {
+                LOG.error("Console request {} for {} failed", id, path, cause);
+            } else {
+                LOG.warn("Console request {} for {} failed: {}", id, path, known.getMessage());
+            }
+            message += " (request " + id + ")";
         }
-        LOG.error("The console's request for {} failed", request.getUri().path(), cause);
-        return Answers.sealed(Answers.refusal(500, "an unexpected failure; the log has it"));
+        return Answers.sealed(Answers.refusal(Refusal.statusOf(known.fault()), message));
     }
 }

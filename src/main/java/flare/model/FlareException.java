@@ -15,6 +15,7 @@ public final class FlareException extends RuntimeException {
     private final Fault fault;
     private final @Nullable VersionId deleteMarker;
     private Map<String, String> details = Map.of();
+    private boolean shownToClients;
 
     public FlareException(Fault fault, String message) {
         this(fault, message, null);
@@ -53,6 +54,43 @@ public final class FlareException extends RuntimeException {
         more.put(name, value.toString());
         details = more;
         return this;
+    }
+
+    /**
+     * Lets clients see the message of this server-side failure. Call it before throwing, and only if the message contains no path
+     * and no text from another exception.
+     */
+    public FlareException shownToClients() {
+        shownToClients = true;
+        return this;
+    }
+
+    /**
+     * Returns the message for callers who are not administrators. A server-side failure gets a fixed text by default, because its
+     * message may quote a disk, a database or another node.
+     */
+    public String clientMessage() {
+        return replacementMessage().orElse(String.valueOf(getMessage()));
+    }
+
+    /** Returns true if clients don't see the message, which must then go to the log. */
+    public boolean isHiddenFromClients() {
+        return replacementMessage().isPresent();
+    }
+
+    private Optional<String> replacementMessage() {
+        Optional<String> fixed = switch (fault) {
+            case INTERNAL, DATA_DAMAGED, NO_SUCH_NODE ->
+                Optional.of("The server met an error of its own; its log tells more");
+            case UNAVAILABLE ->
+                Optional.of(
+                        "The server cannot reach its data or metadata now. Try again later; its log has the cause.");
+            case SLOW_DOWN -> Optional.of("The server is busy. Try again later; its log has the cause.");
+            case INSUFFICIENT_STORAGE ->
+                Optional.of("The server's disks are full. Delete objects, or ask an administrator to add space.");
+            default -> Optional.empty();
+        };
+        return shownToClients ? Optional.empty() : fixed;
     }
 
     /** The failure itself, without the wrapping that stages put around it. */

@@ -37,7 +37,7 @@ final class RequestFraming {
         }
         Optional<String> overload = headers.first(GuardHeaders.OVERLOAD);
         if (overload.isPresent()) {
-            throw new FlareException(Fault.SLOW_DOWN, overload.get());
+            throw new FlareException(Fault.SLOW_DOWN, overload.get()).shownToClients();
         }
     }
 

@@ -47,7 +47,7 @@ final class LogRoom {
             measuredAtNanos = now;
             measure();
         }
-        return shortage.map(message -> new FlareException(Fault.INSUFFICIENT_STORAGE, message));
+        return shortage.map(message -> new FlareException(Fault.INSUFFICIENT_STORAGE, message).shownToClients());
     }
 
     /** A disk that does not say how full it is stops nothing: whether it can be written, the log finds out. */

@@ -230,6 +230,12 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         getContext().getExecutionContext().execute(() -> result.completeExceptionally(refusal));
     }
 
+    /** The state machine's SLOW_DOWN names a limit that the client has reached. */
+    private static FlareException rejection(Outcome.Refused refused) {
+        FlareException rejection = new FlareException(refused.fault(), refused.message());
+        return refused.fault() == Fault.SLOW_DOWN ? rejection.shownToClients() : rejection;
+    }
+
     private static void complete(Pending command, Outcome outcome) {
         CompletableFuture<Object> result = command.submit().result;
         if (outcome instanceof Outcome.Accepted accepted) {
@@ -237,8 +243,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         } else if (outcome instanceof Outcome.Refused refused) {
             boolean hadNoEffect =
                     command.envelope().command().equals(Envelope.NO_EFFECT) && refused.fault() == Fault.CONFLICT;
-            result.completeExceptionally(
-                    hadNoEffect ? CommandQueue.givenUp() : new FlareException(refused.fault(), refused.message()));
+            result.completeExceptionally(hadNoEffect ? CommandQueue.givenUp() : rejection(refused));
         }
     }
 }

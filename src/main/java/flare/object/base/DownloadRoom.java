@@ -44,10 +44,11 @@ public final class DownloadRoom {
         if (taken.addAndGet(share) > bytes - (LIKE_IT - 1) * share) {
             taken.addAndGet(-share);
             throw new FlareException(
-                    Fault.SLOW_DOWN,
-                    "the downloads under way may need " + taken.get() + " of the " + bytes
-                            + " bytes that download-memory allows, which leaves no room for " + LIKE_IT
-                            + " like this one");
+                            Fault.SLOW_DOWN,
+                            "the downloads under way may need " + taken.get() + " of the " + bytes
+                                    + " bytes that download-memory allows, which leaves no room for " + LIKE_IT
+                                    + " like this one")
+                    .shownToClients();
         }
         try {
             all.take(share);

@@ -82,7 +82,10 @@ final class FileKeys {
         } catch (IOException e) {
             LOG.error("Cannot use the encryption key file {}: {}", file.path(), IoReason.of(e));
             throw new FlareException(
-                    Fault.UNAVAILABLE, "The server cannot use its encryption key file. Its log has the reason.", e);
+                            Fault.UNAVAILABLE,
+                            "The server cannot use its encryption key file. Its log has the reason.",
+                            e)
+                    .shownToClients();
         }
     }
 
@@ -104,9 +107,10 @@ final class FileKeys {
     void requireStored(MasterKey key) {
         if (!file.contents().stored().contains(key.fileKey())) {
             throw new FlareException(
-                    Fault.UNAVAILABLE,
-                    "Encrypted writes are suspended because the server's key file lacks the key " + key.fileKey()
-                            + ". An administrator can run 'flare doctor' for the remedy.");
+                            Fault.UNAVAILABLE,
+                            "Encrypted writes are suspended because the server's key file lacks the key "
+                                    + key.fileKey() + ". An administrator can run 'flare doctor' for the remedy.")
+                    .shownToClients();
         }
     }
 

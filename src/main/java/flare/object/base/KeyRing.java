@@ -159,7 +159,7 @@ public final class KeyRing implements EncryptionKeys {
     private SecretKey256 master(Ring found, String id) {
         SecretKey256 master = found.open().get(id);
         if (master == null) {
-            throw new FlareException(Fault.UNAVAILABLE, lacking(found.missing()));
+            throw new FlareException(Fault.UNAVAILABLE, lacking(found.missing())).shownToClients();
         }
         return master;
     }

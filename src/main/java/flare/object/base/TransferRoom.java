@@ -39,10 +39,12 @@ public final class TransferRoom {
     public void take(long share) {
         if (!heap.tryTake(share, leftBy(share))) {
             throw new FlareException(
-                    Fault.SLOW_DOWN,
-                    "the connections, uploads and downloads may need " + heap.taken() + " of the " + heap.bytes()
-                            + " bytes that the server's heap has for them, which leaves no room for " + LIKE_IT
-                            + " like this one");
+                            Fault.SLOW_DOWN,
+                            "the connections, uploads and downloads may need " + heap.taken() + " of the "
+                                    + heap.bytes()
+                                    + " bytes that the server's heap has for them, which leaves no room for " + LIKE_IT
+                                    + " like this one")
+                    .shownToClients();
         }
     }
 

@@ -31,9 +31,10 @@ final class WantOfNodes {
                 .handle((full, failure) -> {
                     boolean forWantOfSpace = failure == null && found + full >= quorum;
                     throw new FlareException(
-                            forWantOfSpace ? Fault.INSUFFICIENT_STORAGE : Fault.UNAVAILABLE,
-                            quorum + " copies are needed, " + found + " nodes can take one"
-                                    + (forWantOfSpace ? ", " + full + " are full" : ""));
+                                    forWantOfSpace ? Fault.INSUFFICIENT_STORAGE : Fault.UNAVAILABLE,
+                                    quorum + " copies are needed, " + found + " nodes can take one"
+                                            + (forWantOfSpace ? ", " + full + " are full" : ""))
+                            .shownToClients();
                 });
     }
 

@@ -222,8 +222,10 @@ public final class WritePath {
         try {
             if (metrics.uploads.incrementAndGet() > maxUploads) {
                 throw new FlareException(
-                        Fault.SLOW_DOWN,
-                        "there are " + maxUploads + " uploads under way already, the most that max-uploads allows");
+                                Fault.SLOW_DOWN,
+                                "there are " + maxUploads
+                                        + " uploads under way already, the most that max-uploads allows")
+                        .shownToClients();
             }
             room.take(share);
             return Optional.empty();

@@ -11,7 +11,6 @@ import org.slf4j.LoggerFactory;
 public final class Refusals {
 
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
-    private static final String INTERNAL_MESSAGE = "The server met an error of its own; its log tells more";
 
     private Refusals() {}
 
@@ -27,17 +26,12 @@ public final class Refusals {
         return new FlareException(Fault.NO_SUCH_BUCKET, "there is no bucket " + name).with("BucketName", name);
     }
 
-    /**
-     * Of the server's own errors no more than that there was one: what they say may be of others. That a bucket is missing is said
-     * in S3's words, which clients compare.
-     */
+    /** Returns the message of an error response. A missing bucket is reported in S3's words, which clients compare. */
     public static String message(FlareException refusal) {
         if (refusal.fault() == Fault.NO_SUCH_BUCKET) {
             return "The specified bucket does not exist";
         }
-        return ErrorMapping.of(refusal.fault()).status() == 500
-                ? INTERNAL_MESSAGE
-                : String.valueOf(refusal.getMessage());
+        return refusal.clientMessage();
     }
 
     public static void log(String requestId, FlareException refusal) {
@@ -47,8 +41,20 @@ public final class Refusals {
             // repetition.
             case SIGNATURE_MISMATCH ->
                 LOG.warn(Marks.REPEATING, "Wrong signature: {} (request {})", refusal.getMessage(), requestId);
-            case UNAVAILABLE -> LOG.warn("Request {}: {}", requestId, refusal.getMessage());
-            default -> LOG.debug("Request {} refused: {}", requestId, refusal.getMessage());
+            case UNAVAILABLE -> LOG.warn("Request {}: {}", requestId, withCause(refusal));
+            default -> {
+                if (refusal.isHiddenFromClients()) {
+                    LOG.warn(Marks.REPEATING, "Request rejected: {} (request {})", withCause(refusal), requestId);
+                } else {
+                    LOG.debug("Request {} refused: {}", requestId, refusal.getMessage());
+                }
+            }
         }
+    }
+
+    private static String withCause(FlareException refusal) {
+        String message = String.valueOf(refusal.getMessage());
+        String cause = FlareException.rootMessage(refusal);
+        return message.contains(cause) ? message : message + ": " + cause;
     }
 }
