@@ -3,13 +3,10 @@ package flare;
 import flare.config.InvalidSettingException;
 import flare.config.Settings;
 import flare.config.SettingsFile;
-import flare.telemetry.BuildInfo;
 import flare.telemetry.Logging;
 import java.io.PrintWriter;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -64,7 +61,7 @@ final class ServerCommand implements Callable<Integer> {
             try {
                 Node node = Node.start(
                         settings, closing, ServerCommand::halt, metrics -> WarmUp.begin(settings, metrics, closing));
-                greet(out, settings, node, Duration.ofNanos(System.nanoTime() - begin));
+                Banner.print(out, settings, node, Duration.ofNanos(System.nanoTime() - begin));
             } catch (RuntimeException | Error e) {
                 if (isCalledOff(stop)) {
                     throw e;
@@ -107,34 +104,5 @@ final class ServerCommand implements Callable<Integer> {
         stopped.countDown();
         // A drained stop that was asked for is a success, not the death by signal that the JVM would report.
         Runtime.getRuntime().halt(0);
-    }
-
-    /** From another machine it is used over HTTPS, if there is a certificate for that. */
-    private static Optional<URI> console(Settings settings, Node node) {
-        if (node.objectPort().isEmpty() || !settings.console().enabled()) {
-            return Optional.empty();
-        }
-        String bind = settings.node().bind();
-        boolean here = Hosts.isLoopback(bind) || Hosts.isAny(bind);
-        String scheme = !here && settings.http().tls().isOn() ? "https://" : "http://";
-        return Optional.of(URI.create(scheme + node.adminPort().getRawAuthority() + "/console/"));
-    }
-
-    private static void greet(PrintWriter out, Settings settings, Node node, Duration took) {
-        out.printf("Flare %s, started in %.1f s%n", BuildInfo.version(), took.toMillis() / 1000.0);
-        console(settings, node).ifPresent(url -> out.printf("  console     %s  (in a browser)%n", url));
-        node.objectPort().ifPresent(url -> out.printf("  objects     %s/object/{key}%n", url));
-        out.printf("  admin       %s  (/health/ready, /metrics)%n", node.adminPort());
-        for (URI url : node.dataPorts()) {
-            out.printf("  data node   %s%n", url);
-        }
-        out.printf(
-                "  data        %s%n", settings.node().dataDir().toAbsolutePath().normalize());
-        node.objectPort().ifPresent(url -> {
-            out.println("Try:");
-            out.printf("  curl -X PUT --data-binary @file.zip %s/object/my-object%n", url);
-            out.printf("  curl %s/object/my-object > out.zip && cmp file.zip out.zip%n", url);
-        });
-        out.flush();
     }
 }

@@ -167,6 +167,19 @@ class FlareCommandTest extends FlareCommandFixture {
         assertThat(out.toString()).contains("Starts a server.").contains("flare node drain 3");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "user", "user key", "user key add", "bucket set"})
+    void showsTheHelpOfANestedCommand(String command) {
+        assertThat(run0(("help " + command).split(" ", -1))).isZero();
+        assertThat(out.toString()).startsWith("Usage: flare " + command + " [-");
+    }
+
+    @Test
+    void refusesHelpForAnUnknownSubcommand() {
+        assertThat(run0("help", "user", "kye")).isEqualTo(2);
+        assertThat(err.toString()).contains("Unknown subcommand 'kye'", "Try 'flare user --help'");
+    }
+
     @Test
     void printsItsVersion() {
         assertThat(run0("version")).isZero();

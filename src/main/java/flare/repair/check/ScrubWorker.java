@@ -150,7 +150,15 @@ final class ScrubWorker implements RepairWorker {
         state = ended;
         metrics.last(ended.last());
         lastPage = false;
-        LOG.info("A scrub pass ended: {}", ended.last());
+        ScrubPass pass = ended.last();
+        LOG.info(
+                "A scrub pass checked {} copies ({} bytes): {} corrupt, {} missing, {} unreachable; {} chunks have no good copy",
+                pass.copies(),
+                pass.bytes(),
+                pass.corrupt(),
+                pass.missing(),
+                pass.unanswered(),
+                pass.damaged());
     }
 
     private void save(ScrubState now) {

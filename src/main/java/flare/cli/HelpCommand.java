@@ -1,0 +1,41 @@
+package flare.cli;
+
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Replaces picocli's help command, which only knows top-level commands. */
+@Command(
+        name = "help",
+        helpCommand = true,
+        mixinStandardHelpOptions = true,
+        description = "Shows the help of a command, such as: flare help user key add")
+@SuppressWarnings("NullAway.Init") // set by picocli
+final class HelpCommand implements Runnable {
+
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(paramLabel = "COMMAND", description = "The command and its subcommands.")
+    private List<String> names = List.of();
+
+    @Override
+    public void run() {
+        CommandLine command = spec.root().commandLine();
+        for (String name : names) {
+            if (command.getSubcommands().isEmpty()) {
+                break; // The rest are the command's arguments.
+            }
+            CommandLine subcommand = command.getSubcommands().get(name);
+            if (subcommand == null) {
+                throw new ParameterException(command, "Unknown subcommand '" + name + "'.");
+            }
+            command = subcommand;
+        }
+        command.usage(spec.commandLine().getOut());
+    }
+}
