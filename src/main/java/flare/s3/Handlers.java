@@ -21,6 +21,7 @@ import flare.s3.op.LifecycleHandlers;
 import flare.s3.op.ListHandlers;
 import flare.s3.op.ListQuery;
 import flare.s3.op.LongAnswers;
+import flare.s3.op.MinioAdminApi;
 import flare.s3.op.MultipartHandlers;
 import flare.s3.op.NewBucketConfig;
 import flare.s3.op.ObjectHandlers;
@@ -56,6 +57,7 @@ final class Handlers {
     private final AccessHandlers access;
     private final ObjectLockHandler locks;
     private final LifecycleHandlers lifecycles;
+    private final MinioAdminApi minioAdminApi;
     private final Authorizer authorizer;
     private final ObjectService service;
 
@@ -80,6 +82,7 @@ final class Handlers {
         this.objects = new ObjectHandlers(objects, lifecycles, settings.object(), materializer);
         this.configs = new BucketConfigHandlers(services.buckets(), buckets, settings.http(), materializer);
         this.unset = new UnsetSettings(buckets, settings.http(), materializer);
+        this.minioAdminApi = new MinioAdminApi(services.buckets());
         this.cors = new Cors(services.buckets());
         this.attributes = new AttributesHandler(objects, settings.http().maxListPage());
         this.lists = new ListHandlers(objects, owners, settings.http());
@@ -101,6 +104,10 @@ final class Handlers {
 
     Authorizer authorizer() {
         return authorizer;
+    }
+
+    MinioAdminApi minioAdminApi() {
+        return minioAdminApi;
     }
 
     Cors cors() {
@@ -131,10 +138,8 @@ final class Handlers {
             case GET_LOCATION -> buckets.location(bucket);
             case GET_VERSIONING -> buckets.versioning(bucket);
             case PUT_VERSIONING -> buckets.setVersioning(bucket, request);
-            case LIST_OBJECTS ->
-                lists.objects(ListQuery.Version.V1, bucket, request.head().target());
-            case LIST_OBJECTS_V2 ->
-                lists.objects(ListQuery.Version.V2, bucket, request.head().target());
+            case LIST_OBJECTS -> lists.objects(ListQuery.Version.V1, bucket, request);
+            case LIST_OBJECTS_V2 -> lists.objects(ListQuery.Version.V2, bucket, request);
             case LIST_VERSIONS -> lists.versions(bucket, request.head().target());
             case POST_OBJECT -> forms.post(bucket, request);
             case DELETE_OBJECTS -> deletes.delete(bucket, request);

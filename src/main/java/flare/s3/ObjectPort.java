@@ -15,6 +15,7 @@ import flare.object.UserService;
 import flare.s3.allow.Authorization;
 import flare.s3.allow.AuthorizedRequest;
 import flare.s3.allow.Rights;
+import flare.s3.op.MinioAdminApi;
 import flare.s3.op.MisreadHosts;
 import flare.s3.route.AmzHeaders;
 import flare.s3.route.BucketHosts;
@@ -32,6 +33,7 @@ import flare.s3.sign.RootAccount;
 import flare.s3.sign.SignatureAuthenticator;
 import flare.s3.sign.SignedForms;
 import flare.s3.sign.UserAccounts;
+import flare.s3.wire.Asked;
 import flare.s3.wire.Principal;
 import flare.s3.wire.Refusals;
 import flare.s3.wire.RequestBody;
@@ -177,7 +179,7 @@ public final class ObjectPort implements Function<HttpRequest, CompletionStage<H
                 settings.object().maxObjectSize().bytes(),
                 handlers::isCrowded);
         Exchange exchange = new Exchange(telemetry, origins.of(peer(request), headers), request, headers, body);
-        return handled(exchange, request.method().value(), headers, who)
+        return handled(exchange, headers, who)
                 .exceptionally(failure -> refused(exchange, failure))
                 .thenCompose(exchange::withAdded)
                 .thenCompose(response -> body.settle(materializer).thenApply(done -> exchange.finish(response)));
@@ -191,8 +193,7 @@ public final class ObjectPort implements Function<HttpRequest, CompletionStage<H
                 request.getAttribute(HttpServer.SECURE).orElse(false));
     }
 
-    private CompletionStage<HttpResponse> handled(
-            Exchange exchange, String method, Headers headers, Authenticator who) {
+    private CompletionStage<HttpResponse> handled(Exchange exchange, Headers headers, Authenticator who) {
         return step(exchange, () -> {
             if (hosts.isBelowDomain(headers)) {
                 exchange.isAt(headers.first(GuardHeaders.HOST).orElseThrow());
@@ -200,23 +201,34 @@ public final class ObjectPort implements Function<HttpRequest, CompletionStage<H
             RequestFraming.check(headers);
             RawTarget target = RawTarget.parse(exchange.target());
             Optional<BucketName> hostBucket = hosts.bucket(headers);
-            Operation operation = Router.route(method, target, headers, hostBucket);
-            exchange.isA(operation, settings.s3().region());
-            RequestFraming.requireLength(operation, headers);
-            RequestFraming.requireWhole(operation, headers, exchange.body().announced());
-            if (operation instanceof Operation.OfPreflight preflight) {
-                return handlers.cors().preflight(preflight.bucket(), headers);
+            if (hostBucket.isEmpty() && MinioAdminApi.matches(target)) {
+                return handlers.minioAdminApi()
+                        .requireObjectRequest(target, headers)
+                        .thenCompose(passed -> step(exchange, () -> route(exchange, target, hostBucket, who)));
             }
-            operation
-                    .inBucket()
-                    .ifPresent(bucket -> exchange.adds(handlers.cors().headers(bucket, method, headers)));
-            S3Request head = new S3Request(
-                    exchange.asked(), exchange.origin(), exchange.arrived(), method, target, headers, hostBucket);
-            MisreadHosts.requireKey(operation, head);
-            return who.authenticate(operation, head, exchange.body()).thenCompose(request -> {
-                amzHeaders.check(request.head().headers(), operation.route());
-                return authorized(exchange, operation, request);
-            });
+            return route(exchange, target, hostBucket, who);
+        });
+    }
+
+    private CompletionStage<HttpResponse> route(
+            Exchange exchange, RawTarget target, Optional<BucketName> hostBucket, Authenticator who) {
+        Asked asked = exchange.asked();
+        String method = asked.method();
+        Headers headers = asked.headers();
+        Operation operation = Router.route(method, target, headers, hostBucket);
+        exchange.isA(operation, settings.s3().region());
+        RequestFraming.requireLength(operation, headers);
+        RequestFraming.requireWhole(operation, headers, exchange.body().announced());
+        if (operation instanceof Operation.OfPreflight preflight) {
+            return handlers.cors().preflight(preflight.bucket(), headers);
+        }
+        operation.inBucket().ifPresent(bucket -> exchange.adds(handlers.cors().headers(bucket, method, headers)));
+        S3Request head = new S3Request(
+                exchange.asked(), exchange.origin(), exchange.arrived(), method, target, headers, hostBucket);
+        MisreadHosts.requireKey(operation, head);
+        return who.authenticate(operation, head, exchange.body()).thenCompose(request -> {
+            amzHeaders.check(request.head().headers(), operation.route());
+            return authorized(exchange, operation, request);
         });
     }
 

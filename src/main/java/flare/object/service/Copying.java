@@ -40,8 +40,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Copies that move no bytes but those that are to be encrypted and were not; they are read where only that tells a checksum. The source is looked at and judged, and the
- * command names the version that was seen: where another has taken its place meanwhile, all of that is done again.
+ * Copies objects and parts. A copy shares the source's bytes unless they must be encrypted with a new key; they are also read when
+ * a checksum has to be computed. The command names the source version that was checked. If another version has replaced it in the
+ * meantime, the copy starts again.
  */
 final class Copying {
 
@@ -64,7 +65,7 @@ final class Copying {
     CompletionStage<Copied> copy(CopyRequest request) {
         return seeing(
                 request.source(),
-                seen -> (isToBeEncrypted(seen, request.encryption())
+                seen -> (isToBeEncrypted(seen, request.encryption()) || wouldExposeHash(seen, request.encryption())
                                 ? moved(request, allowed(seen))
                                 : asked(request, allowed(seen))
                                         .thenCompose(checksum -> keys(request, seen)
@@ -74,6 +75,19 @@ final class Copying {
 
     private static boolean isToBeEncrypted(ObjectInfo seen, Optional<Encryption> how) {
         return how.isPresent() && seen.extras().encryption().isEmpty();
+    }
+
+    /**
+     * A copy that shares bytes keeps the source's ETag, and listings show ETags without the customer key. So an SSE-C copy shares
+     * bytes only with an SSE-C source whose ETag is no MD5; earlier versions of Flare made SSE-C copies with an MD5.
+     */
+    private static boolean wouldExposeHash(ObjectInfo seen, Optional<Encryption> how) {
+        boolean sourceIsSecret = seen.extras()
+                .encryption()
+                .filter(key -> key.mode() == WrappedKey.Mode.SSE_C)
+                .isPresent();
+        return how.flatMap(Encryption::key).isPresent()
+                && !(sourceIsSecret && seen.etag().contains("-"));
     }
 
     /** Empty: the source's will do. */
@@ -140,8 +154,7 @@ final class Copying {
     /** Empty: what the source has will do. */
     private CompletionStage<Optional<Checksum>> asked(CopyRequest request, ObjectInfo seen) {
         Optional<ChecksumAlgorithm> algorithm = request.checksum();
-        boolean has = algorithm.equals(seen.extras().checksum().map(Checksum::algorithm));
-        return algorithm.isEmpty() || has
+        return algorithm.isEmpty()
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : checksums
                         .of(request.source(), seen, Optional.empty(), algorithm.get())
@@ -180,12 +193,19 @@ final class Copying {
                                     request.number(),
                                     named(request.source(), seen),
                                     range,
-                                    Optional.empty(),
+                                    opaqueEtag(request, seen, range),
                                     known,
                                     anew))
                     .thenCompose(command -> CommitLimit.submit(environment.metadata(), commitTimeout(), command))
                     .thenApply(part -> new CopiedPart(part, seen, key.map(WrappedKey::mode)));
         });
+    }
+
+    /** A part that copies a whole object would get the object's MD5, which ListParts shows without the customer key. */
+    private static Optional<String> opaqueEtag(CopyPartRequest request, ObjectInfo seen, ByteRange range) {
+        return request.customerKey().isPresent() && range.length() == seen.size()
+                ? Optional.of(String.format("%032x-1", seen.version()))
+                : Optional.empty();
     }
 
     private CompletionStage<CopiedPart> movedPart(

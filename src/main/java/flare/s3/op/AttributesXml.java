@@ -1,5 +1,6 @@
 package flare.s3.op;
 
+import flare.model.Checksum;
 import flare.model.ObjectInfo;
 import flare.model.ObjectPart;
 import flare.object.ObjectService.PartsPage;
@@ -24,7 +25,7 @@ final class AttributesXml {
             }
             if (asked.contains(Attribute.CHECKSUM) && info.extras().checksum().isPresent()) {
                 out.open("Checksum");
-                out.checksum(info.extras().checksum());
+                out.checksum(info.extras().checksum().map(AttributesXml::withoutPartCount));
                 out.close();
             }
             if (asked.contains(Attribute.OBJECT_PARTS) && info.parts() > 0) {
@@ -37,6 +38,11 @@ final class AttributesXml {
                 out.element("ObjectSize", Long.toString(info.size()));
             }
         });
+    }
+
+    /** Unlike other operations, GetObjectAttributes returns a composite checksum without the suffix {@code -N}. */
+    private static Checksum withoutPartCount(Checksum checksum) {
+        return new Checksum(checksum.algorithm(), checksum.value().replaceFirst("-[0-9]+$", ""), checksum.type());
     }
 
     /** 0 for none, as S3 has it: a client that goes on until there is no marker ends there. */

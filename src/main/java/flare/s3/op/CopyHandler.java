@@ -43,8 +43,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_CopyObject.html">CopyObject</a>: no byte moves (I2), and none
- * is read unless a new checksum is asked for.
+ * <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_CopyObject.html">CopyObject</a>. The copy shares the source's bytes
+ * (I2), unless it has to encrypt them with a new key.
  */
 public final class CopyHandler {
 
@@ -77,12 +77,6 @@ public final class CopyHandler {
                 && source.version().isEmpty();
         Optional<Encryption> encryption =
                 EncryptionHeaders.of(headers, request.head().origin());
-        // Naming the class counts as a change, as with S3, though it is the one that the object has.
-        if (ontoItself && !replaces && !headers.has(HeaderList.STORAGE_CLASS) && encryption.isEmpty()) {
-            throw new FlareException(
-                    Fault.INVALID_REQUEST,
-                    "a copy of an object onto itself must change its metadata or its encryption, or name its storage class");
-        }
         UnaryOperator<ObjectAttributes> attributes = replaces
                 ? replacing(
                         ObjectHeaders.attributes(headers, request.content().contentType(), limits.maxUserMetadata()))
@@ -92,6 +86,8 @@ public final class CopyHandler {
         Consumer<ObjectInfo> onSource = sourceCheck(request);
         Optional<CustomerKey> ofSource =
                 EncryptionHeaders.ofSource(headers, request.head().origin());
+        // As with S3, naming a storage class or an encryption counts as a change, even if the object already has it.
+        boolean changes = replaces || headers.has(HeaderList.STORAGE_CLASS) || ofSource.isPresent();
         BiFunction<BucketInfo, BucketInfo, CompletionStage<Copied>> copying =
                 (from, to) -> objects.copy(new ObjectService.CopyRequest(
                         from(from, source, onSource, ofSource),
@@ -105,21 +101,24 @@ public final class CopyHandler {
                         LockHeaders.of(headers),
                         EncryptionHeaders.orOf(to, encryption),
                         Conditions.of(headers).forWrite()));
-        CompletionStage<HttpResponse> copied = buckets.with(
-                bucket,
-                to -> (source.bucket().equals(bucket.name())
-                                ? copying.apply(to, to)
-                                : buckets.with(
-                                        request.rights().bucket(source.bucket()), from -> copying.apply(from, to)))
-                        .thenCompose(made -> {
-                            CrashPoint.BEFORE_RESPONSE.reached();
-                            HttpResponse response = Responses.xml(200, S3Xml.copied(made.copy()))
-                                    .addHeaders(version(made.copy(), to))
-                                    .addHeaders(sourceVersion(made.source()))
-                                    .addHeaders(
-                                            EncryptionHeaders.told(made.copy(), encryption.flatMap(Encryption::key)));
-                            return lifecycles.telling(response, BucketRef.of(to), made.copy());
-                        }));
+        CompletionStage<HttpResponse> copied = buckets.with(bucket, to -> {
+            if (ontoItself && !changes && EncryptionHeaders.orOf(to, encryption).isEmpty()) {
+                throw new FlareException(
+                        Fault.INVALID_REQUEST,
+                        "a copy of an object onto itself must change its metadata or its encryption, or name its storage class");
+            }
+            return (source.bucket().equals(bucket.name())
+                            ? copying.apply(to, to)
+                            : buckets.with(request.rights().bucket(source.bucket()), from -> copying.apply(from, to)))
+                    .thenCompose(made -> {
+                        CrashPoint.BEFORE_RESPONSE.reached();
+                        HttpResponse response = Responses.xml(200, S3Xml.copied(made.copy()))
+                                .addHeaders(version(made.copy(), to))
+                                .addHeaders(sourceVersion(made.source()))
+                                .addHeaders(EncryptionHeaders.told(made.copy(), encryption.flatMap(Encryption::key)));
+                        return lifecycles.telling(response, BucketRef.of(to), made.copy());
+                    });
+        });
         return answers.answer(request.head(), copied);
     }
 

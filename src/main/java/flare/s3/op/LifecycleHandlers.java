@@ -2,6 +2,7 @@ package flare.s3.op;
 
 import flare.config.HttpSettings;
 import flare.http.HttpDate;
+import flare.model.BucketId;
 import flare.model.BucketRef;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -10,6 +11,7 @@ import flare.model.LifecycleRules;
 import flare.model.LifecycleRules.Due;
 import flare.model.ObjectInfo;
 import flare.model.PercentCode;
+import flare.model.UploadInfo;
 import flare.object.BucketService;
 import flare.s3.allow.AuthorizedRequest;
 import flare.s3.route.HeaderList;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -97,6 +100,33 @@ public final class LifecycleHandlers {
                         .map(due -> response.addHeaders(List.of(expiration(due))))
                         .orElse(response))
                 .exceptionally(failure -> response);
+    }
+
+    /**
+     * Adds the date at which a rule aborts the upload, and the rule's id. The headers are informational, so a failure to read the
+     * rules omits them.
+     *
+     * @param upload called only if the bucket has a rule that aborts uploads
+     */
+    CompletionStage<HttpResponse> addAbortHeaders(
+            HttpResponse response, BucketId bucket, Supplier<CompletionStage<UploadInfo>> upload) {
+        return service.lifecycle(bucket)
+                .thenCompose(rules -> rules.filter(LifecycleRules::abortsUploads)
+                                .isEmpty()
+                        ? CompletableFuture.completedFuture(Optional.<Due>empty())
+                        : upload.get()
+                                .thenApply(info -> rules.orElseThrow().ofUpload(info.key(), info.created(), days)))
+                .thenApply(due -> response.addHeaders(
+                        due.map(LifecycleHandlers::abortHeaders).orElse(List.of())))
+                .exceptionally(failure -> response);
+    }
+
+    private static List<HttpHeader> abortHeaders(Due due) {
+        String id = due.rule().id();
+        boolean printable = id.chars().allMatch(c -> c >= ' ' && c <= '~');
+        return List.of(
+                RawHeader.create("x-amz-abort-date", HttpDate.format(due.at())),
+                RawHeader.create("x-amz-abort-rule-id", printable ? id : PercentCode.encodeQuery(id)));
     }
 
     private static HttpHeader expiration(Due due) {

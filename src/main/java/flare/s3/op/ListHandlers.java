@@ -5,11 +5,14 @@ import flare.http.RawTarget;
 import flare.model.BucketRef;
 import flare.model.ObjectInfo;
 import flare.object.ObjectService;
+import flare.s3.allow.AuthorizedRequest;
 import flare.s3.wire.Owners;
 import flare.s3.wire.Responses;
+import flare.s3.wire.XmlWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -26,11 +29,15 @@ public final class ListHandlers {
         this.limits = limits;
     }
 
-    public CompletionStage<HttpResponse> objects(ListQuery.Version version, BucketRef bucket, RawTarget target) {
+    public CompletionStage<HttpResponse> objects(
+            ListQuery.Version version, BucketRef bucket, AuthorizedRequest request) {
+        RawTarget target = request.head().target();
         ListQuery query = ListQuery.parse(version, bucket, target, limits.maxListPage());
+        BiConsumer<XmlWriter, ObjectInfo> extension =
+                MinioListing.elements(version, target, request.rights().others());
         return objects.list(query.request())
                 .thenCompose(listing -> owners.named(query.withOwner() ? owners(listing.objects()) : Stream.empty())
-                        .thenApply(named -> Responses.xml(200, ListXml.listing(query, listing, named))));
+                        .thenApply(named -> Responses.xml(200, ListXml.listing(query, listing, named, extension))));
     }
 
     public CompletionStage<HttpResponse> versions(BucketRef bucket, RawTarget target) {

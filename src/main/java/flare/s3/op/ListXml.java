@@ -9,6 +9,7 @@ import flare.s3.wire.Owners;
 import flare.s3.wire.XmlWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 /** Listings of keys and of versions. */
@@ -16,7 +17,9 @@ final class ListXml {
 
     private ListXml() {}
 
-    static byte[] listing(ListQuery query, Listing listing, Owners.Named owners) {
+    /** @param extension writes additional elements into each entry */
+    static byte[] listing(
+            ListQuery query, Listing listing, Owners.Named owners, BiConsumer<XmlWriter, ObjectInfo> extension) {
         return XmlWriter.document(out -> {
             out.root("ListBucketResult");
             UnaryOperator<String> coded = XmlWriter.coding(query.urlEncoded());
@@ -32,6 +35,7 @@ final class ListXml {
                 out.element("EncodingType", "url");
             }
             for (ObjectInfo object : listing.objects()) {
+                out.open("Contents");
                 contents(
                         out,
                         object,
@@ -39,6 +43,8 @@ final class ListXml {
                         query.withOwner()
                                 ? Optional.of(owners.of(object.extras().owner()))
                                 : Optional.empty());
+                extension.accept(out, object);
+                out.close();
             }
             out.commonPrefixes(listing.commonPrefixes(), coded);
         });
@@ -70,7 +76,6 @@ final class ListXml {
 
     private static void contents(
             XmlWriter out, ObjectInfo object, UnaryOperator<String> coded, Optional<Owners.Owner> owner) {
-        out.open("Contents");
         out.element("Key", coded.apply(object.key().text()));
         out.element("LastModified", XmlWriter.iso(object.lastModified()));
         out.etag(object.etag());
@@ -78,7 +83,6 @@ final class ListXml {
         out.element("Size", Long.toString(object.size()));
         owner.ifPresent(out::owner);
         out.element("StorageClass", StorageClass.of(object.attributes()));
-        out.close();
     }
 
     private static void checksum(XmlWriter out, ObjectInfo object) {

@@ -34,12 +34,14 @@ import flare.s3.wire.EncryptionHeaders;
 import flare.s3.wire.LockHeaders;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.Owners;
+import flare.s3.wire.Refusals;
 import flare.s3.wire.Responses;
 import flare.s3.wire.TagSet;
 import flare.s3.wire.XmlElement;
 import flare.telemetry.CrashPoint;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -96,19 +98,24 @@ public final class MultipartHandlers {
             Optional<Encryption> encryption = EncryptionHeaders.orOf(found, asked);
             return uploads.create(new MultipartService.CreateRequest(
                             found.id(), key, attributes, extras, algorithm, type, encryption, condition))
-                    .thenApply(id -> UploadChecksums.announce(
-                                    Responses.xml(200, MultipartXml.created(bucket.name(), key, id)), algorithm, type)
-                            .addHeaders(EncryptionHeaders.told(
-                                    encryption.map(Encryption::mode), encryption.flatMap(Encryption::key))));
+                    .thenCompose(id -> {
+                        HttpResponse response = UploadChecksums.announce(
+                                        Responses.xml(200, MultipartXml.created(bucket.name(), key, id)),
+                                        algorithm,
+                                        type)
+                                .addHeaders(EncryptionHeaders.told(
+                                        encryption.map(Encryption::mode), encryption.flatMap(Encryption::key)));
+                        return lifecycles.addAbortHeaders(
+                                response, found.id(), () -> uploads.find(new UploadRef(found.id(), key, id)));
+                    });
         });
     }
 
     public CompletionStage<HttpResponse> putPart(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         Headers headers = request.head().headers();
         int number = partNumber(request);
-        Optional<CustomerKey> customerKey =
-                EncryptionHeaders.ofExisting(headers, request.head().origin());
-        return withUpload(
+        Optional<CustomerKey> customerKey = customerKey(request);
+        return withMatchingUpload(
                 bucket,
                 key,
                 request,
@@ -146,11 +153,11 @@ public final class MultipartHandlers {
         Optional<String> range = headers.first(HeaderList.COPY_RANGE);
         range.ifPresent(CopyRange::parse);
         Origin origin = request.head().origin();
-        Optional<CustomerKey> customerKey = EncryptionHeaders.ofExisting(headers, origin);
+        Optional<CustomerKey> customerKey = customerKey(request);
         Optional<CustomerKey> ofSource = EncryptionHeaders.ofSource(headers, origin);
         CompletionStage<HttpResponse> made = buckets.with(
                         request.rights().bucket(source.bucket()),
-                        from -> withUpload(
+                        from -> withMatchingUpload(
                                 bucket,
                                 key,
                                 request,
@@ -178,11 +185,10 @@ public final class MultipartHandlers {
         Optional<Long> size = headers.first(HeaderList.OBJECT_SIZE).map(MultipartHandlers::size);
         Optional<String> checksum = ChecksumHeaders.expected(headers);
         Optional<Checksum.Type> type = ChecksumHeaders.type(headers);
-        Optional<CustomerKey> customerKey =
-                EncryptionHeaders.ofExisting(headers, request.head().origin());
+        Optional<CustomerKey> customerKey = customerKey(request);
         return DocumentBody.unchecked(request, settings.http(), materializer).thenCompose(document -> {
             List<CompletedPart> parts = parts(document);
-            CompletionStage<HttpResponse> completed = withUpload(
+            CompletionStage<HttpResponse> completed = withMatchingUpload(
                             bucket,
                             key,
                             request,
@@ -195,6 +201,11 @@ public final class MultipartHandlers {
                                     customerKey,
                                     Conditions.of(headers).forWrite())))
                     .thenCompose(stored -> {
+                        // A repeated request finds the upload finished, so nothing has checked its headers yet.
+                        EncryptionHeaders.requireMatch(headers, stored.extras());
+                        if (stored.extras().checksum().isPresent()) {
+                            CustomerKey.requireForPart(stored.extras().encryption(), customerKey);
+                        }
                         CrashPoint.BEFORE_RESPONSE.reached();
                         HttpResponse response = Responses.xml(
                                         200,
@@ -245,14 +256,42 @@ public final class MultipartHandlers {
         int limit = Counts.parse(
                 "max-parts", target.parameter("max-parts"), settings.http().maxListPage());
         int after = Counts.marker("part-number-marker", target.parameter("part-number-marker"), PartInfo.MAX_NUMBER);
-        return withUpload(bucket, key, request, upload -> uploads.parts(upload, after, Math.max(1, limit)))
-                .thenApply(page -> limit > 0 ? page : new PartsPage(page.upload(), List.of(), false))
-                .thenCompose(page -> {
-                    Optional<String> owner = page.upload().extras().owner();
-                    return owners.named(Stream.of(owner))
-                            .thenApply(named -> Responses.xml(
-                                    200, MultipartXml.parts(bucket.name(), page, named.of(owner), after, limit)));
-                });
+        return withUpload(
+                bucket,
+                key,
+                request,
+                upload -> uploads.parts(upload, after, Math.max(1, limit))
+                        .thenApply(page -> limit > 0 ? page : new PartsPage(page.upload(), List.of(), false))
+                        .thenApply(page -> hideSecretChecksums(page, request))
+                        .thenCompose(page -> {
+                            Optional<String> owner = page.upload().extras().owner();
+                            return owners.named(Stream.of(owner))
+                                    .thenApply(named -> Responses.xml(
+                                            200,
+                                            MultipartXml.parts(bucket.name(), page, named.of(owner), after, limit)))
+                                    .thenCompose(response -> lifecycles.addAbortHeaders(
+                                            response,
+                                            upload.bucket(),
+                                            () -> CompletableFuture.completedFuture(page.upload())));
+                        }));
+    }
+
+    /** Checksums describe the plaintext, so the checksums of an SSE-C upload are listed only with its key. */
+    private static PartsPage hideSecretChecksums(PartsPage page, AuthorizedRequest request) {
+        ObjectExtras extras = page.upload().extras();
+        if (page.upload().algorithm().isEmpty() || !EncryptionHeaders.needsCustomerKey(extras)) {
+            return page;
+        }
+        Optional<CustomerKey> key = customerKey(request);
+        if (key.isPresent()) {
+            CustomerKey.require(extras.encryption(), key);
+            return page;
+        }
+        List<PartInfo> parts = page.parts().stream()
+                .map(part -> new PartInfo(
+                        part.number(), part.version(), part.size(), part.etag(), part.lastModified(), Optional.empty()))
+                .toList();
+        return new PartsPage(page.upload(), parts, page.more());
     }
 
     public CompletionStage<HttpResponse> listUploads(BucketRef bucket, AuthorizedRequest request) {
@@ -269,6 +308,30 @@ public final class MultipartHandlers {
         UploadId id =
                 UploadId.parse(request.head().target().parameter("uploadId").orElse(""));
         return buckets.with(bucket, found -> act.apply(new UploadRef(found.id(), key, id)));
+    }
+
+    /** Like {@link #withUpload}, but first checks an SSE-S3 header against the upload. A missing upload is left to the action. */
+    private <T> CompletionStage<T> withMatchingUpload(
+            BucketRef bucket, ObjectKey key, AuthorizedRequest request, Function<UploadRef, CompletionStage<T>> act) {
+        Headers headers = request.head().headers();
+        if (!headers.has(HeaderList.ENCRYPTION)) {
+            return withUpload(bucket, key, request, act);
+        }
+        return withUpload(
+                bucket,
+                key,
+                request,
+                upload -> uploads.find(upload)
+                        .thenAccept(info -> EncryptionHeaders.requireMatch(headers, info.extras()))
+                        .exceptionallyCompose(failure -> Refusals.of(failure).fault() == Fault.NO_SUCH_UPLOAD
+                                ? CompletableFuture.completedFuture(null)
+                                : CompletableFuture.failedFuture(failure))
+                        .thenCompose(checked -> act.apply(upload)));
+    }
+
+    private static Optional<CustomerKey> customerKey(AuthorizedRequest request) {
+        return EncryptionHeaders.of(request.head().headers(), request.head().origin())
+                .flatMap(Encryption::key);
     }
 
     private static int partNumber(AuthorizedRequest request) {

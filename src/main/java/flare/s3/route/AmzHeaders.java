@@ -18,6 +18,8 @@ public final class AmzHeaders {
 
     private static final String SECURITY_TOKEN = "x-amz-security-token";
     private static final String SESSION_TOKEN = "x-amz-s3session-token";
+    /** Asks MinIO to extract the uploaded tar file into objects. */
+    private static final String AUTO_EXTRACT = HeaderList.META_PREFIX + "snowball-auto-extract";
 
     /** These mean something to the operations whose rule says so, and nothing to others. */
     private static final Set<String> OF_SOME = Stream.of(
@@ -43,7 +45,7 @@ public final class AmzHeaders {
     /** Names that were to be passed over and are acted on: Flare has learnt what they mean. */
     public List<String> learnt() {
         return ignored.stream()
-                .filter(name -> HeaderList.isTaken(name, ""))
+                .filter(name -> HeaderList.isTaken(name, "") && !name.equals(AUTO_EXTRACT))
                 .sorted()
                 .toList();
     }
@@ -61,6 +63,9 @@ public final class AmzHeaders {
                         .with("Header", name);
             }
         }
+        if (route == ObjectRoute.PUT_OBJECT) {
+            rejectAutoExtract(headers);
+        }
         headers.first(HeaderList.STORAGE_CLASS)
                 .filter(name -> !name.equals(StorageClass.STANDARD) && !storageClasses.contains(name))
                 .ifPresent(name -> {
@@ -69,6 +74,18 @@ public final class AmzHeaders {
                                     "the storage class '" + name + "' is not one of flare.s3.storage-classes")
                             .with("StorageClassRequested", name);
                 });
+    }
+
+    /** Storing the archive instead would report success although none of its objects exist. */
+    private void rejectAutoExtract(Headers headers) {
+        if (headers.first(AUTO_EXTRACT).orElse("").strip().equalsIgnoreCase("true")
+                && !ignored.contains(AUTO_EXTRACT)) {
+            throw new FlareException(
+                            Fault.NOT_IMPLEMENTED,
+                            "Flare does not extract archives (" + AUTO_EXTRACT + "). Upload each file as an object,"
+                                    + " or remove the header to store the archive itself")
+                    .with("Header", AUTO_EXTRACT);
+        }
     }
 
     private static boolean isOfSome(String name, Route.Rule rule) {

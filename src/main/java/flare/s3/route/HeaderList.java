@@ -139,7 +139,8 @@ public final class HeaderList {
             "x-amz-annotation-directive", Set.of("copy", "exclude"),
             "x-amz-bucket-namespace", Set.of("global"),
             "x-amz-object-lock-event-hold", Set.of("off"),
-            "x-amz-server-side-encryption-bucket-key-enabled", Set.of("false"));
+            // Bucket keys concern only KMS keys, which are rejected.
+            "x-amz-server-side-encryption-bucket-key-enabled", Set.of("false", "true"));
 
     /** Without a value they say nothing: programs set them from a setting that is empty. Conditions and checksums are not among them. */
     private static final Set<String> NOTHING_IF_BLANK = Set.of(

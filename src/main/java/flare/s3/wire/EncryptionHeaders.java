@@ -5,6 +5,7 @@ import flare.model.BucketInfo;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.Fault;
 import flare.model.FlareException;
+import flare.model.ObjectExtras;
 import flare.model.ObjectInfo;
 import flare.model.Origin;
 import flare.model.WrappedKey;
@@ -81,7 +82,7 @@ public final class EncryptionHeaders {
         }
     }
 
-    /** Of a request that reads, or writes a part: the upload or the object says how it is encrypted, the request can't. */
+    /** Returns the customer key of a request that reads an object. Such a request cannot choose an encryption. */
     public static Optional<CustomerKey> ofExisting(Headers headers, Origin origin) {
         if (headers.has(HeaderList.ENCRYPTION)) {
             throw FlareException.ofArgument(
@@ -113,8 +114,7 @@ public final class EncryptionHeaders {
         if (!origin.secure()) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
-                    "a key of the client's is taken over HTTPS only: whoever listens would have it. Behind a proxy that ends TLS,"
-                            + " name the proxy in flare.http.trusted-proxies");
+                    "a customer key (SSE-C) is accepted over HTTPS only. " + proxyAdvice(headers));
         }
         if (algorithm.isPresent() && !algorithm.get().strip().equals(AES256)) {
             throw new FlareException(
@@ -140,6 +140,39 @@ public final class EncryptionHeaders {
                     Fault.INVALID_ARGUMENT, prefix + KEY_MD5 + " is not that of the key: one of them was changed");
         }
         return Optional.of(known);
+    }
+
+    private static String proxyAdvice(Headers headers) {
+        boolean hasAddress = headers.has("x-forwarded-for");
+        if (hasAddress != headers.has("x-forwarded-proto")) {
+            String missing = hasAddress ? "X-Forwarded-Proto" : "X-Forwarded-For";
+            return "The request came through a proxy but has no " + missing
+                    + " header. Make the proxy send it, and list the proxy in flare.http.trusted-proxies";
+        }
+        return "If a proxy terminates TLS, list it in flare.http.trusted-proxies and make it send X-Forwarded-For and"
+                + " X-Forwarded-Proto, or the header that flare.http.proxy-header names";
+    }
+
+    /** Returns true for an object or upload under SSE-C. */
+    public static boolean needsCustomerKey(ObjectExtras extras) {
+        return extras.encryption()
+                .filter(key -> key.mode() == WrappedKey.Mode.SSE_C)
+                .isPresent();
+    }
+
+    /**
+     * Checks the SSE-S3 header of a request that continues a multipart upload. S3 rejects the header there, but minio-go sends it
+     * to every other server, so it is accepted if it matches the upload. Throws {@link FlareException} with INVALID_ARGUMENT.
+     */
+    public static void requireMatch(Headers headers, ObjectExtras upload) {
+        if (headers.has(HeaderList.ENCRYPTION) && (upload.encryption().isEmpty() || needsCustomerKey(upload))) {
+            throw FlareException.ofArgument(
+                    HeaderList.ENCRYPTION,
+                    AES256,
+                    "the request has " + HeaderList.ENCRYPTION + ": " + AES256 + ", but the upload "
+                            + (needsCustomerKey(upload) ? "uses a customer key" : "is not encrypted")
+                            + ". Choose the encryption in CreateMultipartUpload");
+        }
     }
 
     /** What the request asks for, or else the bucket. */

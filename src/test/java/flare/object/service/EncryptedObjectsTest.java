@@ -197,11 +197,11 @@ class EncryptedObjectsTest {
     void copiesMoveNoByteAndHaveTheirOwnKey() {
         byte[] bytes = randomBytes(3, CHUNK_BYTES + 1);
         put("a", bytes, CLUSTER);
+        copy("a", Optional.empty(), "c", with(KEY));
         long stored = storedBytes();
         CustomerKey other = key(2);
 
         copy("a", Optional.empty(), "b", Optional.empty());
-        copy("a", Optional.empty(), "c", with(KEY));
         copy("c", Optional.of(KEY), "d", with(other));
         ObjectInfo back = copy("d", Optional.of(other), "e", Optional.empty());
         await(flare.service.delete(BUCKET, ObjectKey.of("a"), WriteCondition.NONE));
@@ -214,6 +214,26 @@ class EncryptedObjectsTest {
         assertThat(get("e")).isEqualTo(bytes);
         assertThat(fault(flare.service.copy(copying("c", Optional.of(other), "f", Optional.empty()))))
                 .isEqualTo(Fault.ACCESS_DENIED);
+    }
+
+    /** ETags are visible without the key, so they must not depend on the plaintext alone. */
+    @Test
+    void aCopyUnderACustomerKeyHasNoHashOfThePlaintextAsItsEtag() {
+        byte[] bytes = randomBytes(3, 100);
+        String md5 = put("single", bytes, CLUSTER).etag();
+        UploadRef source = begin("parts", CLUSTER);
+        String md5OfParts = complete(source, List.of(part(source, 1, bytes, Optional.empty())))
+                .etag();
+
+        assertThat(copy("single", Optional.empty(), "a", with(KEY)).etag()).doesNotContain(md5);
+        assertThat(copy("parts", Optional.empty(), "b", with(KEY)).etag()).isNotEqualTo(md5OfParts);
+        UploadRef upload = begin("c", with(KEY));
+        PartInfo part = copyPart(upload, 1, "single", Optional.empty(), new ByteRange(0, 100), Optional.of(KEY));
+        assertThat(part.etag()).doesNotContain(md5);
+        assertThat(complete(upload, List.of(part)).etag()).isNotEqualTo(md5OfParts);
+        for (String name : List.of("a", "b", "c")) {
+            assertThat(get(name, Optional.of(KEY), Optional.empty())).isEqualTo(bytes);
+        }
     }
 
     @Test

@@ -72,19 +72,22 @@ class S3XmlTest {
         ListQuery query = query(
                 ListQuery.Version.V2,
                 "/object?list-type=2&prefix=a%20&delimiter=/&max-keys=2&start-after=a%20&fetch-owner=true");
-        assertGolden("list-v2.xml", ListXml.listing(query, page("a <1>", "a \u0001\r\n2"), OWNERS));
+        assertGolden(
+                "list-v2.xml", ListXml.listing(query, page("a <1>", "a \u0001\r\n2"), OWNERS, (out, object) -> {}));
     }
 
     @Test
     void urlEncodedListingV2MatchesItsGoldenFile() throws IOException {
         ListQuery query = query(ListQuery.Version.V2, "/object?list-type=2&prefix=a%20&delimiter=/&encoding-type=url");
-        assertGolden("list-v2-url.xml", ListXml.listing(query, page("a <1>", "a \u0001\r\n2+\u00fc"), OWNERS));
+        assertGolden(
+                "list-v2-url.xml",
+                ListXml.listing(query, page("a <1>", "a \u0001\r\n2+\u00fc"), OWNERS, (out, object) -> {}));
     }
 
     @Test
     void listingV1MatchesItsGoldenFile() throws IOException {
         ListQuery query = query(ListQuery.Version.V1, "/object?prefix=a%20&marker=a");
-        assertGolden("list-v1.xml", ListXml.listing(query, page("a b"), OWNERS));
+        assertGolden("list-v1.xml", ListXml.listing(query, page("a b"), OWNERS, (out, object) -> {}));
     }
 
     @Test

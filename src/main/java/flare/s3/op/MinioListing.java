@@ -1,0 +1,59 @@
+package flare.s3.op;
+
+import flare.http.RawTarget;
+import flare.model.ObjectInfo;
+import flare.s3.allow.Rights;
+import flare.s3.wire.EncryptionHeaders;
+import flare.s3.wire.TagSet;
+import flare.s3.wire.XmlWriter;
+import java.util.Locale;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+
+/**
+ * MinIO's extension of ListObjectsV2: with {@code metadata=true} each entry has the object's user metadata and tags. {@code mc
+ * find} filters by them. A caller gets only the values that HeadObject and GetObjectTagging would return to it.
+ */
+final class MinioListing {
+
+    /** Metadata names become element names. Names with other characters are omitted. */
+    private static final Pattern XML_NAME = Pattern.compile("[-._a-z0-9]*");
+
+    private static final Pattern WORD_START = Pattern.compile("(?<=^|-)[a-z]");
+
+    private MinioListing() {}
+
+    /** Returns the writer of the additional elements of an entry. It writes nothing unless the request asks for them. */
+    static BiConsumer<XmlWriter, ObjectInfo> elements(
+            ListQuery.Version version, RawTarget target, Rights.Others rights) {
+        if (version != ListQuery.Version.V2
+                || !target.parameter("metadata").orElse("").equals("true")) {
+            return (out, object) -> {};
+        }
+        return (out, object) -> {
+            String key = object.key().text();
+            if (!EncryptionHeaders.needsCustomerKey(object.extras()) && rights.allow("s3:GetObject", key)) {
+                metadata(out, object);
+            }
+            if (!object.extras().tags().isEmpty() && rights.allow("s3:GetObjectTagging", key)) {
+                out.element("UserTags", TagSet.header(object.extras().tags()));
+            }
+        };
+    }
+
+    private static void metadata(XmlWriter out, ObjectInfo object) {
+        out.open("UserMetadata");
+        object.attributes().contentType().ifPresent(type -> out.element("content-type", type));
+        object.attributes().userMetadata().forEach((name, value) -> {
+            if (XML_NAME.matcher(name).matches()) {
+                out.element("X-Amz-Meta-" + capitalize(name), value);
+            }
+        });
+        out.close();
+    }
+
+    /** Go clients look names up in Go's canonical form for headers. */
+    private static String capitalize(String name) {
+        return WORD_START.matcher(name).replaceAll(letter -> letter.group().toUpperCase(Locale.ROOT));
+    }
+}

@@ -1,0 +1,112 @@
+package flare.s3;
+
+import static flare.s3.UsersPort.policy;
+import static flare.s3.UsersPort.refused;
+import static flare.s3.UsersPort.statement;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Clock;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+/** Requests that use MinIO's extensions of the S3 API. */
+class MinioRequestsTest {
+
+    private static final String SNOWBALL = "x-amz-meta-snowball-auto-extract";
+    private static final String WITH_METADATA = "?list-type=2&metadata=true";
+    private static final String ADMIN_AGENT = "MinIO (linux; amd64) madmin-go/3.0.70 mc/RELEASE.2025-08-13T08-35-41Z";
+    private static final String METADATA = "<X-Amz-Meta-Shot-By>anna</X-Amz-Meta-Shot-By>";
+    private static final String TAGS = "<UserTags>kind=a+b</UserTags>";
+
+    private static final UsersPort users = new UsersPort();
+
+    @AfterAll
+    static void close() {
+        users.close();
+    }
+
+    @Test
+    void rejectsTheAdminApiButServesABucketNamedMinio() throws IOException {
+        RawClient.Response info = users.nobody.ask("GET", "/minio/admin/v3/info?metrics=false", "");
+        refused(info, 501, "NotImplemented");
+        assertThat(info.body()).contains("admin API is not available", "`flare status`");
+        assertThat(users.root
+                        .ask("PUT", "/minio/admin/v3/add-user?accessKey=a", "x")
+                        .body())
+                .contains("`flare user`");
+        assertThat(users.root.ask("GET", "/minio/admin/v4/tier", "").body()).contains("`flare help`");
+
+        assertThat(users.root.status("PUT", "/minio", "")).isEqualTo(200);
+        assertThat(users.root.put("/minio/admin/v3/info")).isEqualTo(200);
+        refused(users.root.ask("PUT", "/minio/admin/v3/info", "x", "user-agent", ADMIN_AGENT), 501, "NotImplemented");
+        assertThat(users.root.ask("GET", "/minio/admin/v3/info", "").body()).isEqualTo("body");
+        assertThat(users.nobody.get("/minio/admin/v3/info")).isEqualTo(403);
+    }
+
+    @Test
+    void rejectsAnArchiveThatShouldBeExtracted() throws IOException {
+        String archive = users.bucketOf(users.root) + "/snowball.tar";
+        RawClient.Response response = users.root.ask("PUT", archive, "tar", SNOWBALL, "true");
+        refused(response, 501, "NotImplemented");
+        assertThat(response.body()).contains("does not extract archives");
+        assertThat(users.root.get(archive)).isEqualTo(404);
+        assertThat(users.root.put(archive, SNOWBALL, "false")).isEqualTo(200);
+    }
+
+    @Test
+    void storesAnArchiveIfTheOperatorIgnoresTheHeader() throws IOException {
+        try (TestPort port = new TestPort(
+                ObjectPort.Access.open(Clock.systemUTC()), "flare.s3.ignored-headers = [" + SNOWBALL + "]")) {
+            assertThat(port.send("PUT", "/object/a.tar", "tar", SNOWBALL, "true")
+                            .statusCode())
+                    .isEqualTo(200);
+        }
+    }
+
+    private static String bucketWithObject() throws IOException {
+        String bucket = users.bucketOf(users.alice);
+        assertThat(users.alice.put(
+                        bucket + "/photo",
+                        "x-amz-meta-shot-by",
+                        "anna",
+                        "x-amz-meta-no!xml",
+                        "x",
+                        "x-amz-tagging",
+                        "kind=a%20b"))
+                .isEqualTo(200);
+        return bucket;
+    }
+
+    @Test
+    void listsMetadataAndTagsOnRequest() throws IOException {
+        String bucket = bucketWithObject();
+        assertThat(users.alice.ask("GET", bucket + WITH_METADATA, "").body())
+                .contains(METADATA, TAGS)
+                .doesNotContainIgnoringCase("no!xml");
+        assertThat(users.alice.ask("GET", bucket + "?list-type=2", "").body())
+                .contains("<Key>photo</Key>")
+                .doesNotContain("UserMetadata", "UserTags");
+    }
+
+    @Test
+    void listsOnlyTheMetadataAndTagsThatTheCallerMayRead() throws IOException {
+        assertThat(listWith("s3:PutObject", "")).doesNotContain("UserMetadata", "UserTags");
+        assertThat(listWith("s3:GetObject", "")).contains(METADATA).doesNotContain("UserTags");
+        assertThat(listWith("s3:GetObjectTagging", "")).contains(TAGS).doesNotContain("UserMetadata");
+    }
+
+    /** Returns the listing for a user who may list the bucket and perform one more action. */
+    private static String listWith(String action, String condition) throws IOException {
+        String bucket = bucketWithObject();
+        String carol = "{'CanonicalUser': '" + UsersPort.id('c') + "'}";
+        String policy = policy(
+                statement(bucket, "Allow", carol, "s3:ListBucket", ""),
+                statement(bucket, "Allow", carol, action, condition));
+        assertThat(users.alice.status("PUT", bucket + "?policy", policy)).isEqualTo(204);
+        String listing =
+                users.carol.ask("GET", bucket + WITH_METADATA + "&prefix=p", "").body();
+        assertThat(listing).contains("<Key>photo</Key>");
+        return listing;
+    }
+}
