@@ -48,8 +48,7 @@ final class Https {
         try {
             return ServedCertificate.of(tls, Clock.systemUTC());
         } catch (CertificateRefusedException e) {
-            throw new StartFailedException(
-                    "flare.http.tls.certificate and its key can't be served: " + e.getMessage(), e);
+            throw Secrets.refusedCertificate("flare.http.tls.certificate and its key can't be served", e);
         }
     }
 

@@ -48,7 +48,7 @@ record NodesTls(Optional<NodeCertificate> certificate) {
         try {
             return NodeCertificate.of(settings, Clock.systemUTC());
         } catch (CertificateRefusedException e) {
-            throw new StartFailedException("flare.nodes-tls can't be used: " + e.getMessage(), e);
+            throw Secrets.refusedCertificate("flare.nodes-tls can't be used", e);
         }
     }
 }

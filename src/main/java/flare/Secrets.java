@@ -3,16 +3,19 @@ package flare;
 import flare.config.NodeSettings;
 import flare.config.S3Settings;
 import flare.config.Settings;
+import flare.http.tls.CertificateRefusedException;
 import flare.http.token.ClusterSecret;
 import flare.http.token.ClusterSecretFile;
 import flare.model.DurableFiles;
 import flare.model.IoReason;
+import flare.model.SecretFile;
 import flare.s3.sign.RootAccount;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import flare.telemetry.Metrics;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -21,10 +24,13 @@ import java.util.Optional;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Where a process has the cluster secret from. */
 final class Secrets {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Secrets.class);
     private static final String FILE = "cluster-secret";
 
     private Secrets() {}
@@ -68,43 +74,92 @@ final class Secrets {
             if (node.clusterSecret().isPresent()) {
                 return new Loaded(ClusterSecret.of(node.clusterSecret().get()), Optional.empty());
             }
-            if (node.clusterSecretFile().isPresent()) {
-                return read(node.clusterSecretFile().get());
-            }
-            Path own = node.dataDir().toAbsolutePath().resolve(FILE);
+        } catch (IllegalArgumentException e) {
+            throw StartFailedException.misconfigured(String.valueOf(e.getMessage()), e);
+        }
+        ClusterSecretFile file = readClusterSecret(node.clusterSecretFile().orElseGet(() -> ownFile(settings)));
+        return new Loaded(file.secret(), Optional.of(file));
+    }
+
+    /** Returns the secret file in the data directory, which the first start creates. */
+    private static Path ownFile(Settings settings) {
+        Path own = settings.node().dataDir().toAbsolutePath().resolve(FILE);
+        try {
             DurableFiles.refuseDanglingLink(own);
             if (!Files.exists(own)) {
                 if (!isWholeCluster(settings)) {
-                    throw new StartFailedException("flare.cluster-secret is not set: every process of a cluster of"
-                            + " several needs the same one (FLARE_CLUSTER_SECRET or FLARE_CLUSTER_SECRET_FILE)");
+                    throw StartFailedException.misconfigured(
+                            "flare.cluster-secret is not set: every process of a cluster of several needs the same one"
+                                    + " (FLARE_CLUSTER_SECRET or FLARE_CLUSTER_SECRET_FILE)",
+                            null);
                 }
                 create(own);
             }
-            return read(own);
+            return own;
         } catch (IOException e) {
-            throw new StartFailedException("the cluster secret can't be read: " + IoReason.of(e), e);
-        } catch (IllegalArgumentException e) {
-            throw new StartFailedException(String.valueOf(e.getMessage()), e);
+            throw new StartFailedException("Cannot create the cluster secret: " + IoReason.of(e), e);
         }
     }
 
-    /** The key pair that may do everything on the object port; empty: none is set. */
+    /** Throws {@link StartFailedException} with the remedy. */
+    static ClusterSecretFile readClusterSecret(Path path) {
+        try {
+            return new ClusterSecretFile(path);
+        } catch (IOException e) {
+            throw StartFailedException.misconfigured("flare.cluster-secret-file: " + SecretFile.explain(path, e), e);
+        } catch (IllegalArgumentException e) {
+            throw StartFailedException.misconfigured(e.getMessage() + ". Correct " + path + ".", e);
+        }
+    }
+
+    /** Returns the root user's credentials, or empty if none are set. Throws {@link StartFailedException} with the remedy. */
     static Optional<RootAccount> root(S3Settings settings) {
         if (!settings.hasCredentials()) {
             return Optional.empty();
         }
+        String secret = settings.rootSecretKey()
+                .orElseGet(() -> readRootSecret(settings.rootSecretKeyFile().orElseThrow()));
         try {
-            String secret = settings.rootSecretKey().isPresent()
-                    ? settings.rootSecretKey().get()
-                    : Files.readString(settings.rootSecretKeyFile().orElseThrow())
-                            .strip();
             AccessKeyId accessKey = new AccessKeyId(settings.rootAccessKey().orElseThrow());
             return Optional.of(new RootAccount(accessKey, SecretKey.of(secret)));
-        } catch (IOException e) {
-            throw new StartFailedException("flare.s3.root-secret-key-file can't be read: " + IoReason.of(e), e);
         } catch (IllegalArgumentException e) {
-            throw new StartFailedException("flare.s3.root-access-key and its secret: " + e.getMessage(), e);
+            throw StartFailedException.misconfigured("flare.s3.root-access-key and its secret: " + e.getMessage(), e);
         }
+    }
+
+    /** Older versions treated the mark as part of the root secret, so a client may have been configured with it. */
+    static void warnOfByteOrderMark(Path rootSecretFile) {
+        try {
+            if (Files.isRegularFile(rootSecretFile)
+                    && SecretFile.readWithMarks(rootSecretFile).contains(SecretFile.BYTE_ORDER_MARK)) {
+                LOG.warn(
+                        "{} has a byte order mark, which is not part of the secret key. Clients must sign without it.",
+                        rootSecretFile);
+            }
+        } catch (IOException e) {
+            LOG.debug("Cannot read {} again", rootSecretFile, e);
+        }
+    }
+
+    private static String readRootSecret(Path path) {
+        try {
+            return SecretFile.read(path);
+        } catch (IOException e) {
+            throw StartFailedException.misconfigured(
+                    "flare.s3.root-secret-key-file: " + SecretFile.explain(path, e), e);
+        }
+    }
+
+    /**
+     * Converts a refused certificate into a failed start. Only a file that is missing or not accessible is a misconfiguration:
+     * a certificate can also be refused because the clock is not set yet.
+     */
+    static StartFailedException refusedCertificate(String setting, CertificateRefusedException refusal) {
+        if (refusal.getCause() instanceof FileSystemException unreadable && unreadable.getFile() != null) {
+            return StartFailedException.misconfigured(
+                    setting + ": " + SecretFile.explain(Path.of(unreadable.getFile()), unreadable), refusal);
+        }
+        return new StartFailedException(setting + ": " + refusal.getMessage(), refusal);
     }
 
     private static boolean isWholeCluster(Settings settings) {
@@ -113,11 +168,6 @@ final class Secrets {
                 && node.isData()
                 && node.dataNodes().isEmpty()
                 && settings.raft().peers().isEmpty();
-    }
-
-    private static Loaded read(Path path) throws IOException {
-        ClusterSecretFile file = new ClusterSecretFile(path);
-        return new Loaded(file.secret(), Optional.of(file));
     }
 
     /** Durable before it is used: chunks are refused to whoever comes with another secret. */

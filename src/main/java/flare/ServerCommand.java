@@ -74,7 +74,7 @@ final class ServerCommand implements Callable<Integer> {
             return MISCONFIGURED;
         } catch (StartFailedException e) {
             err.println("flare: " + e.getMessage());
-            return FAILED;
+            return e.isMisconfiguration() ? MISCONFIGURED : FAILED;
         } catch (Error e) {
             // Passed on, it would end this thread only, and others keep a process alive that serves nothing.
             LOG.error("Flare can't start", e);

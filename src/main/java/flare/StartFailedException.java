@@ -1,13 +1,32 @@
 package flare;
 
+import org.jspecify.annotations.Nullable;
+
 /** A process could not start; the message is one sentence saying what is in the way and what to do about it. */
 public final class StartFailedException extends RuntimeException {
 
+    private final boolean misconfiguration;
+
     public StartFailedException(String message) {
         super(message);
+        this.misconfiguration = false;
     }
 
     public StartFailedException(String message, Throwable cause) {
+        this(message, cause, false);
+    }
+
+    private StartFailedException(String message, @Nullable Throwable cause, boolean misconfiguration) {
         super(message, cause);
+        this.misconfiguration = misconfiguration;
+    }
+
+    /** For a failure that repeats at every start until an operator corrects a setting or a file. */
+    static StartFailedException misconfigured(String message, @Nullable Throwable cause) {
+        return new StartFailedException(message, cause, true);
+    }
+
+    boolean isMisconfiguration() {
+        return misconfiguration;
     }
 }

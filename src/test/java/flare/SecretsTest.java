@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.config.Settings;
+import flare.sigv4.SecretKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,16 @@ class SecretsTest {
         assertThatThrownBy(() -> load("")).hasMessageContaining("symbolic link to " + target);
         assertThat(link).isSymbolicLink();
         assertThat(target).doesNotExist();
+    }
+
+    @Test
+    void aByteOrderMarkIsNotPartOfTheRootSecret() throws IOException {
+        Path file = Files.writeString(directory.resolve("root"), "\uFEFFroot-secret-123\r\n");
+        Settings settings =
+                Settings.load("flare.s3 { root-access-key = admin, root-secret-key-file = \"" + file + "\" }");
+
+        assertThat(Secrets.root(settings.s3()).orElseThrow().secret().isSameAs(SecretKey.of("root-secret-123")))
+                .isTrue();
     }
 
     private Secrets.Loaded load(String more) {

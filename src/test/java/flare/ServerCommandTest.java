@@ -42,4 +42,22 @@ class ServerCommandTest {
                 .contains(file + ": 2: s3.root-access-key is outside", file + ": 3: s3.root-secret-key is outside")
                 .doesNotContain("change-this-secret");
     }
+
+    @Test
+    void anUnreadableSecretFileEndsTheStartWithStatus78AndTheRemedy(@TempDir Path directory) throws IOException {
+        Path secret = directory.resolve("absent");
+        Path file =
+                Files.writeString(directory.resolve("flare.conf"), """
+                flare { data-dir = "%s", cluster-secret-file = "%s" }
+                """.formatted(directory.resolve("data"), secret));
+        System.setProperty("config.file", file.toString());
+        StringWriter err = new StringWriter();
+
+        int status = new CommandLine(new ServerCommand())
+                .setErr(new PrintWriter(err, true))
+                .execute();
+
+        assertThat(status).as("%s", err).isEqualTo(78);
+        assertThat(err.toString()).contains("Cannot read " + secret, "correct the path");
+    }
 }

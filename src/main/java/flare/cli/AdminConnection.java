@@ -3,6 +3,7 @@ package flare.cli;
 import flare.admin.json.AdminJson;
 import flare.admin.json.Refusal;
 import flare.admin.json.Status;
+import flare.model.SecretFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -323,7 +324,7 @@ final class AdminConnection {
 
     private static void authorize(HttpRequest.Builder request, String token) {
         try {
-            request.header("Authorization", "Bearer " + token);
+            request.header("Authorization", "Bearer " + SecretFile.clean(token));
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(
                     FlareCommand.WRONG_USAGE, "the token holds a character that no header may hold");

@@ -3,11 +3,10 @@ package flare.cli;
 import flare.config.InvalidSettingException;
 import flare.config.S3Settings;
 import flare.config.Settings;
-import flare.model.IoReason;
+import flare.model.SecretFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
@@ -146,11 +145,12 @@ final class ClientConfigCommand implements Callable<Integer> {
         Optional<Path> file = s3.rootSecretKeyFile();
         try {
             return file.isPresent()
-                    ? Files.readString(file.get()).strip()
+                    ? SecretFile.read(file.get())
                     : s3.rootSecretKey().orElse(ANY);
         } catch (IOException e) {
             throw new CommandFailedException(
-                    FlareCommand.REFUSED, "flare.s3.root-secret-key-file can't be read: " + IoReason.of(e));
+                    FlareCommand.REFUSED,
+                    "flare.s3.root-secret-key-file: " + SecretFile.explain(file.orElseThrow(), e));
         }
     }
 }

@@ -1,9 +1,9 @@
 package flare.cli;
 
 import flare.model.IoReason;
+import flare.model.SecretFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -62,11 +62,11 @@ final class OwnKeyPair {
 
     private String read(String file) {
         try {
-            byte[] bytes = file.equals(STDIN) ? System.in.readNBytes(MAX_BYTES + 1) : Files.readAllBytes(Path.of(file));
-            if (bytes.length > MAX_BYTES) {
+            String text = file.equals(STDIN) ? SecretFile.read(System.in) : SecretFile.read(Path.of(file));
+            if (text.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
                 throw wrong("--secret-key-file " + file + " holds more than " + MAX_BYTES + " bytes: no secret key");
             }
-            return new String(bytes, StandardCharsets.UTF_8).strip();
+            return text;
         } catch (IOException e) {
             throw wrong("--secret-key-file " + file + " can't be read: " + IoReason.of(e));
         }

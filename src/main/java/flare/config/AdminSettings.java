@@ -1,5 +1,6 @@
 package flare.config;
 
+import flare.model.SecretFile;
 import java.util.Optional;
 
 /**
@@ -15,7 +16,7 @@ public record AdminSettings(int port, @Secret Optional<String> token, int bucket
     public AdminSettings {
         Allowed.port("port", port);
         // As files and secrets of a cluster's manager often end: no header could show it.
-        token = token.map(String::strip);
+        token = token.map(SecretFile::clean);
         token.ifPresent(text -> Allowed.notBlank("token", text, "a secret of visible characters is"));
         Allowed.between("bucket-metrics", bucketMetrics, 0, MAX_BUCKET_METRICS);
     }

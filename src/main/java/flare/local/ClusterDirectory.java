@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import flare.model.DurableFiles;
 import flare.model.IoReason;
+import flare.model.SecretFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
@@ -154,7 +155,7 @@ final class ClusterDirectory {
 
     String readSecret(Path file) {
         try {
-            return Files.readString(file).strip();
+            return SecretFile.read(file);
         } catch (IOException e) {
             throw unusable(file, e);
         }

@@ -1,5 +1,6 @@
 package flare.admin.port;
 
+import flare.model.SecretFile;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Optional;
@@ -39,7 +40,8 @@ public final class AdminAccess {
         boolean shown = request.getHeader("authorization")
                 .map(header -> header.value())
                 .filter(value -> value.regionMatches(true, 0, "Bearer ", 0, "Bearer ".length()))
-                .map(value -> value.substring("Bearer ".length()).trim().getBytes(StandardCharsets.UTF_8))
+                .map(value ->
+                        SecretFile.clean(value.substring("Bearer ".length())).getBytes(StandardCharsets.UTF_8))
                 .filter(candidate -> MessageDigest.isEqual(candidate, token.get()))
                 .isPresent();
         return shown ? Verdict.GRANTED : Verdict.TOKEN_WANTED;

@@ -1,9 +1,8 @@
 package flare.http.tls;
 
 import flare.model.IoReason;
+import flare.model.SecretFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,9 +13,6 @@ import java.util.regex.Pattern;
 
 /** The blocks of a PEM file (RFC 7468); what stands between them is commentary. */
 record PemFile(Path path, List<Block> blocks) {
-
-    /** More than any chain of certificates: a wrong path must not fill the memory. */
-    private static final long MAX_BYTES = 1024 * 1024;
 
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----", Pattern.DOTALL);
@@ -61,10 +57,7 @@ record PemFile(Path path, List<Block> blocks) {
 
     private static String text(Path path) {
         try {
-            if (Files.size(path) > MAX_BYTES) {
-                throw new CertificateRefusedException(path, "it is longer than " + MAX_BYTES + " bytes", null);
-            }
-            return Files.readString(path, StandardCharsets.ISO_8859_1);
+            return SecretFile.readLeniently(path);
         } catch (NoSuchFileException e) {
             throw new CertificateRefusedException(path, "there is no such file", e);
         } catch (IOException e) {

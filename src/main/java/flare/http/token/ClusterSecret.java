@@ -1,6 +1,7 @@
 package flare.http.token;
 
 import flare.config.NodeSettings;
+import flare.model.SecretFile;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
@@ -30,10 +31,32 @@ public final class ClusterSecret {
     private static final int RANDOM_BYTES = 32;
     private static final int FINGERPRINT_BYTES = 4;
 
-    /** The first signs; never empty. */
-    private volatile List<SecretKeySpec> keys;
+    /**
+     * One secret. Older versions treat a byte order mark as part of the secret, and must understand this one during a rolling
+     * upgrade. So a secret signs as it was written, and is accepted both with and without a mark.
+     */
+    private record Key(SecretKeySpec written, SecretKeySpec clean, List<SecretKeySpec> accepted) {
 
-    private ClusterSecret(List<SecretKeySpec> keys) {
+        static Key of(String line) {
+            String clean = SecretFile.clean(line);
+            return new Key(
+                    spec(line),
+                    spec(clean),
+                    Stream.of(line, clean, SecretFile.BYTE_ORDER_MARK + clean)
+                            .distinct()
+                            .map(Key::spec)
+                            .toList());
+        }
+
+        private static SecretKeySpec spec(String text) {
+            return new SecretKeySpec(text.getBytes(StandardCharsets.UTF_8), ALGORITHM);
+        }
+    }
+
+    /** The first signs; never empty. */
+    private volatile List<Key> keys;
+
+    private ClusterSecret(List<Key> keys) {
         this.keys = keys;
     }
 
@@ -46,10 +69,10 @@ public final class ClusterSecret {
         return new ClusterSecret(parse(text));
     }
 
-    private static List<SecretKeySpec> parse(String text) {
-        List<SecretKeySpec> keys = new ArrayList<>();
+    private static List<Key> parse(String text) {
+        List<Key> keys = new ArrayList<>();
         for (String line : text.lines().map(String::strip).toList()) {
-            if (line.isEmpty()) {
+            if (SecretFile.clean(line).isEmpty()) {
                 continue;
             }
             byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
@@ -58,7 +81,7 @@ public final class ClusterSecret {
                         + (keys.isEmpty() ? "" : " on line " + (keys.size() + 1)) + ": at least "
                         + NodeSettings.MIN_SECRET.bytes() + " random ones are allowed");
             }
-            keys.add(new SecretKeySpec(bytes, ALGORITHM));
+            keys.add(Key.of(line));
         }
         if (keys.isEmpty() || keys.size() > MAX_SECRETS) {
             throw new IllegalArgumentException(
@@ -85,24 +108,28 @@ public final class ClusterSecret {
      */
     public List<String> fingerprints() {
         return keys.stream()
-                .map(key -> HexFormat.of().formatHex(sign(key, "flare-fingerprint-v1"), 0, FINGERPRINT_BYTES))
+                .map(key -> HexFormat.of().formatHex(sign(key.clean(), "flare-fingerprint-v1"), 0, FINGERPRINT_BYTES))
                 .toList();
     }
 
     byte[] sign(String message) {
-        return sign(keys.get(0), message);
+        return sign(keys.get(0).written(), message);
     }
 
     /** What the message's signature may be: under each secret that is accepted. */
     List<byte[]> accepted(String message) {
-        return keys.stream().map(key -> sign(key, message)).toList();
+        return acceptedKeys().map(key -> sign(key, message)).toList();
+    }
+
+    private Stream<SecretKeySpec> acceptedKeys() {
+        return keys.stream().flatMap(key -> key.accepted().stream());
     }
 
     /** A key for another process of the cluster, by AES key wrap (RFC 3394). */
     public byte[] wrap(byte[] key) {
         try {
             Cipher cipher = Cipher.getInstance(WRAP);
-            cipher.init(Cipher.WRAP_MODE, wrapping(keys.get(0)));
+            cipher.init(Cipher.WRAP_MODE, wrapping(keys.get(0).written()));
             return cipher.wrap(new SecretKeySpec(key, AES));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has " + WRAP, e);
@@ -111,7 +138,7 @@ public final class ClusterSecret {
 
     /** Empty for what was wrapped under no secret that is accepted. */
     public Optional<byte[]> unwrap(byte[] wrapped) {
-        return keys.stream().flatMap(secret -> unwrapped(secret, wrapped)).findFirst();
+        return acceptedKeys().flatMap(secret -> unwrapped(secret, wrapped)).findFirst();
     }
 
     private static Stream<byte[]> unwrapped(SecretKeySpec secret, byte[] wrapped) {

@@ -1,8 +1,8 @@
 package flare.http.token;
 
 import flare.http.tls.FileStamp;
+import flare.model.SecretFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ public final class ClusterSecretFile {
         this.file = file;
         this.loaded = FileStamp.of(file);
         this.seen = loaded;
-        this.secret = ClusterSecret.of(Files.readString(file));
+        this.secret = ClusterSecret.of(SecretFile.readWithMarks(file));
     }
 
     public Path file() {
@@ -61,7 +61,7 @@ public final class ClusterSecretFile {
 
     private void reload() {
         try {
-            secret.replace(Files.readString(file));
+            secret.replace(SecretFile.readWithMarks(file));
             problem = null;
             LOG.info(
                     "The cluster secret of {} is in use: {} signs, of {} that are accepted",

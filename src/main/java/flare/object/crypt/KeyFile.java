@@ -2,6 +2,7 @@ package flare.object.crypt;
 
 import flare.model.DurableFiles;
 import flare.model.IoReason;
+import flare.model.SecretFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -173,10 +174,9 @@ public final class KeyFile {
     private Map<String, SecretKey256> read() throws IOException {
         Map<String, SecretKey256> read = new LinkedHashMap<>();
         int number = 0;
-        for (String line :
-                Files.readString(path, StandardCharsets.UTF_8).lines().toList()) {
+        for (String line : SecretFile.readWithMarks(path).lines().toList()) {
             number++;
-            String text = line.strip();
+            String text = SecretFile.clean(line);
             if (text.isEmpty() || text.startsWith("#")) {
                 continue;
             }

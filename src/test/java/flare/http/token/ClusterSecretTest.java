@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.UUID;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +73,32 @@ class ClusterSecretTest {
         String most = String.join("\n", Collections.nCopies(ClusterSecret.MAX_SECRETS, A));
         assertThat(ClusterSecret.of(most).fingerprints()).hasSize(ClusterSecret.MAX_SECRETS);
         assertThatThrownBy(() -> ClusterSecret.of(most + "\n" + B)).hasMessageContaining("1 to 8 are allowed");
+    }
+
+    @Test
+    void filesWithAndWithoutAByteOrderMarkHoldTheSameSecret() throws IOException {
+        ClusterSecret plain = ClusterSecret.of(A);
+        byte[] key = new byte[32];
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            Path file = Files.writeString(directory.resolve("secret"), "\uFEFF" + A + "\r\n", charset);
+            ClusterSecret marked = new ClusterSecretFile(file).secret();
+
+            assertThat(accepts(plain, marked)).isTrue();
+            assertThat(accepts(marked, plain)).isTrue();
+            assertThat(plain.unwrap(marked.wrap(key))).contains(key);
+            assertThat(marked.fingerprints()).isEqualTo(plain.fingerprints());
+        }
+    }
+
+    /** Older versions use the line's bytes, mark included, and accept nothing else. */
+    @Test
+    void aSecretWithAByteOrderMarkSignsAsOlderVersionsExpect() throws Exception {
+        Path file = Files.writeString(directory.resolve("secret"), "\uFEFF" + A + "\r\n");
+        Mac older = Mac.getInstance("HmacSHA256");
+        older.init(new SecretKeySpec(("\uFEFF" + A).getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
+
+        assertThat(new ClusterSecretFile(file).secret().sign("message"))
+                .isEqualTo(older.doFinal("message".getBytes(StandardCharsets.UTF_8)));
     }
 
     private void write(Path file, String text) throws IOException {

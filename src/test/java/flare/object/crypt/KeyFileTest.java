@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -100,6 +103,16 @@ class KeyFileTest {
 
         Files.createFile(target);
         assertThat(hex(file().latest())).isSubstringOf(Files.readString(target));
+    }
+
+    @Test
+    void readsAFileThatWindowsSaved() throws IOException {
+        SecretKey256 key = file().latest();
+        String text = "\uFEFF" + Files.readString(file().path()).replace("\n", "\r\n");
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            Files.writeString(file().path(), text, charset);
+            assertThat(file().find(key.fingerprint())).as("%s", charset).isPresent();
+        }
     }
 
     private static String hex(SecretKey256 key) {
