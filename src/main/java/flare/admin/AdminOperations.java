@@ -14,6 +14,7 @@ import flare.admin.json.RepairStatus;
 import flare.admin.json.ScrubStatus;
 import flare.admin.json.SpaceStatus;
 import flare.admin.json.Status;
+import flare.admin.json.TimeReset;
 import flare.admin.json.UploadFilter;
 import flare.admin.json.UploadList;
 import flare.backup.BackupSource;
@@ -94,6 +95,9 @@ public interface AdminOperations {
 
     /** Ends an upgrade; CONFLICT while an API process of a version that does not support the level is registered. */
     CompletionStage<Status.Cluster> raiseFeatureLevel(int level);
+
+    /** Sets the metadata's time back to the clocks, if it is ahead of them. */
+    CompletionStage<TimeReset> resetTime();
 
     /** What is left to repair, and whether that is paused. */
     CompletionStage<RepairStatus> repairing();

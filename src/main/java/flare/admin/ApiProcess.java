@@ -16,6 +16,7 @@ import flare.admin.json.RepairStatus;
 import flare.admin.json.ScrubStatus;
 import flare.admin.json.SpaceStatus;
 import flare.admin.json.Status;
+import flare.admin.json.TimeReset;
 import flare.admin.json.UploadFilter;
 import flare.admin.json.UploadList;
 import flare.backup.BackupSource;
@@ -327,6 +328,11 @@ public final class ApiProcess implements AdminOperations {
         int next = Math.min(from + 1, to);
         return CommitLimit.order(metadata, new Command.RaiseFeatureLevel(next))
                 .thenCompose(done -> next < to ? raise(next, to) : settings());
+    }
+
+    @Override
+    public CompletionStage<TimeReset> resetTime() {
+        return new MetadataTime(metadata, this::read, Clock.systemUTC()).reset();
     }
 
     @Override

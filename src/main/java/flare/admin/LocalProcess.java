@@ -14,6 +14,7 @@ import flare.admin.json.RepairStatus;
 import flare.admin.json.ScrubStatus;
 import flare.admin.json.SpaceStatus;
 import flare.admin.json.Status;
+import flare.admin.json.TimeReset;
 import flare.admin.json.UploadFilter;
 import flare.admin.json.UploadList;
 import flare.backup.BackupSource;
@@ -174,6 +175,11 @@ public final class LocalProcess implements AdminOperations {
 
     @Override
     public CompletionStage<Status.Cluster> raiseFeatureLevel(int level) {
+        return refused();
+    }
+
+    @Override
+    public CompletionStage<TimeReset> resetTime() {
         return refused();
     }
 

@@ -2,6 +2,7 @@ package flare.cli;
 
 import flare.admin.KeyAdministration;
 import flare.admin.json.EncryptionStatus;
+import flare.admin.json.TimeReset;
 import flare.backup.BackupException;
 import flare.backup.BackupReader;
 import flare.backup.BackupReport;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Spec;
             "  flare metadata verify metadata-2026-01-31.tar",
             "  flare metadata import metadata-2026-01-31.tar --dir /var/lib/flare",
             "  flare metadata import metadata-2026-01-31.tar --dir /var/lib/flare --repair",
+            "  flare metadata reset-time",
             "",
             "A backup holds the secret keys of all users: keep it as you keep the data directory."
         })
@@ -78,7 +80,7 @@ final class MetadataCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "what about the metadata? export, verify and import are allowed");
+                spec.commandLine(), "what about the metadata? export, verify, import and reset-time are allowed");
     }
 
     @Command(
@@ -109,6 +111,25 @@ final class MetadataCommand implements Runnable {
                     "          backup: keep a copy of it in a safe place, apart from this one. Without it they are lost");
             out.flush();
         }
+    }
+
+    @Command(
+            name = "reset-time",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Sets the metadata's time back to the servers' clocks, after a wrong clock moved it ahead.",
+                "Check the clocks first: objects written while they are behind get dates that are too early, and expire too early."
+            })
+    void resetTime(@Mixin AdminConnection server) {
+        server.post("/admin/metadata/reset-time", TimeReset.class, (reset, out) -> {
+            if (reset.changed()) {
+                out.println("The metadata's time was set back from " + reset.before() + " to " + reset.after() + ".");
+                out.println("Objects written while it was ahead keep their dates.");
+            } else {
+                out.println("The metadata's time, " + reset.after()
+                        + ", is not ahead of the server's clock. Nothing was changed.");
+            }
+        });
     }
 
     private static boolean hasEncrypted(AdminConnection server) {

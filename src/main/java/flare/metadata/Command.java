@@ -36,6 +36,7 @@ import flare.model.WrappedKey;
 import flare.model.WriteCondition;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -97,6 +98,19 @@ public sealed interface Command<R> {
 
     /** Raises the feature level by one step; CONFLICT unless every live session's process supports it. */
     record RaiseFeatureLevel(int level) implements Command<Done> {}
+
+    /**
+     * Sets the log's time back after a wrong clock moved it ahead, and restarts every bucket's lifecycle rules. The new time is
+     * the later of the proposer's clock and the members' clocks. Does nothing unless the log's time is ahead of both. Stored
+     * objects, uploads and locks keep their dates.
+     *
+     * @param clock the proposer's clock
+     */
+    record ResetTime(Instant clock) implements Command<Done> {
+
+        /** A log that is ahead by no more than this needs no reset: the clocks catch up with it. */
+        public static final Duration TOLERANCE = Duration.ofMinutes(1);
+    }
 
     /**
      * Changes what is chosen for the whole cluster; empty stays as it is. CONFLICT for more copies than nodes are ACTIVE.

@@ -41,6 +41,9 @@ public sealed interface Query<R> {
     /** Empty before the cluster is initialised. */
     record GetCluster() implements Query<Optional<ClusterState>> {}
 
+    /** The log's time, which dates new objects. See {@link Command.ResetTime}. */
+    record GetTime() implements Query<Instant> {}
+
     /** All nodes, also REMOVED ones, with what they hold. */
     record ListNodes() implements Query<List<NodeUsage>> {}
 

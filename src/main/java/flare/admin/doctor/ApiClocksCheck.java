@@ -20,7 +20,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The clocks of the cluster's API processes, each of which judges signatures by its own. Told by the {@code Date} of an answer
- * (RFC 9110, section 6.6.1), in whole seconds; those whose admin port can't be reached from here are left out.
+ * (RFC 9110, section 6.6.1), in whole seconds; those whose admin port can't be reached from here are left out. Also reports a metadata time
+ * that is ahead of all these clocks.
  */
 public final class ApiClocksCheck implements Check {
 
@@ -43,22 +44,37 @@ public final class ApiClocksCheck implements Check {
     @Override
     public CompletionStage<List<Finding>> look() {
         HttpClient client = HttpClient.newBuilder().connectTimeout(ANSWER_LIMIT).build();
-        return metadata.read(new Query.ListSessions()).thenCompose(sessions -> {
-            CompletionStage<List<Finding>> findings = CompletableFuture.completedStage(new ArrayList<>());
-            for (Query.SessionInfo session : sessions.live()) {
-                if (session.url().isPresent()) {
-                    findings =
-                            findings.thenCombine(compared(client, session.url().get()), (before, found) -> {
-                                found.ifPresent(before::add);
-                                return before;
-                            });
-                }
-            }
-            return findings;
-        });
+        return metadata.read(new Query.ListSessions())
+                .thenCompose(sessions -> offsets(client, sessions.live()))
+                .thenCombine(metadata.read(new Query.GetTime()), this::findings);
     }
 
-    private CompletionStage<Optional<Finding>> compared(HttpClient client, URI admin) {
+    /** @param millis the other process's clock minus this one's */
+    private record Offset(URI admin, long millis) {}
+
+    private List<Finding> findings(List<Offset> offsets, Instant metadataTime) {
+        List<Finding> findings = new ArrayList<>();
+        offsets.forEach(offset -> findings.add(ClockFinding.of("API process at " + offset.admin, offset.millis)));
+        long latestMillis = offsets.stream().mapToLong(Offset::millis).reduce(0, Math::max);
+        ClockFinding.ofMetadata(metadataTime, clock.instant().plusMillis(latestMillis))
+                .ifPresent(findings::add);
+        return findings;
+    }
+
+    private CompletionStage<List<Offset>> offsets(HttpClient client, List<Query.SessionInfo> sessions) {
+        CompletionStage<List<Offset>> offsets = CompletableFuture.completedStage(new ArrayList<>());
+        for (Query.SessionInfo session : sessions) {
+            if (session.url().isPresent()) {
+                offsets = offsets.thenCombine(offset(client, session.url().get()), (before, found) -> {
+                    found.ifPresent(before::add);
+                    return before;
+                });
+            }
+        }
+        return offsets;
+    }
+
+    private CompletionStage<Optional<Offset>> offset(HttpClient client, URI admin) {
         HttpRequest question = HttpRequest.newBuilder(admin.resolve("/health/live"))
                 .timeout(ANSWER_LIMIT)
                 .build();
@@ -66,9 +82,8 @@ public final class ApiClocksCheck implements Check {
         return client.sendAsync(question, BodyHandlers.discarding())
                 .handle((answer, failure) -> Optional.ofNullable(answer)
                         .flatMap(ApiClocksCheck::date)
-                        .map(date -> ClockFinding.of(
-                                "API process at " + admin,
-                                date.toEpochMilli() + HALF_A_SECOND_MILLIS - (asked + clock.millis()) / 2)));
+                        .map(date -> new Offset(
+                                admin, date.toEpochMilli() + HALF_A_SECOND_MILLIS - (asked + clock.millis()) / 2)));
     }
 
     private static Optional<Instant> date(HttpResponse<?> answer) {

@@ -103,6 +103,9 @@ public final class AdminPort {
                         new Route(
                                 HttpMethods.GET,
                                 () -> operations.exportMetadata().thenApply(AdminPort::streamed))),
+                Map.entry(
+                        "/admin/metadata/reset-time",
+                        new Route(HttpMethods.POST, () -> operations.resetTime().thenCompose(AdminPort::ok))),
                 Map.entry(RECLAIM, new Route(HttpMethods.POST, () -> late(RECLAIM, operations.reclaim()))),
                 Map.entry(
                         REBALANCE,

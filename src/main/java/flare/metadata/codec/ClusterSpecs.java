@@ -9,6 +9,7 @@ import flare.metadata.wire.InitClusterOrder;
 import flare.metadata.wire.Operation;
 import flare.metadata.wire.Operation.CommandCase;
 import flare.metadata.wire.SetClusterSettingsOrder;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,6 +33,14 @@ final class ClusterSpecs {
                             from -> new Command.RaiseFeatureLevel(
                                     from.getRaiseFeatureLevel().getLevel()))
                     .with(Trait.ALONE),
+            CommandSpec.of(
+                            Command.ResetTime.class,
+                            CommandCase.RESET_TIME,
+                            (reset, to) -> to.getResetTimeBuilder()
+                                    .setClockMillis(reset.clock().toEpochMilli()),
+                            from -> new Command.ResetTime(
+                                    Instant.ofEpochMilli(from.getResetTime().getClockMillis())))
+                    .since(5),
             CommandSpec.of(
                             Command.SetClusterSettings.class,
                             CommandCase.SET_CLUSTER_SETTINGS,

@@ -3,7 +3,7 @@ package flare.metadata.codec;
 /**
  * When a leader took an entry.
  *
- * @param stampMillis the log's time, by which things are dated and expire; it never goes back
+ * @param stampMillis the log's time, by which things are dated and expire; only {@code ResetTime} sets it back
  * @param surelyMillis what has passed for certain, by which locks end: behind the stamp where a clock went ahead. Nothing that
  *     was locked may be lost to a clock that is wrong
  */

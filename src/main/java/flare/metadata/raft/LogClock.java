@@ -1,6 +1,8 @@
 package flare.metadata.raft;
 
+import flare.metadata.Command;
 import flare.metadata.codec.LogTime;
+import flare.model.Durations;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,7 +31,7 @@ final class LogClock {
     private static final Logger LOG = LoggerFactory.getLogger(LogClock.class);
 
     /** By how much clocks are put right without anybody's wondering. */
-    private static final long ADJUSTED_MILLIS = Duration.ofMinutes(1).toMillis();
+    private static final long ADJUSTED_MILLIS = Command.ResetTime.TOLERANCE.toMillis();
 
     private static final long TOLD_MILLIS = Duration.ofHours(1).toMillis();
 
@@ -76,7 +78,7 @@ final class LogClock {
                 LOG.warn(
                         "The clock of this machine went ahead by {} while Flare ran. Locks of objects end by the clock as it was"
                                 + " before, until this process is started again: check the clock first",
-                        Duration.ofMillis(clock.millis() - steadyMillis));
+                        Durations.format(Duration.ofMillis(clock.millis() - steadyMillis)));
             }
         }
         return Math.max(stampMillis, logMillis) - surelyMillis > ADJUSTED_MILLIS
@@ -95,7 +97,10 @@ final class LogClock {
                 .sorted()
                 .toArray();
         if (2 * known.length <= members.size()) {
-            return logMillis == 0 ? clock.millis() : logMillis;
+            // Apply ignores an earlier stamp, so the time still stands. But a log that is ahead must not vouch for
+            // itself:
+            // that would end locks early, and undo a reset that is not applied yet.
+            return logMillis == 0 ? clock.millis() : Math.min(logMillis, clock.millis());
         }
         return now + known[(known.length - 1) / 2];
     }

@@ -53,6 +53,24 @@ final class Ages {
             if (batch.get(Family.AGE, now) != null) {
                 batch.delete(Family.AGE, now);
             }
+            if (bucket.getVersions() > 0) {
+                lookAtPredecessorIfMisdated(bucket, key, row);
+            }
+        }
+    }
+
+    /**
+     * After the log's time was set back, a version can have a later date than its successor. When it is removed, its
+     * predecessor becomes noncurrent since that earlier date, which the rules may have passed already.
+     */
+    private void lookAtPredecessorIfMisdated(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow gone) {
+        BucketId id = new BucketId(bucket.getId());
+        ObjectRow successor = versions.successor(id, key, gone.getVersion());
+        if (successor != null && successor.getModifiedMillis() < gone.getModifiedMillis()) {
+            ObjectRow predecessor = versions.predecessor(id, key, gone.getVersion());
+            if (predecessor != null) {
+                lookNow(bucket, key, predecessor);
+            }
         }
     }
 

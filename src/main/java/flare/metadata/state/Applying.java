@@ -13,7 +13,7 @@ public final class Applying {
 
     private final EntryBatch batch;
     private final Position position;
-    private final LogTime time;
+    private LogTime time;
     private int place;
 
     Applying(EntryBatch batch, Position position, LogTime time) {
@@ -37,6 +37,11 @@ public final class Applying {
     /** What has passed for certain: by it locks end. */
     Instant surelyNow() {
         return Instant.ofEpochMilli(Math.min(time.stampMillis(), time.surelyMillis()));
+    }
+
+    /** Sets the time for the rest of this entry. The next entry continues from it. */
+    void resetTime(long millis) {
+        time = new LogTime(millis, time.surelyMillis());
     }
 
     void at(int commandPlace) {

@@ -23,6 +23,7 @@ final class EntryApplier {
             .onAll(LockCommands.EFFECTS, applier -> applier.locks)
             .onAll(Quotas.EFFECTS, applier -> applier.quotas)
             .onAll(LifecycleCommands.EFFECTS, applier -> applier.lifecycles)
+            .onAll(TimeCommands.EFFECTS, applier -> applier.time)
             .onAll(MultipartCommands.EFFECTS, applier -> applier.uploads)
             .onAll(UserCommands.EFFECTS, applier -> applier.users)
             .onAll(KeyCommands.EFFECTS, applier -> applier.keys)
@@ -38,6 +39,7 @@ final class EntryApplier {
     private final LockCommands locks;
     private final Quotas quotas;
     private final LifecycleCommands lifecycles;
+    private final TimeCommands time;
     private final MultipartCommands uploads;
     private final UserCommands users;
     private final KeyCommands keys;
@@ -54,6 +56,7 @@ final class EntryApplier {
         this.objects = new ObjectCommands(entry, cluster, sessions, copies, buckets);
         this.quotas = new Quotas(entry, buckets);
         this.lifecycles = new LifecycleCommands(entry, buckets, objects);
+        this.time = new TimeCommands(entry, lifecycles);
         this.locks = new LockCommands(entry, buckets, objects.versions());
         this.uploads = new MultipartCommands(entry, buckets, objects);
         this.users = new UserCommands(entry);

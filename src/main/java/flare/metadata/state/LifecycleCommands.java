@@ -17,7 +17,9 @@ import flare.model.ObjectKey;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Lifecycle rules, and what goes by them. Rules are not understood here, or two versions of Flare that understand them differently
@@ -73,6 +75,24 @@ final class LifecycleCommands {
             bucket.clearRules();
         }
         return new Command.Done();
+    }
+
+    /**
+     * Treats the rules of every bucket as new, after the time was set back. Passes in the wrong future recorded midnights that
+     * have not come, and used up the looks at locks that have not ended. The walk enters those looks again.
+     */
+    void restartAll() {
+        Map<BucketId, Long> ruled = new LinkedHashMap<>();
+        try (RowScan scan = batch.scan(Family.AGE, Keys.FIRST, Keys.number(1))) {
+            while (scan.next()) {
+                long rules = EntryBatch.parse(Family.AGE, scan.value(), LifecycleRow.parser())
+                        .getRules();
+                if (rules != 0) {
+                    ruled.put(Keys.bucketOfAged(scan.key()), rules);
+                }
+            }
+        }
+        ruled.forEach((bucket, rules) -> put(bucket, LifecycleRow.newBuilder().setRules(rules)));
     }
 
     /** All that is kept of a bucket that goes; it has no versions any more. */
@@ -178,7 +198,8 @@ final class LifecycleCommands {
         Applying.require(
                 !midnight.isAfter(entry.surelyNow()),
                 Fault.UNAVAILABLE,
-                () -> "nothing expires before " + midnight + " has come for certain: a clock went ahead");
+                () -> "nothing expires before " + midnight
+                        + " has come for certain: a clock went ahead. Check the clocks with 'flare doctor'");
     }
 
     private void handled(BucketId bucket, Instant midnight) {

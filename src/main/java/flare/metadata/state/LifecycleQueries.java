@@ -10,7 +10,6 @@ import flare.metadata.rows.RowScan;
 import flare.metadata.wire.BucketRow;
 import flare.metadata.wire.LifecycleRow;
 import flare.metadata.wire.LifecycleValue;
-import flare.metadata.wire.PositionRow;
 import flare.model.BucketId;
 import flare.model.BucketName;
 import java.time.Instant;
@@ -95,7 +94,7 @@ public final class LifecycleQueries {
                 if (found.size() == list.limit()) {
                     return new Query.AgedBuckets(
                             found,
-                            now(),
+                            TimeCommands.read(rows),
                             Optional.of(found.get(found.size() - 1).id()));
                 }
                 BucketId id = Keys.bucketOfAged(scan.key());
@@ -108,15 +107,6 @@ public final class LifecycleQueries {
                         id, new BucketName(bucket.getName()), row.getRules(), isComplete(row), handled(row)));
             }
         }
-        return new Query.AgedBuckets(found, now(), Optional.empty());
-    }
-
-    private Instant now() {
-        byte[] position = rows.get(Family.META, Keys.POSITION);
-        return Instant.ofEpochMilli(
-                position == null
-                        ? 0
-                        : EntryBatch.parse(Family.META, position, PositionRow.parser())
-                                .getStampMillis());
+        return new Query.AgedBuckets(found, TimeCommands.read(rows), Optional.empty());
     }
 }

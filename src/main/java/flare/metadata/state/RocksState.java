@@ -107,11 +107,10 @@ public final class RocksState implements ReplicatedState {
         long nowMillis = Math.max(time.stampMillis(), lastStampMillis);
         openness.readLock().lock();
         try (EntryBatch batch = openBatch()) {
-            List<Outcome> outcomes = new EntryApplier(
-                            new Applying(batch, position, new LogTime(nowMillis, time.surelyMillis())))
-                    .apply(commands);
+            Applying entry = new Applying(batch, position, new LogTime(nowMillis, time.surelyMillis()));
+            List<Outcome> outcomes = new EntryApplier(entry).apply(commands);
             batch.finish();
-            moveTo(position, nowMillis, batch);
+            moveTo(position, entry.nowMillis(), batch);
             return outcomes;
         } catch (UncheckedIOException e) {
             throw e.getCause();

@@ -133,6 +133,8 @@ final class StateQueries {
         if (query instanceof Query.GetCluster) {
             return Optional.ofNullable(read(Family.META, Keys.CLUSTER, ClusterValue.parser()))
                     .map(ValueCodec::decode);
+        } else if (query instanceof Query.GetTime) {
+            return TimeCommands.read(rows);
         } else if (query instanceof Query.ListNodes) {
             return nodes();
         } else if (query instanceof Query.ListSessions) {

@@ -8,7 +8,6 @@ import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowReader;
 import flare.metadata.rows.RowScan;
 import flare.metadata.wire.BucketRow;
-import flare.metadata.wire.PositionRow;
 import flare.metadata.wire.UploadIdRow;
 import flare.metadata.wire.UploadRow;
 import flare.model.BucketId;
@@ -55,10 +54,7 @@ final class UploadQueries {
     }
 
     private long nowMillis() {
-        byte[] position = rows.get(Family.META, Keys.POSITION);
-        return position == null
-                ? 0
-                : EntryBatch.parse(Family.META, position, PositionRow.parser()).getStampMillis();
+        return TimeCommands.read(rows).toEpochMilli();
     }
 
     Query.PartPage parts(Query.ListParts list) {
@@ -183,7 +179,9 @@ final class UploadQueries {
         CopyQueries.checkLimit(list.limit());
         List<Query.DueUpload> due = new ArrayList<>();
         Optional<Query.NumberedRules> rules = lifecycles.rules(list.bucket());
-        if (rules.filter(known -> known.rules().abortsUploads()).isEmpty()) {
+        // A pass that began before the time was set back asks about a midnight that has not come.
+        boolean premature = list.midnight().toEpochMilli() > nowMillis();
+        if (premature || rules.filter(known -> known.rules().abortsUploads()).isEmpty()) {
             return due;
         }
         byte[] all = Keys.bucket(list.bucket());

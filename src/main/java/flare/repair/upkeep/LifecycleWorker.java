@@ -5,6 +5,8 @@ import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.Query.AgedBucket;
 import flare.model.BucketId;
+import flare.model.Fault;
+import flare.model.FlareException;
 import flare.model.LifecycleDays;
 import flare.model.ObjectKey;
 import flare.repair.upkeep.LifecycleMetrics.Kind;
@@ -101,6 +103,21 @@ final class LifecycleWorker implements RepairWorker {
 
     @Override
     public Step step() {
+        try {
+            return advance();
+        } catch (FlareException e) {
+            if (e.fault() == Fault.UNAVAILABLE) {
+                // The midnight may not have come yet. Read the time again, because an operator can set it back.
+                pass = null;
+                waiting.clear();
+                quiet.clear();
+                after = Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private Step advance() {
         Pass going = pass;
         if (going != null) {
             return going.part == Pass.Part.UPLOADS ? uploads(going) : versions(going);

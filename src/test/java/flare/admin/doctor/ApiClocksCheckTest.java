@@ -3,6 +3,7 @@ package flare.admin.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.InMemoryMetadata;
 import java.net.InetAddress;
@@ -10,6 +11,8 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -39,6 +42,29 @@ class ApiClocksCheckTest {
         } finally {
             other.stop(0);
         }
+    }
+
+    @Test
+    void reportsAMetadataTimeThatIsAheadOfEveryClock() throws Exception {
+        Instant now = Instant.parse("2026-12-26T07:00:00Z");
+        InMemoryMetadata metadata =
+                new InMemoryMetadata(new ClusterSettings(1, 65_536, "round-robin"), now::toEpochMilli);
+        assertThat(severities(metadata, Clock.fixed(now.minusSeconds(60), ZoneOffset.UTC)))
+                .isEmpty();
+        assertThat(severities(metadata, Clock.fixed(now.minusSeconds(61), ZoneOffset.UTC)))
+                .containsExactly(Severity.WARN);
+
+        Clock right = Clock.fixed(now.minus(Duration.ofDays(400)), ZoneOffset.UTC);
+        assertThat(new ApiClocksCheck(metadata, right)
+                        .look()
+                        .toCompletableFuture()
+                        .get(20, TimeUnit.SECONDS))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.severity()).isEqualTo(Severity.FAIL);
+                    assertThat(finding.value()).startsWith("2026-12-26T07:00:00Z is 400 d ahead of every clock");
+                    assertThat(finding.wayOut()).contains("2025-11-21T07:00:00Z", "flare metadata reset-time");
+                });
     }
 
     private static void open(InMemoryMetadata metadata, String admin) throws Exception {

@@ -8,7 +8,10 @@ public final class EntryBytes {
     private EntryBytes() {}
 
     static byte[] of(EntryCodec.Entry entry) {
-        return of(entry.stampMillis(), entry.commands());
+        byte[] proposed = of(entry.stampMillis(), entry.commands());
+        return entry.time().equals(LogTime.of(entry.stampMillis()))
+                ? proposed
+                : EntryCodec.stamp(proposed, entry.time());
     }
 
     /** Throws {@link flare.model.FlareException} for a command that must not reach the log. */

@@ -38,7 +38,8 @@ enum Golden {
     DRAINED("level-2-drained", GoldenDrained::entry),
     LOCKS("level-3-locks", GoldenLocks::entry),
     ENCRYPTED("level-4-encrypted", GoldenEncrypted::entry),
-    LIFECYCLE("level-4-lifecycle", GoldenLifecycle::entry);
+    LIFECYCLE("level-4-lifecycle", GoldenLifecycle::entry),
+    RESET_TIME("level-5-reset-time", GoldenResetTime::entry);
 
     /** Of all but the first. */
     static final Position SECOND = new Position(3, 2);
@@ -87,7 +88,7 @@ enum Golden {
             EntryCodec.Entry first = this == FIRST ? applied : FIRST.entry();
             state.apply(GoldenEntry.POSITION, first.stampMillis(), first.commands());
             if (this != FIRST) {
-                state.apply(SECOND, applied.stampMillis(), applied.commands());
+                state.apply(SECOND, applied.time(), applied.commands());
             }
         }
         List<String> rows = new ArrayList<>();

@@ -66,6 +66,11 @@ class LogClockTest {
     }
 
     @Test
+    void aLogThatIsAheadEndsNoLocksWhileTheOtherClocksAreUnknown() {
+        assertThat(clock.now(List.of(1L, 2L, 3L), NOW + 400 * DAY)).isEqualTo(new LogTime(NOW, NOW));
+    }
+
+    @Test
     void aGroupBeginsWithItsFirstLeadersClock() {
         assertThat(clock.stampMillis(List.of(1L, 2L, 3L), 0)).isEqualTo(NOW);
     }

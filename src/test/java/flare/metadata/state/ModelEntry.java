@@ -1,5 +1,6 @@
 package flare.metadata.state;
 
+import flare.metadata.codec.LogTime;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -10,11 +11,25 @@ final class ModelEntry {
 
     private Position position = new Position(0, 0);
     private long nowMillis;
+    private long surelyMillis;
     private int place;
 
-    void begin(Position next, long stampMillis) {
+    void begin(Position next, LogTime time) {
         position = next;
-        nowMillis = Math.max(nowMillis, stampMillis);
+        nowMillis = Math.max(nowMillis, time.stampMillis());
+        surelyMillis = time.surelyMillis();
+    }
+
+    /** Returns whether the time went back. */
+    boolean resetTime(Instant clock) {
+        long before = nowMillis;
+        nowMillis = Math.min(before, Math.max(clock.toEpochMilli(), surelyMillis));
+        return nowMillis < before;
+    }
+
+    /** The time by which locks end and midnights pass. */
+    Instant surelyNow() {
+        return Instant.ofEpochMilli(Math.min(nowMillis, surelyMillis));
     }
 
     void skip(Position next) {

@@ -54,6 +54,13 @@ final class ModelLifecycle {
         return new Command.Done();
     }
 
+    void restartAll() {
+        buckets.all.values().forEach(bucket -> {
+            bucket.lifecycle.complete = false;
+            bucket.lifecycle.handled = Optional.empty();
+        });
+    }
+
     /** All at once. */
     boolean index(Command.IndexAges index) {
         entry.fence(index.term());
@@ -68,7 +75,7 @@ final class ModelLifecycle {
         ModelBucket bucket = buckets.get(expire.bucket());
         Rules of = bucket.lifecycle;
         ModelEntry.require(of.number != 0 && of.number == expire.rules(), Fault.CONFLICT, "other rules");
-        ModelEntry.require(!expire.midnight().isAfter(entry.now()), Fault.UNAVAILABLE, "not yet");
+        ModelEntry.require(!expire.midnight().isAfter(entry.surelyNow()), Fault.UNAVAILABLE, "not yet");
         List<Integer> places = new ArrayList<>();
         for (int place = 0; place < expire.expiries().size(); place++) {
             if (goes(bucket, expire.expiries().get(place))) {
@@ -89,7 +96,7 @@ final class ModelLifecycle {
 
     Command.Done pass(Command.PassMidnight pass) {
         entry.fence(pass.term());
-        ModelEntry.require(!pass.midnight().isAfter(entry.now()), Fault.UNAVAILABLE, "not yet");
+        ModelEntry.require(!pass.midnight().isAfter(entry.surelyNow()), Fault.UNAVAILABLE, "not yet");
         buckets.all.values().stream()
                 .filter(bucket -> bucket.lifecycle.number != 0
                         && pass.buckets().contains(new Command.RuledBucket(bucket.id, bucket.lifecycle.number)))

@@ -35,7 +35,9 @@ final class ModelLocks {
 
     private void requireToCome(Optional<Retention> asked) {
         ModelEntry.require(
-                asked.isEmpty() || asked.get().until().compareTo(entry.now()) > 0, Fault.INVALID_ARGUMENT, "past");
+                asked.isEmpty() || asked.get().until().compareTo(entry.surelyNow()) > 0,
+                Fault.INVALID_ARGUMENT,
+                "past");
     }
 
     VersionLock ofNew(ModelBucket bucket, VersionLock asked) {
@@ -43,7 +45,8 @@ final class ModelLocks {
                 || bucket.lock.flatMap(lock -> lock.byDefault()).isEmpty()) {
             return asked;
         }
-        return new VersionLock(Optional.of(bucket.lock.get().byDefault().get().from(entry.now())), asked.legalHold());
+        return new VersionLock(
+                Optional.of(bucket.lock.get().byDefault().get().from(entry.surelyNow())), asked.legalHold());
     }
 
     void requireFree(Version version, boolean bypass) {
@@ -54,7 +57,7 @@ final class ModelLocks {
 
     private boolean inForce(VersionLock lock) {
         return lock.retention().isPresent()
-                && entry.now().isBefore(lock.retention().get().until());
+                && entry.surelyNow().isBefore(lock.retention().get().until());
     }
 
     ObjectInfo retain(Command.SetRetention set) {

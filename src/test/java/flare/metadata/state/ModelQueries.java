@@ -42,6 +42,8 @@ final class ModelQueries {
     private Object ask(Query<?> query) {
         if (query instanceof Query.GetCluster) {
             return Optional.ofNullable(state.cluster.state);
+        } else if (query instanceof Query.GetTime) {
+            return state.entry.now();
         } else if (query instanceof Query.ListNodes) {
             return nodes();
         } else if (query instanceof Query.ListSessions) {

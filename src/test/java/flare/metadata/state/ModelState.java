@@ -46,7 +46,7 @@ public final class ModelState implements ReplicatedState {
 
     @Override
     public List<Outcome> apply(Position position, LogTime time, List<Envelope> commands) {
-        entry.begin(position, time.stampMillis());
+        entry.begin(position, time);
         List<Outcome> outcomes = new ArrayList<>();
         for (int i = 0; i < commands.size(); i++) {
             entry.at(i);
@@ -160,6 +160,12 @@ public final class ModelState implements ReplicatedState {
             return cluster.init(init, buckets);
         } else if (command instanceof Command.RaiseFeatureLevel raise) {
             return cluster.raise(raise.level(), sessions);
+        } else if (command instanceof Command.ResetTime reset) {
+            if (entry.resetTime(reset.clock())) {
+                lifecycle.restartAll();
+                sessions.all.values().forEach(session -> session.renewed = entry.now());
+            }
+            return new Command.Done();
         } else if (command instanceof Command.SetClusterSettings set) {
             return cluster.set(set, nodes);
         } else if (command instanceof Command.AddNode add) {

@@ -3,6 +3,7 @@ package flare.metadata.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.FsckReport;
+import flare.metadata.Query;
 import flare.metadata.codec.EntryBytes;
 import flare.metadata.codec.EntryCodec;
 import flare.metadata.codec.Envelope;
@@ -36,7 +37,7 @@ final class SequenceTwin implements AutoCloseable {
      */
     record Shape(int entries, int quietEntries, int checkEvery) {}
 
-    private record Logged(Position position, long stampMillis, byte[] entry) {}
+    private record Logged(Position position, LogTime time, byte[] entry) {}
 
     private static final int ENTRIES_A_TERM = 100;
     private static final int AGAIN = 5;
@@ -68,7 +69,10 @@ final class SequenceTwin implements AutoCloseable {
         for (int index = 1; index <= entries; index++) {
             long term = 1L + index / ENTRIES_A_TERM;
             List<Envelope> entry = index == 1 && random.nextInt(8) > 0 ? commands.firstEntry() : commands.entry(term);
-            apply(seed, new Position(term, index), 1_000_000L + random.nextInt(1000), entry, model, log);
+            long stampMillis = 1_000_000L + random.nextInt(1000);
+            // Some entries say that the clocks are behind the log's time: only those can reset it.
+            LogTime time = stampMillis % 3 == 0 ? new LogTime(stampMillis, stampMillis) : LogTime.of(stampMillis);
+            apply(seed, new Position(term, index), time, entry, model, log);
             boolean disturbed = disturb(random.nextInt(shape.quietEntries), log);
             if (disturbed || index % shape.checkEvery == 0 || index == entries) {
                 assertSame(seed, index, replica.state(), model);
@@ -83,11 +87,11 @@ final class SequenceTwin implements AutoCloseable {
     }
 
     private void apply(
-            long seed, Position position, long stampMillis, List<Envelope> entry, ModelState model, List<Logged> log)
+            long seed, Position position, LogTime time, List<Envelope> entry, ModelState model, List<Logged> log)
             throws IOException {
-        List<Outcome> expected = model.apply(position, stampMillis, entry);
-        log.add(new Logged(position, stampMillis, EntryCodec.stamp(EntryBytes.of(0, entry), LogTime.of(stampMillis))));
-        List<Outcome> outcomes = replica.state().apply(position, stampMillis, entry);
+        List<Outcome> expected = model.apply(position, time, entry);
+        log.add(new Logged(position, time, EntryCodec.stamp(EntryBytes.of(0, entry), time)));
+        List<Outcome> outcomes = replica.state().apply(position, time, entry);
         for (int i = 0; i < entry.size(); i++) {
             if (!comparable(outcomes.get(i)).equals(comparable(expected.get(i)))) {
                 throw new AssertionError("seed " + seed + ", entry " + position.index() + ": " + entry.get(i)
@@ -119,8 +123,8 @@ final class SequenceTwin implements AutoCloseable {
 
     private static void apply(RocksState state, Logged logged) throws IOException {
         EntryCodec.Entry entry = EntryCodec.decode(ByteBuffer.wrap(logged.entry()));
-        assertThat(entry.stampMillis()).isEqualTo(logged.stampMillis());
-        state.apply(logged.position(), entry.stampMillis(), entry.commands());
+        assertThat(entry.time()).isEqualTo(logged.time());
+        state.apply(logged.position(), entry.time(), entry.commands());
     }
 
     private void follow(long seed, List<Logged> log, ModelState model) throws Exception {
@@ -134,6 +138,7 @@ final class SequenceTwin implements AutoCloseable {
 
     private static void assertSame(long seed, int index, RocksState state, ModelState model) {
         assertThat(state.applied()).isEqualTo(model.applied());
+        assertThat(state.query(new Query.GetTime())).isEqualTo(model.query(new Query.GetTime()));
         assertThat(StateDump.of(state, model.blobs.all.keySet(), model.sessions.all.keySet()))
                 .as("seed %d after entry %d", seed, index)
                 .isEqualTo(StateDump.of(model, model.blobs.all.keySet(), model.sessions.all.keySet()));

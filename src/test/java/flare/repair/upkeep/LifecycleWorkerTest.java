@@ -40,6 +40,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -303,6 +304,93 @@ class LifecycleWorkerTest {
         assertThat(versions()).isEmpty();
     }
 
+    /** Runs the action with a clock that is ahead, then corrects the clock. The log's time stays ahead. */
+    private void withClockAhead(Duration ahead, Runnable action) {
+        Instant right = metadata.now;
+        metadata.now = right.plus(ahead);
+        metadata.order(new Command.OrderWorker("clock", Command.WorkerOrder.RESUME));
+        action.run();
+        metadata.now = right;
+    }
+
+    private void resetTime() {
+        metadata.order(new Command.ResetTime(metadata.now));
+    }
+
+    @Test
+    void rulesContinueAfterTheTimeIsResetAndFutureObjectsKeepTheirDate() {
+        rules(expire(Filter.prefix(""), 2));
+        ObjectKey future = ObjectKey.of("future");
+        withClockAhead(Duration.ofDays(400), () -> {
+            put(future);
+            pass(0);
+        });
+        resetTime();
+        assertThat(put(KEY).lastModified()).isEqualTo(metadata.now);
+        pass(2);
+        assertThat(versions()).hasSize(2);
+        pass(1);
+        assertThat(versions()).extracting(ObjectInfo::key).containsExactly(future);
+        pass(399);
+        assertThat(versions()).hasSize(1);
+        pass(1);
+        assertThat(versions()).isEmpty();
+    }
+
+    @Test
+    void aPassThatBeganBeforeAResetDeletesNothingEarlyAndDoesNotHang() {
+        rules(rule(Filter.prefix(""), Optional.of(Expiration.afterDays(2)), Optional.empty(), Optional.of(2)));
+        for (boolean withObject : List.of(false, true)) {
+            pass(0);
+            if (withObject) {
+                put(KEY);
+            }
+            withClockAhead(Duration.ofDays(400), () -> worker.step());
+            resetTime();
+            UploadId upload = upload("new");
+            assertThatThrownBy(() -> pass(0)).hasMessageContaining("a clock went ahead");
+            pass(2);
+            assertThat(uploads()).containsExactly(upload);
+            assertThat(versions()).hasSize(withObject ? 1 : 0);
+            pass(1);
+            assertThat(uploads()).isEmpty();
+            assertThat(versions()).isEmpty();
+        }
+    }
+
+    @Test
+    void aLockThatEndedInTheWrongFutureHoldsAgainAndItsVersionExpiresAfterIt() {
+        bucket = metadata.order(new Command.CreateBucket(new BucketName("locked"), "", Map.of(), true));
+        Retention retention = new Retention(Mode.COMPLIANCE, metadata.now.plus(Duration.ofDays(10)));
+        put(KEY, ObjectExtras.NONE.withLock(new VersionLock(Optional.of(retention), Optional.empty())));
+        rules(noncurrent(1, null));
+        withClockAhead(Duration.ofDays(400), () -> pass(0));
+        resetTime();
+        long newest = put(KEY).version();
+        pass(9);
+        assertThat(versions()).hasSize(2);
+        pass(2);
+        assertThat(versions()).extracting(ObjectInfo::version).containsExactly(newest);
+    }
+
+    @Test
+    void versionsKeepTheirOrderAndAllExpireAroundOneFromTheFuture() {
+        versioned();
+        rules(noncurrent(1, null));
+        long first = put(KEY).version();
+        withClockAhead(Duration.ofDays(400), () -> put(KEY));
+        resetTime();
+        long newest = put(KEY).version();
+        pass(1);
+        assertThat(versions())
+                .extracting(ObjectInfo::version)
+                .hasSize(3)
+                .startsWith(newest)
+                .endsWith(first);
+        pass(1);
+        assertThat(versions()).extracting(ObjectInfo::version).containsExactly(newest);
+    }
+
     @Test
     void agesAreRemovedWithTheRulesAndEnteredAgain() {
         for (int i = 0; i < 10; i++) {
@@ -412,6 +500,14 @@ class LifecycleWorkerTest {
                     rules = random(random);
                     metadata.order(new Command.SetLifecycle(bucket, Optional.of(rules)));
                 }
+                if (seed % 2 == 0 && random.nextInt(5) == 0) {
+                    withClockAhead(Duration.ofHours(1 + random.nextInt(200)), () -> {
+                        change(random, locks);
+                        pass(0);
+                        change(random, locks);
+                    });
+                    resetTime();
+                }
                 if (random.nextInt(5) == 0) {
                     lead();
                 }
@@ -424,10 +520,10 @@ class LifecycleWorkerTest {
         metadata.now = LifecycleDays.REAL.after(metadata.now, 0);
         metadata.order(new Command.OrderWorker("clock", Command.WorkerOrder.RESUME));
         List<ObjectInfo> before = versions();
-        Set<Long> due = due(before, rules);
+        Set<Long> due = due(before, rules, Set.of());
         pass(0);
         List<ObjectInfo> left = versions();
-        Set<Long> stayed = due(left, rules);
+        Set<Long> stayed = due(left, rules, Set.of());
         // A marker that has just come may push a version out of the number that is kept: that one has until the next
         // midnight.
         stayed.removeIf(version -> !due.contains(version)
@@ -451,10 +547,19 @@ class LifecycleWorkerTest {
         before.stream()
                 .filter(info -> info.mark().deleteMarker() && info.mark().latest())
                 .forEach(info -> gone.remove(info.version()));
-        assertThat(due).as("gone, %s, by %s", where, rules).containsAll(gone);
+        // Once a version from the future is gone, its predecessor is noncurrent since the date of a newer one.
+        assertThat(due(before, rules, gone)).as("gone, %s, by %s", where, rules).containsAll(gone);
     }
 
-    private Set<Long> due(List<ObjectInfo> versions, LifecycleRules rules) {
+    /** Returns the date of the version's successor, or an earlier date of those that replace it when it is gone. */
+    private static Instant noncurrentSince(List<ObjectInfo> versions, int place, Set<Long> gone) {
+        ObjectInfo successor = versions.get(place - 1);
+        return gone.contains(successor.version()) && !successor.mark().latest()
+                ? Collections.min(List.of(successor.lastModified(), noncurrentSince(versions, place - 1, gone)))
+                : successor.lastModified();
+    }
+
+    private Set<Long> due(List<ObjectInfo> versions, LifecycleRules rules, Set<Long> gone) {
         Set<Long> due = new HashSet<>();
         int newer = 0;
         for (int i = 0; i < versions.size(); i++) {
@@ -475,7 +580,7 @@ class LifecycleWorkerTest {
                         ? Optional.empty()
                         : rules.ofNoncurrent(
                                 LifecycleRules.Version.of(info),
-                                versions.get(i - 1).lastModified(),
+                                noncurrentSince(versions, i, gone),
                                 newer,
                                 LifecycleDays.REAL);
                 newer += marker ? 0 : 1;

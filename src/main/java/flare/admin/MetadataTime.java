@@ -1,0 +1,62 @@
+package flare.admin;
+
+import flare.admin.json.TimeReset;
+import flare.metadata.Command;
+import flare.metadata.CommitLimit;
+import flare.metadata.Metadata;
+import flare.metadata.Query;
+import flare.model.Fault;
+import flare.model.FlareException;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sets the metadata's time back to the clocks at an operator's request. */
+final class MetadataTime {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataTime.class);
+
+    private final Metadata metadata;
+    private final MetadataReader reader;
+    private final Clock clock;
+
+    MetadataTime(Metadata metadata, MetadataReader reader, Clock clock) {
+        this.metadata = metadata;
+        this.reader = reader;
+        this.clock = clock;
+    }
+
+    /** Changes nothing unless the time is ahead. Fails with CONFLICT if the other members' clocks keep it ahead. */
+    CompletionStage<TimeReset> reset() {
+        return reader.read(new Query.GetTime()).thenCompose(before -> {
+            if (!isAhead(before)) {
+                return CompletableFuture.completedFuture(new TimeReset(false, before.toString(), before.toString()));
+            }
+            return CommitLimit.order(metadata, new Command.ResetTime(clock.instant()))
+                    .thenCompose(done -> reader.read(new Query.GetTime()))
+                    .thenApply(after -> report(before, after));
+        });
+    }
+
+    private TimeReset report(Instant before, Instant after) {
+        boolean changed = after.isBefore(before);
+        if (changed) {
+            LOG.warn("An operator set the metadata's time back from {} to {}", before, after);
+        }
+        if (isAhead(after)) {
+            throw new FlareException(
+                    Fault.CONFLICT,
+                    "cannot set the metadata's time back to this server's clock, " + clock.instant()
+                            + ": the other voters' clocks keep it at " + after
+                            + ". Correct the clocks first; 'flare doctor' compares them");
+        }
+        return new TimeReset(changed, before.toString(), after.toString());
+    }
+
+    private boolean isAhead(Instant time) {
+        return time.isAfter(clock.instant().plus(Command.ResetTime.TOLERANCE));
+    }
+}

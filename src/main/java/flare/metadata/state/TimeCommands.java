@@ -1,0 +1,48 @@
+package flare.metadata.state;
+
+import flare.metadata.Command;
+import flare.metadata.rows.EntryBatch;
+import flare.metadata.rows.Family;
+import flare.metadata.rows.Keys;
+import flare.metadata.rows.RowReader;
+import flare.metadata.wire.PositionRow;
+import java.time.Instant;
+
+/**
+ * Reads and resets the log's time. Rows that were dated in the future keep their dates, so a reset can only delay an expiry or
+ * the end of a lock (decision 0046).
+ */
+final class TimeCommands {
+
+    static final Effects<TimeCommands> EFFECTS =
+            new Effects<TimeCommands>().on(Command.ResetTime.class, TimeCommands::reset);
+
+    private final Applying entry;
+    private final LifecycleCommands lifecycles;
+
+    TimeCommands(Applying entry, LifecycleCommands lifecycles) {
+        this.entry = entry;
+        this.lifecycles = lifecycles;
+    }
+
+    /** Returns the time of the last applied entry. */
+    static Instant read(RowReader rows) {
+        byte[] position = rows.get(Family.META, Keys.POSITION);
+        return Instant.ofEpochMilli(
+                position == null
+                        ? 0
+                        : EntryBatch.parse(Family.META, position, PositionRow.parser())
+                                .getStampMillis());
+    }
+
+    private Command.Done reset(Command.ResetTime reset) {
+        long millis = Math.max(reset.clock().toEpochMilli(), entry.surelyNow().toEpochMilli());
+        if (millis < entry.nowMillis()) {
+            entry.resetTime(millis);
+            lifecycles.restartAll();
+            // Session expiry only looks for a change of this value, so it counts this as one more renewal.
+            entry.batch().sessions().forEach(session -> session.setRenewedMillis(millis));
+        }
+        return new Command.Done();
+    }
+}

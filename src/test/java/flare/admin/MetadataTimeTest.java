@@ -1,0 +1,83 @@
+package flare.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import flare.admin.json.TimeReset;
+import flare.metadata.ClusterSettings;
+import flare.metadata.Command;
+import flare.metadata.InMemoryMetadata;
+import flare.metadata.Metadata;
+import flare.metadata.Query;
+import flare.metadata.state.StoredMetadata;
+import flare.model.BucketName;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MetadataTimeTest {
+
+    private static final Instant RIGHT = Instant.parse("2026-12-26T07:00:00Z");
+    private static final Instant AHEAD = RIGHT.plus(Duration.ofDays(400));
+
+    private StoredMetadata metadata;
+
+    @BeforeEach
+    void startOnceWithAClockThatIsAhead(@TempDir Path directory) throws Exception {
+        metadata = new StoredMetadata(directory.resolve("state"));
+        metadata.now = AHEAD;
+        metadata.order(new Command.CreateBucket(new BucketName("future")));
+        metadata.now = RIGHT;
+    }
+
+    @AfterEach
+    void stop() {
+        metadata.close();
+    }
+
+    @Test
+    void setsTheTimeBackOnce() {
+        assertThat(reset(metadata, RIGHT)).isEqualTo(new TimeReset(true, AHEAD.toString(), RIGHT.toString()));
+        assertThat(reset(metadata, RIGHT)).isEqualTo(new TimeReset(false, RIGHT.toString(), RIGHT.toString()));
+    }
+
+    @Test
+    void aServerWhoseClockIsBehindCannotSetTheTimeBeforeTheOthers() {
+        assertThatThrownBy(() -> reset(metadata, RIGHT.minus(Duration.ofDays(1))))
+                .hasMessageContaining("the other voters' clocks keep it at " + RIGHT);
+        assertThat(metadata.state.query(new Query.GetTime())).isEqualTo(RIGHT);
+    }
+
+    @Test
+    void votersWhoseClocksAreBehindCannotSetTheTimeBeforeTheServers() {
+        metadata.now = RIGHT.minus(Duration.ofDays(1));
+        assertThat(reset(metadata, RIGHT).after()).isEqualTo(RIGHT.toString());
+    }
+
+    @Test
+    void needsFeatureLevel5() {
+        Metadata upgrading =
+                new InMemoryMetadata(new ClusterSettings(1, 65_536, "round-robin"), AHEAD::toEpochMilli, 4);
+        assertThatThrownBy(() -> reset(upgrading, RIGHT)).hasMessageContaining("flare settings set feature-level=5");
+    }
+
+    private static TimeReset reset(Metadata metadata, Instant clock) {
+        MetadataReader reader = new MetadataReader() {
+            @Override
+            public <R> CompletableFuture<R> read(Query<R> query) {
+                return metadata.read(query).toCompletableFuture();
+            }
+        };
+        return new MetadataTime(metadata, reader, Clock.fixed(clock, ZoneOffset.UTC))
+                .reset()
+                .toCompletableFuture()
+                .join();
+    }
+}

@@ -1,0 +1,60 @@
+package flare.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A lone server is started once with a clock that is 400 days ahead. */
+@Tag("full")
+class ClockAheadTest {
+
+    private static final Duration AHEAD = Duration.ofDays(400);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void theDoctorNamesTheResetAndItSurvivesAKill() throws Exception {
+        assumeTrue(FakeClock.isInstalled(), "the package faketime is not installed");
+        try (ServerProcess server = new ServerProcess("server", directory.resolve("server"))) {
+            FakeClock clock = FakeClock.of(server);
+            clock.wrongBy(AHEAD);
+            server.start().awaitReady().stop();
+            clock.wrongBy(Duration.ZERO);
+            server.start().awaitReady();
+            assertThat(dateOfNewObject(server)).isCloseTo(Instant.now().plus(AHEAD), within(1, ChronoUnit.HOURS));
+            assertThat(Admin.get(server, "/admin/doctor").toString()).contains("flare metadata reset-time");
+
+            assertThat(Admin.post(server, "/admin/metadata/reset-time")
+                            .path("changed")
+                            .asBoolean())
+                    .isTrue();
+            assertThat(dateOfNewObject(server)).isCloseTo(Instant.now(), within(1, ChronoUnit.HOURS));
+
+            server.kill();
+            server.start().awaitReady();
+            assertThat(dateOfNewObject(server)).isCloseTo(Instant.now(), within(1, ChronoUnit.HOURS));
+            assertThat(Admin.get(server, "/admin/doctor").toString()).doesNotContain("reset-time");
+        }
+    }
+
+    private static Instant dateOfNewObject(ServerProcess server) throws IOException {
+        ObjectClient client = new ObjectClient(() -> server.object("/"));
+        assertThat(client.put("key", new byte[1])).isEqualTo(200);
+        String date = client.send("GET", "/object/key", new byte[0])
+                .headers()
+                .firstValue("Last-Modified")
+                .orElseThrow();
+        return Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date));
+    }
+}

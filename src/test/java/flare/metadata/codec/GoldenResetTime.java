@@ -1,0 +1,34 @@
+package flare.metadata.codec;
+
+import flare.metadata.Command;
+import flare.model.BucketId;
+import flare.model.BucketName;
+import flare.model.LifecycleRule;
+import flare.model.LifecycleRules;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** An entry that follows {@link GoldenEntry}'s and sets the time back by a day. One bucket is created before, one after. */
+final class GoldenResetTime {
+
+    private GoldenResetTime() {}
+
+    static EntryCodec.Entry entry() {
+        long clockMillis = GoldenEntry.STAMP_MILLIS - Duration.ofDays(1).toMillis();
+        LifecycleRule rule = new LifecycleRule(
+                "rule", true, LifecycleRule.Filter.prefix(""), Optional.empty(), Optional.empty(), Optional.of(7));
+        List<Command<?>> commands = List.of(
+                new Command.CreateBucket(new BucketName("before")),
+                new Command.SetLifecycle(new BucketId(2), Optional.of(new LifecycleRules(List.of(rule)))),
+                new Command.ResetTime(Instant.ofEpochMilli(clockMillis + 1)),
+                new Command.CreateBucket(new BucketName("after")));
+        List<Envelope> envelopes = new ArrayList<>();
+        for (int i = 0; i < commands.size(); i++) {
+            envelopes.add(new Envelope(1, 800 + i, 800, commands.get(i)));
+        }
+        return new EntryCodec.Entry(new LogTime(clockMillis, clockMillis), envelopes);
+    }
+}
