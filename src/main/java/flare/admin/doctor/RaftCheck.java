@@ -45,7 +45,7 @@ public final class RaftCheck implements Check {
         return metadata.peers().list().thenCompose(peers -> {
             List<Finding> findings = new ArrayList<>();
             findings.add(leader(metadata.status()));
-            peers.forEach(peer -> findings.add(peer(peer)));
+            peers.forEach(peer -> findings.add(peer(peer, metadata.status().peer())));
             findings.add(votes(metadata.status()));
             if (foundsAlone && peers.stream().filter(RaftPeerView::voter).count() > 1) {
                 findings.add(namedAlone(metadata.status()));
@@ -72,8 +72,16 @@ public final class RaftCheck implements Check {
                         "a majority of the voters must run and reach each other: 'flare raft status' shows which do"));
     }
 
-    private static Finding peer(RaftPeerView peer) {
+    private static Finding peer(RaftPeerView peer, String ownId) {
         String subject = "peer " + peer.id() + " at " + peer.address();
+        if (!peer.isReachable() && peer.id().equals(ownId)) {
+            return Finding.warn(
+                    NAME,
+                    subject,
+                    "this process is running, but did not respond in time at its own Raft address",
+                    "check the machine's load and run the doctor again; if it persists, check that this address belongs to this"
+                            + " machine and that no firewall blocks it");
+        }
         if (!peer.isReachable()) {
             String restart = "start it, or see to the network; if it is gone for good, 'flare raft "
                     + (peer.voter() ? "add NEW --replace " : "remove ") + peer.id() + "'";

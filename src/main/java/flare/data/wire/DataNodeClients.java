@@ -22,6 +22,7 @@ public final class DataNodeClients implements AutoCloseable {
     private final NodeCredentials credentials;
     private final DataSettings settings;
     private final Optional<NodeCertificate> tls;
+    private final SecretMismatchLog mismatches;
     private final Map<URI, NodeConnections> connections = new HashMap<>();
     private final Map<Address, DataNode> nodes = new HashMap<>();
 
@@ -38,6 +39,7 @@ public final class DataNodeClients implements AutoCloseable {
         this.system = system;
         this.credentials = credentials;
         this.settings = settings;
+        this.mismatches = new SecretMismatchLog(credentials);
     }
 
     /** The node, expected at that URL ({@code http://host:port}, over TLS {@code https://host:port}); reaching it is the first call's matter. */
@@ -47,7 +49,7 @@ public final class DataNodeClients implements AutoCloseable {
 
     /**
      * Which node answers at a URL: before it has a place in the node map. Fails for one of this cluster, or none yet, that
-     * knows another secret.
+     * has a different secret, and logs that as an error.
      */
     public CompletionStage<NodeHealth> identify(URI url) {
         return client(UNKNOWN, url).observedHealth().thenCompose(health -> {
@@ -56,7 +58,11 @@ public final class DataNodeClients implements AutoCloseable {
                     .isPresent();
             return foreign
                     ? CompletableFuture.completedStage(health)
-                    : at(health.uuid(), url).health();
+                    : at(health.uuid(), url).health().whenComplete((signed, failure) -> {
+                        if (failure != null) {
+                            mismatches.failed(url, failure);
+                        }
+                    });
         });
     }
 

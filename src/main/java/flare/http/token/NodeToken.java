@@ -24,6 +24,10 @@ public final class NodeToken {
     /** The request header that carries it. */
     public static final String HEADER = "Flare-Token";
 
+    /** The error for a signature that doesn't match. Callers of every version recognise it by this text: don't reword it. */
+    public static final String BAD_SIGNATURE =
+            "the token was not made for this call on this node, or with another flare.cluster-secret";
+
     private static final Pattern SHAPE = Pattern.compile("v1\\.([0-9a-f-]{36})\\.([0-9]{1,18})\\.([A-Za-z0-9_-]{43})");
 
     private NodeToken() {}
@@ -71,8 +75,7 @@ public final class NodeToken {
         }
         long expiryMillis = Long.parseLong(parts.group(2));
         if (!isSigned(secret, message(cluster, call, expiryMillis), parts.group(3))) {
-            throw new NodeTokenException(
-                    "the token was not made for this call on this node, or with another flare.cluster-secret");
+            throw new NodeTokenException(BAD_SIGNATURE);
         }
         if (expiryMillis <= nowMillis) {
             throw new NodeTokenException("the token expired " + (nowMillis - expiryMillis) + " ms ago");

@@ -169,6 +169,21 @@ class ClusterChecksTest {
         assertThat(finding.wayOut()).contains("flare raft add NEW --replace c");
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void neverAdvisesReplacingOrRemovingItsOwnPeer(boolean voter) throws Exception {
+        peer("a", "unreachable", voter, -1);
+        peer("b", "leader", true, 0);
+        peer("c", "follower", true, 0);
+        assertThat(bad(raft()))
+                .filteredOn(finding -> finding.subject().startsWith("peer a"))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.value()).contains("this process is running");
+                    assertThat(finding.wayOut()).contains("load").doesNotContain("flare raft");
+                });
+    }
+
     @Test
     void aListenerThatDoesNotAnswerOrIsFarBehindIsNoFailure() throws Exception {
         threePeers();

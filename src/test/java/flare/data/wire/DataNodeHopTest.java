@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import flare.chunk.BlockCrcs;
 import flare.chunk.BlockVerifier;
 import flare.data.DataNode;
@@ -39,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** The real client against the real port, over loopback. */
 class DataNodeHopTest {
@@ -295,6 +300,39 @@ class DataNodeHopTest {
                 new DataNodeClients(port.system, port.credentials(other, NodePort.CLUSTER), port.settings)) {
             assertKind(Kind.REFUSED, strangers.at(port.fake.uuid, port.url()).health());
             assertKind(Kind.REFUSED, strangers.identify(port.url()));
+        }
+    }
+
+    @Test
+    void logsADifferentSecretOncePerInterval() {
+        ClusterSecret other = ClusterSecret.of("another secret for tests, 32 bytes and more");
+        SetClock clock = new SetClock();
+        NodeCredentials credentials =
+                new NodeCredentials(other, () -> NodePort.CLUSTER, port.settings.tokenTtl(), clock);
+        Logger logger = (Logger) LoggerFactory.getLogger(SecretMismatchLog.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try (DataNodeClients strangers = new DataNodeClients(port.system, credentials, port.settings)) {
+            new SecretMismatchLog(credentials).failed(port.url(), new IllegalStateException("connection refused"));
+            assertThat(log.list).isEmpty();
+            for (int i = 0; i < 3; i++) {
+                assertKind(Kind.REFUSED, strangers.identify(port.url()));
+            }
+            assertThat(log.list).singleElement().satisfies(line -> {
+                assertThat(line.getLevel()).isEqualTo(Level.ERROR);
+                assertThat(line.getFormattedMessage())
+                        .contains(
+                                port.url().toString(),
+                                "flare.cluster-secret",
+                                other.fingerprints().get(0))
+                        .doesNotContain("another secret for tests");
+            });
+            clock.move(SecretMismatchLog.INTERVAL);
+            assertKind(Kind.REFUSED, strangers.identify(port.url()));
+            assertThat(log.list).hasSize(2);
+        } finally {
+            logger.detachAppender(log);
         }
     }
 
