@@ -16,6 +16,7 @@ tests:
       - {series: 'flare_metadata_disk_short{instance="a"}', values: '0x180'}
       - {series: 'flare_encryption_keys_memory_only{instance="a"}', values: '0x180'}
       - {series: 'flare_metadata_files_lost{instance="a"}', values: '0x180'}
+      - {series: 'flare_required_files_problems{instance="a"}', values: '0x180'}
       - {series: 'flare_snapshot_failures{instance="a"}', values: '0x180'}
       # Healing, which gets on.
       - {series: 'flare_repair_queue{instance="a"}', values: '1000-5x180'}
@@ -48,6 +49,7 @@ tests:
       - {series: 'flare_metadata_disk_short{instance="a"}', values: '1x180'}
       - {series: 'flare_encryption_keys_memory_only{instance="a"}', values: '1x180'}
       - {series: 'flare_metadata_files_lost{instance="a"}', values: '1x180'}
+      - {series: 'flare_required_files_problems{instance="a"}', values: '1x180'}
       - {series: 'flare_snapshot_failures{instance="a"}', values: '1x180'}
       - {series: 'flare_repair_queue{instance="a"}', values: '1000x180'}
       - {series: 'flare_repair_alarm{instance="a", worker="heal"}', values: '1x180'}
@@ -76,6 +78,7 @@ tests:
           - {labels: '{alertname="FlareMetadataDiskShort"}', value: 1}
           - {labels: '{alertname="FlareKeyOnlyInMemory"}', value: 1}
           - {labels: '{alertname="FlareMetadataFilesLost"}', value: 1}
+          - {labels: '{alertname="FlareRequiredFiles"}', value: 1}
           - {labels: '{alertname="FlareSnapshotFails"}', value: 1}
           - {labels: '{alertname="FlareRepairStuck"}', value: 1}
           - {labels: '{alertname="FlareWorkerAlarm"}', value: 1}

@@ -69,6 +69,13 @@ groups:
         annotations:
           summary: "the metadata directory of {{ $labels.instance }} is incomplete and writes are refused: do not restart it"
           command: flare status
+      - alert: FlareRequiredFiles
+        expr: flare_required_files_problems > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "a file that {{ $labels.instance }} needs for its next start is missing, invalid or changed"
+          command: flare doctor
       - alert: FlareSnapshotFails
         expr: flare_snapshot_failures > 0
         for: 10m

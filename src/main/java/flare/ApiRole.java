@@ -97,6 +97,7 @@ final class ApiRole {
             String peer,
             int objectPort,
             ObjectPort objects,
+            Optional<RootAccount> root,
             Optional<Logins> logins,
             ApiProcess admin,
             Doctor doctor,
@@ -160,6 +161,7 @@ final class ApiRole {
         UserService users = new MetadataUserService(metadata, settings.object().commitTimeout());
         RequestTelemetry telemetry = telemetry();
         Optional<RootAccount> root = Secrets.root(settings.s3());
+        settings.s3().rootSecretKeyFile().ifPresent(Secrets::warnOfByteOrderMark);
         ObjectPort port = new ObjectPort(
                 new Services(objects, new MetadataBucketService(environment), objects.multipart(), users),
                 settings,
@@ -188,6 +190,7 @@ final class ApiRole {
                 metadata.status().peer(),
                 bound,
                 port,
+                root,
                 root.map(known -> new Logins(known, users, Clock.systemUTC())),
                 admin,
                 doctor,

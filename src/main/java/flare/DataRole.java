@@ -6,6 +6,7 @@ import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.store.FileChunkStore;
 import flare.data.store.LocalDataNode;
+import flare.data.store.StoreIdentity;
 import flare.data.wire.DataNodeClients;
 import flare.data.wire.DataNodeServer;
 import flare.http.server.HttpServer;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,7 @@ final class DataRole {
     private final List<HttpServer> ports = new CopyOnWriteArrayList<>();
     private final List<URI> urls = new ArrayList<>();
     private final List<Place> places = new ArrayList<>();
+    private final Map<Path, UUID> identities = new LinkedHashMap<>();
 
     private DataRole() {}
 
@@ -63,6 +66,7 @@ final class DataRole {
             opened.add(node);
             role.nodes.put(node.uuid(), node);
             role.disks.add(node);
+            role.identities.put(StoreIdentity.file(directory), node.uuid());
             role.places.add(new Place(
                     "data node " + node.uuid(),
                     directory,
@@ -148,6 +152,11 @@ final class DataRole {
 
     List<Place> places() {
         return List.copyOf(places);
+    }
+
+    /** Returns the identity file of each data node, with the node's id. */
+    Map<Path, UUID> identities() {
+        return Collections.unmodifiableMap(identities);
     }
 
     OwnDisks disks() {

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import flare.admin.AdminOperations;
 import flare.admin.LocalProcess;
 import flare.admin.doctor.Doctor;
+import flare.admin.doctor.RequiredFilesCheck;
 import flare.config.Settings;
 import flare.data.wire.DataNodeClients;
 import flare.data.wire.NodeCredentials;
@@ -34,12 +35,19 @@ final class Node implements AutoCloseable {
     private final Optional<URI> objectPort;
     private final URI adminPort;
     private final List<URI> dataPorts;
+    private final RequiredFilesCheck requiredFiles;
 
-    private Node(Closing closing, Optional<URI> objectPort, URI adminPort, List<URI> dataPorts) {
+    private Node(
+            Closing closing,
+            Optional<URI> objectPort,
+            URI adminPort,
+            List<URI> dataPorts,
+            RequiredFilesCheck requiredFiles) {
         this.closing = closing;
         this.objectPort = objectPort;
         this.adminPort = adminPort;
         this.dataPorts = dataPorts;
+        this.requiredFiles = requiredFiles;
     }
 
     /**
@@ -87,12 +95,15 @@ final class Node implements AutoCloseable {
         DataRole data = settings.node().isData()
                 ? DataRole.start(system, settings, secret.secret(), cluster, clients, tls, closing)
                 : DataRole.none();
+        RequiredFilesCheck files = RequiredFiles.start(system, metrics, closing);
+        RequiredFiles.add(files, settings, secret, data);
         if (!settings.node().isApi()) {
             AdminOperations operations = LocalProcess.ofChunks(data.disks()::obstacles);
-            Doctor doctor = Examination.ofProcess(system, settings, secret, tls, data, operations);
+            Doctor doctor = Examination.ofProcess(system, settings, secret, tls, data, operations)
+                    .with(files);
             URI adminPort = admin.open(operations, doctor, data.disks(), Optional.empty());
             closing.add("readiness", admin::stopping);
-            return new Node(closing, Optional.empty(), adminPort, data.urls());
+            return new Node(closing, Optional.empty(), adminPort, data.urls(), files);
         }
         ApiRole api = new ApiRole(system, settings, metrics, tls, closing);
         AtomicBoolean warming = new AtomicBoolean();
@@ -103,14 +114,15 @@ final class Node implements AutoCloseable {
                 data.disks(),
                 api.certificate());
         ApiRole.Started started = api.start(data, secret, cluster, clients, onFailure);
+        started.root().ifPresent(root -> RequiredFiles.addRootSecret(files, settings, root));
         warming.set(true);
         warmUp.accept(metrics);
-        admin.serve(started.admin(), started.doctor());
+        admin.serve(started.admin(), started.doctor().with(files));
         admin.serveConsole(started, cluster::get, secret.secret(), closing);
         closing.add("readiness", admin::stopping);
         started.awaitReady();
         started.warn();
-        return new Node(closing, Optional.of(objectUrl(settings, started.objectPort())), adminPort, data.urls());
+        return new Node(closing, Optional.of(objectUrl(settings, started.objectPort())), adminPort, data.urls(), files);
     }
 
     /**
@@ -148,6 +160,10 @@ final class Node implements AutoCloseable {
 
     URI adminPort() {
         return adminPort;
+    }
+
+    RequiredFilesCheck requiredFiles() {
+        return requiredFiles;
     }
 
     List<URI> dataPorts() {

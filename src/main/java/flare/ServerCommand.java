@@ -61,6 +61,7 @@ final class ServerCommand implements Callable<Integer> {
             try {
                 Node node = Node.start(
                         settings, closing, ServerCommand::halt, metrics -> WarmUp.begin(settings, metrics, closing));
+                RequiredFiles.addSettingsFile(node.requiredFiles(), settings);
                 Banner.print(out, settings, node, Duration.ofNanos(System.nanoTime() - begin));
             } catch (RuntimeException | Error e) {
                 if (isCalledOff(stop)) {

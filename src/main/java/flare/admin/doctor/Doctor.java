@@ -26,6 +26,13 @@ public final class Doctor {
         this.limit = limit;
     }
 
+    /** Returns a doctor that also runs this check. */
+    public Doctor with(Check another) {
+        List<Check> all = new ArrayList<>(checks);
+        all.add(another);
+        return new Doctor(all, limit);
+    }
+
     /** Never fails. */
     public synchronized CompletionStage<DoctorReport> examine() {
         CompletableFuture<DoctorReport> begun = underWay;

@@ -6,8 +6,11 @@ import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
 import flare.data.disk.LatchedDisk;
+import flare.model.IoReason;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
@@ -76,6 +79,24 @@ public record StoreIdentity(UUID node, Optional<UUID> cluster, long incarnation,
         return parse(new String(bytes.array(), 0, bytes.position(), US_ASCII))
                 .orElseThrow(() -> new DataNodeException(
                         Kind.REFUSED, layout.identity() + " is damaged: whose data this is can't be told"));
+    }
+
+    /** Returns the identity file of a data directory. */
+    public static Path file(Path directory) {
+        return new StoreLayout(directory).identity();
+    }
+
+    /** Throws a refusal if the file is missing, unreadable, damaged or another node's. */
+    public static void verify(Path file, UUID node) {
+        Optional<StoreIdentity> found;
+        try (InputStream input = Files.newInputStream(file)) {
+            found = parse(new String(input.readNBytes(MAX_BYTES), US_ASCII));
+        } catch (IOException e) {
+            throw new DataNodeException(Kind.REFUSED, "it cannot be read: " + IoReason.of(e), e);
+        }
+        if (found.filter(identity -> identity.node().equals(node)).isEmpty()) {
+            throw new DataNodeException(Kind.REFUSED, "it is damaged, or is not the identity of data node " + node);
+        }
     }
 
     public String encode() {

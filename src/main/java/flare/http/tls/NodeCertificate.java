@@ -62,14 +62,19 @@ public final class NodeCertificate implements PortTls {
 
     /** Empty where the settings name none. Throws {@link CertificateRefusedException}. */
     public static Optional<NodeCertificate> of(NodeTlsSettings settings, Clock clock) {
-        return settings.isOn()
-                ? Optional.of(new NodeCertificate(
-                        new NodeKeys.Files(
-                                settings.ca().orElseThrow(),
-                                settings.certificate().orElseThrow(),
-                                settings.key().orElseThrow()),
-                        clock))
-                : Optional.empty();
+        return settings.isOn() ? Optional.of(new NodeCertificate(files(settings), clock)) : Optional.empty();
+    }
+
+    /** Loads the files without using them. Throws {@link CertificateRefusedException} if a start would refuse them. */
+    public static void check(NodeTlsSettings settings, Clock clock) {
+        NodeKeys.load(files(settings), clock.instant());
+    }
+
+    private static NodeKeys.Files files(NodeTlsSettings settings) {
+        return new NodeKeys.Files(
+                settings.ca().orElseThrow(),
+                settings.certificate().orElseThrow(),
+                settings.key().orElseThrow());
     }
 
     @Override

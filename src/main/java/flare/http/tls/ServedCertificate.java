@@ -69,6 +69,12 @@ public final class ServedCertificate implements PortTls {
                 .map(chain -> new ServedCertificate(chain, settings.key().orElseThrow(), clock));
     }
 
+    /** Loads the files without using them. Throws {@link CertificateRefusedException} if a start would refuse them. */
+    public static void check(TlsSettings settings) {
+        ServerCertificate.load(
+                settings.certificate().orElseThrow(), settings.key().orElseThrow());
+    }
+
     @Override
     public SSLEngine engine() {
         return current.engine();

@@ -1,0 +1,104 @@
+package flare.admin.doctor;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Checks that the next start could still use the files that this process read when it started. Logs each problem when it appears
+ * and when it ends. The metadata directory and the encryption key file have their own checks, which also suspend writes.
+ */
+public final class RequiredFilesCheck implements Check {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RequiredFilesCheck.class);
+    private static final String NAME = "next start";
+
+    /** Reads a file as a start does. */
+    @FunctionalInterface
+    public interface Probe {
+
+        /**
+         * Returns a change that a start would accept but that may be harmful, or empty. Throws, with the cause as the message, if a
+         * start would fail.
+         */
+        Optional<String> read();
+    }
+
+    private record RequiredFile(Path path, Probe probe, String remedy) {}
+
+    private final Executor blocking;
+    private final List<RequiredFile> files = new CopyOnWriteArrayList<>();
+    private List<Finding> problems = List.of();
+
+    public RequiredFilesCheck(Executor blocking) {
+        this.blocking = blocking;
+    }
+
+    /** Adds a file that the start has just read. Ignores a pipe, which can only be read once. */
+    public void add(Path path, Probe probe, String remedy) {
+        if (Files.isRegularFile(path) || Files.notExists(path)) {
+            files.add(new RequiredFile(path, probe, remedy));
+        }
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public CompletionStage<List<Finding>> look() {
+        return CompletableFuture.supplyAsync(this::check, blocking);
+    }
+
+    /** Reads all files. Blocks. */
+    public List<Finding> check() {
+        List<Finding> findings = files.stream().map(RequiredFilesCheck::check).toList();
+        report(findings.stream()
+                .filter(finding -> finding.severity() != Severity.OK)
+                .toList());
+        return findings;
+    }
+
+    /** Returns the number of files with a problem at the last check. */
+    public synchronized int problems() {
+        return problems.size();
+    }
+
+    private static Finding check(RequiredFile file) {
+        String subject = file.path().toString();
+        try {
+            return file.probe()
+                    .read()
+                    .map(change ->
+                            Finding.warn(NAME, subject, change, "if the change is not intended, " + file.remedy()))
+                    .orElseGet(() -> Finding.ok(NAME, subject, "readable and valid"));
+        } catch (RuntimeException e) {
+            return Finding.fail(
+                    NAME, subject, "the next start could not use this file: " + e.getMessage(), file.remedy());
+        }
+    }
+
+    private synchronized void report(List<Finding> now) {
+        for (Finding problem : now) {
+            if (!problems.contains(problem)) {
+                LOG.atLevel(problem.severity() == Severity.FAIL ? Level.ERROR : Level.WARN)
+                        .log("{}: {} (remedy: {})", problem.subject(), problem.value(), problem.wayOut());
+            }
+        }
+        for (Finding earlier : problems) {
+            if (now.stream().noneMatch(problem -> problem.subject().equals(earlier.subject()))) {
+                LOG.info("{} is ready for the next start again", earlier.subject());
+            }
+        }
+        problems = now;
+    }
+}
