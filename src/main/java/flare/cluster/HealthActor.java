@@ -2,6 +2,7 @@ package flare.cluster;
 
 import flare.cluster.NodeView.Health;
 import flare.config.HealthSettings;
+import flare.model.Durations;
 import flare.model.FlareException;
 import flare.model.NodeInfo;
 import java.time.Duration;
@@ -134,7 +135,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
     private Behavior<Command> timedOut(TimedOut timedOut) {
         if (waiting && timedOut.round() == round) {
             endRound();
-            failed("gave no answer at " + node.url() + " within " + settings.timeout());
+            failed("gave no answer at " + node.url() + " within " + Durations.format(settings.timeout()));
         }
         return this;
     }

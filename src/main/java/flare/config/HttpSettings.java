@@ -2,6 +2,7 @@ package flare.config;
 
 import flare.model.AddressBlock;
 import flare.model.ByteSize;
+import flare.model.Durations;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -44,11 +45,13 @@ public record HttpSettings(
         Allowed.positive("long-answer-after", longAnswerAfter);
         if (stallTimeout.compareTo(idleTimeout) >= 0) {
             throw new NotAllowedException(
-                    "stall-timeout", stallTimeout, "less than idle-timeout = " + idleTimeout + " is");
+                    "stall-timeout", stallTimeout, "less than idle-timeout = " + Durations.format(idleTimeout) + " is");
         }
         if (longAnswerAfter.compareTo(idleTimeout) >= 0) {
             throw new NotAllowedException(
-                    "long-answer-after", longAnswerAfter, "less than idle-timeout = " + idleTimeout + " is");
+                    "long-answer-after",
+                    longAnswerAfter,
+                    "less than idle-timeout = " + Durations.format(idleTimeout) + " is");
         }
         trustedProxies = List.copyOf(trustedProxies);
     }

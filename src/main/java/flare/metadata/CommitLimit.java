@@ -1,5 +1,6 @@
 package flare.metadata;
 
+import flare.model.Durations;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.time.Duration;
@@ -57,7 +58,8 @@ public final class CommitLimit {
                     if (cause instanceof TimeoutException) {
                         throw new FlareException(
                                 Fault.UNAVAILABLE,
-                                "no word from the metadata log within " + limit + ": the outcome is unknown",
+                                "no word from the metadata log within " + Durations.format(limit)
+                                        + ": the outcome is unknown",
                                 failure);
                     }
                     throw cause instanceof FlareException known

@@ -111,7 +111,7 @@ class NodeMapActorTest {
             time.timePasses(SETTINGS.timeout());
         }
         awaitHealth(ONE, Health.UNHEALTHY);
-        assertThat(map.find(ONE.id()).orElseThrow().reason()).contains("within PT4S");
+        assertThat(map.find(ONE.id()).orElseThrow().reason()).contains("within 4 s");
         candidates();
         late.complete(good(ONE, Probe.Disk.OK));
         placement.expectNoMessage();

@@ -1,5 +1,6 @@
 package flare.data.wire;
 
+import flare.model.Durations;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -175,7 +176,8 @@ final class NodeConnection {
                 of.deadline = system.scheduler()
                         .scheduleOnce(
                                 of.answerWithin,
-                                () -> cut(new TimeoutException("no answer within " + of.answerWithin)),
+                                () -> cut(
+                                        new TimeoutException("no answer within " + Durations.format(of.answerWithin))),
                                 system.dispatcher());
             }
         }

@@ -1,5 +1,6 @@
 package flare.data.wire;
 
+import flare.model.Durations;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.stream.Attributes;
@@ -129,7 +130,8 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
         @Override
         public void onTimer(Object key) {
             if (wanted && System.nanoTime() - wantedSinceNanos > stall.toNanos()) {
-                failStage(new TimeoutException("no byte came for " + stall + ", after " + passed + " bytes"));
+                failStage(new TimeoutException(
+                        "no byte came for " + Durations.format(stall) + ", after " + passed + " bytes"));
             }
         }
 

@@ -180,8 +180,11 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     }
 
     private void changeNow(RaftChange change) {
-        LOG.info("changing the members of the metadata log: {}", change);
         if (change instanceof Add add) {
+            LOG.info(
+                    "Adding the metadata peers {}{}",
+                    add.peers(),
+                    add.replaced().map(old -> ", replacing " + old).orElse(""));
             GroupView view = lookAtLeader();
             MembershipPlan plan = MembershipPlan.of(add, view.views());
             apply(plan, view);
@@ -189,10 +192,12 @@ public final class GroupAdmin implements RaftPeers, Closeable {
                 changeLeader();
             }
         } else if (change instanceof Remove remove) {
+            LOG.info("Removing the metadata peers {}", remove.peers());
             GroupView view = lookAtLeader();
             MembershipPlan plan = MembershipPlan.of(remove, view.views());
             apply(plan, view);
         } else if (change instanceof Transfer transfer) {
+            LOG.info("Transferring the metadata leadership to {}", transfer.to().orElse("another voter"));
             transfer(lookAtLeader(), transfer);
         }
     }

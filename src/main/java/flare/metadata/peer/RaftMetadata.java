@@ -24,6 +24,7 @@ import flare.metadata.raft.RatisNode;
 import flare.metadata.rows.Store;
 import flare.metadata.state.RocksState;
 import flare.model.ChunkId;
+import flare.model.Durations;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.rocksdb.RocksLibrary;
@@ -339,7 +340,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     private BackupSource exported() {
         try {
             BackupSource backup = walks.export(clock.instant());
-            LOG.info("the metadata is exported: {}", backup.header());
+            LOG.info("Exported the metadata up to entry {}", backup.header().index());
             return backup;
         } catch (IOException | UncheckedIOException e) {
             throw new FlareException(Fault.INTERNAL, "the metadata can't be exported: " + e.getMessage(), e);
@@ -408,7 +409,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         try {
             closed.get(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            LOG.warn("the session was not closed within {}; it will expire", CLOSE_LIMIT);
+            LOG.warn("the session was not closed within {}; it will expire", Durations.format(CLOSE_LIMIT));
         } catch (ExecutionException e) {
             LOG.warn("the session was not closed; it will expire", e);
         } catch (InterruptedException e) {

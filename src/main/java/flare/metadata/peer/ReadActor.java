@@ -2,6 +2,7 @@ package flare.metadata.peer;
 
 import flare.metadata.Unavailable;
 import flare.metadata.raft.CommandLog;
+import flare.model.Durations;
 import flare.model.FlareException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,7 +137,9 @@ final class ReadActor extends AbstractBehavior<ReadActor.Message> {
         waiting.removeAll(late);
         refuse(
                 late,
-                Unavailable.because("the leader of the metadata log did not confirm a read within " + timeout, cause));
+                Unavailable.because(
+                        "the leader of the metadata log did not confirm a read within " + Durations.format(timeout),
+                        cause));
     }
 
     private void refuse(List<Waiting> reads, FlareException refusal) {

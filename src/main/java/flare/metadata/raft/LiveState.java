@@ -52,7 +52,10 @@ public final class LiveState implements AutoCloseable {
         removeAllBut(generation);
         Handle handle = generation == 0 && snapshot != null ? null : openGeneration(Math.max(generation, 1));
         if (handle != null && snapshot != null && behind(handle.state.applied(), snapshot)) {
-            LOG.warn("the state at {} is behind the snapshot at {}: restoring that", handle.state.applied(), snapshot);
+            LOG.warn(
+                    "the state at {} is behind the snapshot at {}: restoring that",
+                    handle.state.applied(),
+                    snapshot.position());
             handle.retire();
             handle = null;
         }

@@ -1,5 +1,6 @@
 package flare.metadata.raft;
 
+import flare.model.Durations;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.concurrent.Executors;
@@ -66,7 +67,7 @@ final class LogDiskWatch implements Closeable {
                 LOG.error(
                         "the disk of the metadata log took nothing for {}: entry {} is still not on it. Another peer is"
                                 + " to lead",
-                        LIMIT,
+                        Durations.format(LIMIT),
                         flushed + 1);
                 giveUpLead.run();
             }

@@ -10,6 +10,7 @@ import flare.metadata.files.Snapshots;
 import flare.metadata.raft.CommandLog.Committed;
 import flare.metadata.rows.DamagedStateException;
 import flare.metadata.state.ReplicatedState.Position;
+import flare.model.Durations;
 import flare.telemetry.CrashPoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -199,7 +200,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                         + " is in {}",
                 position.index(),
                 pace.failuresInARow(),
-                pause,
+                Durations.format(pause),
                 failure);
         return failure;
     }
@@ -226,7 +227,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         try {
             snapshots.reload();
             Snapshots.Snapshot installed = Objects.requireNonNull(snapshots.latest(), "no snapshot was installed");
-            LOG.info("installing snapshot {}", installed);
+            LOG.info("installing snapshot at {}", installed.position());
             if (installed.position().index() > appliedIndex) {
                 live.replaceBy(installed);
             }

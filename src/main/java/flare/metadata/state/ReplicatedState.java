@@ -27,7 +27,7 @@ public interface ReplicatedState extends AutoCloseable {
      * position in one atomic batch. Deterministic; never throws on user data; an {@link IOException} means the disk or the
      * store failed and the process must stop. Called by one thread at a time.
      *
-     * @param time when the leader took the entry; apply uses max(stamp, last applied stamp)
+     * @param time when the leader took the entry; apply uses max(stamp, last applied stamp) unless a command resets it
      * @return one outcome a command, in order
      */
     List<Outcome> apply(Position position, LogTime time, List<Envelope> commands) throws IOException;
@@ -56,5 +56,11 @@ public interface ReplicatedState extends AutoCloseable {
     void close();
 
     /** A place in the log. */
-    record Position(long term, long index) {}
+    record Position(long term, long index) {
+
+        @Override
+        public String toString() {
+            return "entry " + index + " of term " + term;
+        }
+    }
 }

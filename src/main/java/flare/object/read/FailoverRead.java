@@ -1,6 +1,7 @@
 package flare.object.read;
 
 import flare.data.DataNodeException;
+import flare.model.Durations;
 import flare.model.NodeId;
 import flare.object.base.ObjectEnvironment;
 import flare.object.read.CopyReader.OpenCopy;
@@ -255,7 +256,8 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
             } else if (nanos.getAsLong() - waitingSinceNanos >= stallLimit.toNanos()) {
                 waitedFor.cancel();
                 goOnElsewhere(new DataNodeException(
-                        DataNodeException.Kind.UNREACHABLE, "no byte for " + stallLimit + " at byte " + offset));
+                        DataNodeException.Kind.UNREACHABLE,
+                        "no byte for " + Durations.format(stallLimit) + " at byte " + offset));
             }
         }
 

@@ -1,6 +1,7 @@
 package flare.object.read;
 
 import flare.config.SessionSettings;
+import flare.model.Durations;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.object.base.ObjectMetrics;
@@ -101,7 +102,7 @@ final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
         @Override
         public void onTimer(Object key) {
             if (key.equals(AGE)) {
-                cut(AGE, "the read has gone on for longer than " + settings.maxReadAge());
+                cut(AGE, "the read has gone on for longer than " + Durations.format(settings.maxReadAge()));
                 return;
             }
             // Bytes that are still to come from data nodes are no fault of the client's.

@@ -4,6 +4,7 @@ import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
+import flare.model.Durations;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.repair.copies.CopyJudge;
@@ -239,8 +240,8 @@ final class ScrubWorker implements RepairWorker {
         }
         damaged.clear();
         return pace.isOverdue(now, nowMillis)
-                ? Optional.of(
-                        "not all copies were checked within " + pace.period() + (paused ? ": scrubbing is paused" : ""))
+                ? Optional.of("not all copies were checked within " + Durations.format(pace.period())
+                        + (paused ? ": scrubbing is paused" : ""))
                 : Optional.empty();
     }
 

@@ -93,7 +93,7 @@ final class Pulls {
                             order.chunk.id(),
                             source,
                             order.target,
-                            failure == null ? receipt : failure.toString());
+                            failure == null ? "its length or checksum differs from the record" : failure.toString());
                     return pull(order, left.subList(1, left.size()), failedToo, nodes);
                 })
                 .thenCompose(Function.identity());

@@ -3,6 +3,7 @@ package flare.repair.nodes;
 import flare.config.RepairSettings;
 import flare.metadata.Command;
 import flare.metadata.Query;
+import flare.model.Durations;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
@@ -169,7 +170,7 @@ public final class NodeWatch implements RepairWorker {
     private void mark(NodeId node, Duration silentFor) {
         String refused = "node " + node + " does not answer and is not marked LOST: ";
         if (leaves(new Command.MarkLost(node, OptionalLong.of(term)), refused)) {
-            LOG.warn("Node {} is LOST: it has not answered for {}", node, silentFor);
+            LOG.warn("Node {} is LOST: it has not answered for {}", node, Durations.format(silentFor));
             silentNanos.remove(node);
         }
     }
@@ -194,7 +195,7 @@ public final class NodeWatch implements RepairWorker {
         Command<Command.Done> order = new Command.DrainNode(node, term);
         boolean drained = leaves(order, refused);
         if (drained) {
-            LOG.warn("Node {} is DRAINING: its disk has been failed for {}", node, failedFor);
+            LOG.warn("Node {} is DRAINING: its disk has been failed for {}", node, Durations.format(failedFor));
         }
         return drained;
     }

@@ -3,6 +3,7 @@ package flare.repair.work;
 import flare.metadata.Command;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.model.Durations;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
@@ -71,7 +72,7 @@ public final class Ask {
             }
             throw new FlareException(Fault.INTERNAL, "a call failed: " + e.getCause(), e);
         } catch (TimeoutException e) {
-            throw new FlareException(Fault.UNAVAILABLE, "no answer within " + within, e);
+            throw new FlareException(Fault.UNAVAILABLE, "no answer within " + Durations.format(within), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new FlareException(Fault.UNAVAILABLE, "interrupted while waiting for an answer", e);

@@ -1,6 +1,7 @@
 package flare.s3.wire;
 
 import flare.config.HttpSettings;
+import flare.model.Durations;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.time.Duration;
@@ -120,7 +121,7 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
                 return;
             }
             Duration check = limits.stallTimeout().dividedBy(CHECKS_PER_STALL);
-            Duration patience = crowded.getAsBoolean() ? check : limits.stallTimeout();
+            Duration timeout = crowded.getAsBoolean() ? check : limits.stallTimeout();
             long now = System.nanoTime();
             boolean isLate = now - checkedAt > check.toNanos() * 5 / 4;
             checkedAt = now;
@@ -135,12 +136,13 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
             if (hasBeenPulled(in)) {
                 waitedNanos += now - askedAt;
                 askedAt = now;
-                if (now - silentSince >= patience.toNanos()) {
-                    giveUp(new FlareException(Fault.REQUEST_TIMEOUT, "no byte of the body came for " + patience));
+                if (now - silentSince >= timeout.toNanos()) {
+                    giveUp(new FlareException(
+                            Fault.REQUEST_TIMEOUT, "no byte of the body came for " + Durations.format(timeout)));
                     return;
                 }
             }
-            if (waitedNanos < patience.toNanos()) {
+            if (waitedNanos < timeout.toNanos()) {
                 return;
             }
             double rate = windowBytes / (waitedNanos / 1e9);

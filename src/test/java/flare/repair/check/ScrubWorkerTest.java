@@ -355,7 +355,7 @@ class ScrubWorkerTest {
         world.nowNanos += PERIOD.plusSeconds(1).toNanos();
         go();
         assertThat(scrub.tally().alarm().orElseThrow())
-                .isEqualTo("not all copies were checked within PT168H: scrubbing is paused");
+                .isEqualTo("not all copies were checked within 7 d: scrubbing is paused");
         order(WorkerOrder.RESUME);
         untilIdle();
         assertThat(scrub.tally().alarm()).isEmpty();
