@@ -46,7 +46,7 @@ public final class RaftCheck implements Check {
             List<Finding> findings = new ArrayList<>();
             findings.add(leader(metadata.status()));
             peers.forEach(peer -> findings.add(peer(peer, metadata.status().peer())));
-            findings.add(votes(metadata.status()));
+            findings.add(votes(metadata.status(), peers));
             if (foundsAlone && peers.stream().filter(RaftPeerView::voter).count() > 1) {
                 findings.add(namedAlone(metadata.status()));
             }
@@ -131,7 +131,10 @@ public final class RaftCheck implements Check {
                         + " start");
     }
 
-    private Finding votes(RaftStatus status) {
+    private Finding votes(RaftStatus status, List<RaftPeerView> peers) {
+        if (!renamesDurable && peers.size() == 1) {
+            return Finding.ok(NAME, "votes of " + status.peer(), "the only peer, so no second leader is possible");
+        }
         return renamesDurable
                 ? Finding.ok(NAME, "votes of " + status.peer(), "kept through a power loss")
                 : Finding.warn(

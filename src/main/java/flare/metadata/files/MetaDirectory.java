@@ -15,8 +15,6 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The directory of one peer's metadata, held by one process: who it belongs to ({@code identity}), Ratis' own directory
@@ -28,7 +26,6 @@ public final class MetaDirectory implements AutoCloseable {
     /** The peer and group a directory belongs to for good. */
     public record Identity(String peer, UUID group) {}
 
-    private static final Logger LOG = LoggerFactory.getLogger(MetaDirectory.class);
     /** A founder's own name is not allowed for one that joins, and founders may all be gone. */
     public static final String JOINING =
             "with flare.raft.join = true, a new flare.raft.peer, and flare.raft.peers that are there";
@@ -38,7 +35,7 @@ public final class MetaDirectory implements AutoCloseable {
 
     private final Path root;
     private final LockFile lock;
-    private boolean renamesDurable;
+    private volatile DirectorySync.Outcome renames = DirectorySync.Outcome.NO_PROGRAM;
 
     private MetaDirectory(Path root, LockFile lock) {
         this.root = root;
@@ -121,7 +118,7 @@ public final class MetaDirectory implements AutoCloseable {
 
     /** Whether its directories could be made to keep renames through a power loss. */
     public boolean renamesDurable() {
-        return renamesDurable;
+        return renames == DirectorySync.Outcome.SET;
     }
 
     public Path root() {
@@ -331,15 +328,19 @@ public final class MetaDirectory implements AutoCloseable {
                 outcome = outcome.and(attribute.set(group)).and(attribute.set(group.resolve("current")));
             }
         }
-        renamesDurable = outcome == DirectorySync.Outcome.SET;
-        if (!renamesDurable) {
-            LOG.warn(
-                    "{} has no D attribute: after a power loss this peer may forget a vote, and two leaders be elected in"
-                            + " one term. {}.",
-                    raft(),
-                    outcome == DirectorySync.Outcome.NO_PROGRAM
-                            ? "There is no chattr to set it with: install it (package e2fsprogs), and start again"
-                            : "The file system refuses it: use ext4, or mount with dirsync or wsync");
+        renames = outcome;
+    }
+
+    /** Returns the warning for a peer with other voters, if a power loss could undo its vote. */
+    public Optional<String> voteWarning() {
+        if (renamesDurable()) {
+            return Optional.empty();
         }
+        return Optional.of(
+                raft() + " has no D attribute: after a power loss this peer may forget a vote, and two leaders"
+                        + " may be elected in one term. "
+                        + (renames == DirectorySync.Outcome.NO_PROGRAM
+                                ? "Install chattr (package e2fsprogs) and restart."
+                                : "The file system refuses the attribute: use ext4, or mount with dirsync or wsync."));
     }
 }

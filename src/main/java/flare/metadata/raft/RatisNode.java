@@ -151,6 +151,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .build());
         watch.start();
         diskWatch.start();
+        // A lone voter can only vote for itself. The doctor warns when it gets other voters.
+        if (!division.isAlone()) {
+            directory.voteWarning().ifPresent(LOG::warn);
+        }
         boolean asSet = members.joins()
                 || division.conf().getAllPeers().stream()
                         .allMatch(peer -> members.all().stream()

@@ -221,6 +221,15 @@ class ClusterChecksTest {
     }
 
     @Test
+    void doesNotWarnALonePeerAboutTwoLeaders() throws Exception {
+        peer("a", "leader", true, 0);
+        assertThat(look(new RaftCheck(metadata, false, true)))
+                .filteredOn(finding -> finding.subject().startsWith("votes of"))
+                .extracting(Finding::severity)
+                .containsExactly(Severity.OK);
+    }
+
+    @Test
     void warnsWhereAnEmptiedPeerWouldFoundAgain() throws Exception {
         peer("a", "leader", true, 0);
         metadata.copies = 1;
