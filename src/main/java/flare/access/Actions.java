@@ -3,8 +3,7 @@ package flare.access;
 import java.util.Set;
 
 /**
- * What can be asked for. All of S3's that concern buckets and objects, done by Flare or not yet, so that a policy written
- * for S3 can be put; a word beside these is a mistake, and would mean nothing.
+ * The actions that policies can allow and deny: S3's actions on buckets and objects, including some that Flare does not implement yet.
  */
 final class Actions {
 
@@ -134,7 +133,48 @@ final class Actions {
             "s3:ReplicateTags",
             "s3:RestoreObject");
 
+    /** Actions that S3 or MinIO accept in bucket policies and that Flare never asks for, in lower case. */
+    private static final Set<String> UNSUPPORTED = Set.of(
+            "s3:forcedeletebucket",
+            "s3:headbucket",
+            "s3:listenbucketnotification",
+            "s3:listennotification",
+            "s3:listtagsforresource",
+            "s3:tagresource",
+            "s3:untagresource");
+
+    /** Services that policies for S3 commonly name, too. Any other prefix may be a misspelled {@code s3}. */
+    private static final Set<String> OTHER_SERVICES = Set.of(
+            "account",
+            "admin",
+            "ec2",
+            "iam",
+            "kms",
+            "organizations",
+            "s3-object-lambda",
+            "s3-outposts",
+            "s3express",
+            "s3tables",
+            "sts");
+
+    private static final java.util.regex.Pattern WELL_FORMED =
+            java.util.regex.Pattern.compile("[A-Za-z0-9-]+:[A-Za-z0-9*?_-]+");
+
     private Actions() {}
+
+    /** Returns true for the form {@code service:Action}. */
+    static boolean isWellFormed(String action) {
+        return WELL_FORMED.matcher(action).matches();
+    }
+
+    static boolean isOfOtherService(String action) {
+        return isWellFormed(action)
+                && OTHER_SERVICES.contains(Pattern.lowerCase(action.substring(0, action.indexOf(':'))));
+    }
+
+    static boolean isUnsupported(String action) {
+        return UNSUPPORTED.contains(Pattern.lowerCase(action));
+    }
 
     /** Whether the pattern, in lower case, is written for {@link Judgement#ADMINISTER}: one for everything else is not. */
     static boolean isAdministering(Pattern pattern) {

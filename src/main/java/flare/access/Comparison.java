@@ -15,6 +15,8 @@ enum Comparison {
     STRING_EQUALS,
     STRING_EQUALS_IGNORE_CASE,
     STRING_LIKE,
+    /** ArnEquals and ArnLike, which both accept wildcards. */
+    ARN_LIKE,
     NUMERIC_EQUALS,
     NUMERIC_LESS,
     NUMERIC_LESS_OR_EQUAL,
@@ -29,6 +31,8 @@ enum Comparison {
     IP_ADDRESS,
     NULL;
 
+    static final int ARN_COLONS = 5;
+
     /** Of as many digits as a request has room for: one too long to be compared would get by every Deny. */
     private static final java.util.regex.Pattern NUMBER = java.util.regex.Pattern.compile("[+-]?[0-9]++(\\.[0-9]++)?");
 
@@ -41,17 +45,23 @@ enum Comparison {
     }
 
     boolean isOfText() {
-        return this == STRING_EQUALS || this == STRING_EQUALS_IGNORE_CASE || this == STRING_LIKE;
+        return this == STRING_EQUALS || this == STRING_EQUALS_IGNORE_CASE || this == STRING_LIKE || this == ARN_LIKE;
     }
 
     /** Throws {@link MalformedPolicyException} for a value that this can't compare with. */
     Expected expected(String value, boolean withVariables) {
-        Wildcards wildcards = this == STRING_LIKE ? Wildcards.YES : Wildcards.NO;
+        Wildcards wildcards = this == STRING_LIKE || this == ARN_LIKE ? Wildcards.YES : Wildcards.NO;
         Pattern pattern =
                 isOfText() && withVariables ? Pattern.withVariables(value, wildcards) : Pattern.of(value, wildcards);
         Optional<AddressBlock> block = Optional.empty();
         switch (this) {
             case STRING_EQUALS, STRING_EQUALS_IGNORE_CASE, STRING_LIKE -> {}
+            // With all of its colons spelled out, no wildcard can match across the parts of an ARN.
+            case ARN_LIKE ->
+                require(
+                        value.equals("*") || pattern.countLiteral(':') >= ARN_COLONS,
+                        value,
+                        "ARN such as " + CallerFacts.USER_ARN_PREFIX + "anna");
             case NUMERIC_EQUALS, NUMERIC_LESS, NUMERIC_LESS_OR_EQUAL, NUMERIC_GREATER, NUMERIC_GREATER_OR_EQUAL ->
                 require(number(value).isPresent(), value, "number");
             case DATE_EQUALS, DATE_LESS, DATE_LESS_OR_EQUAL, DATE_GREATER, DATE_GREATER_OR_EQUAL ->
@@ -73,7 +83,7 @@ enum Comparison {
 
     boolean holds(Expected expected, String actual, Facts facts) {
         return switch (this) {
-            case STRING_EQUALS, STRING_LIKE -> expected.pattern().matches(actual, facts);
+            case STRING_EQUALS, STRING_LIKE, ARN_LIKE -> expected.pattern().matches(actual, facts);
             case STRING_EQUALS_IGNORE_CASE ->
                 expected.pattern().text(facts).filter(actual::equalsIgnoreCase).isPresent();
             case NUMERIC_EQUALS, NUMERIC_LESS, NUMERIC_LESS_OR_EQUAL, NUMERIC_GREATER, NUMERIC_GREATER_OR_EQUAL ->

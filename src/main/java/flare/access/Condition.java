@@ -1,8 +1,10 @@
 package flare.access;
 
+import flare.access.Pattern.Wildcards;
 import flare.model.AddressBlock;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * One line of a Condition: an operator, a key, and values of which one must hold; of a negated operator none may.
@@ -25,7 +27,9 @@ record Condition(
     /** Whatever else may look like an address was written by the requester. */
     private static final String ADDRESS = "aws:sourceip";
 
-    private static final Set<String> KEYS_OF_WHO = Set.of("aws:userid", "aws:username", "aws:principalaccount");
+    private static final String PRINCIPAL_ARN = "aws:principalarn";
+    private static final Set<String> KEYS_OF_WHO =
+            Set.of("aws:userid", "aws:username", "aws:principalaccount", PRINCIPAL_ARN);
 
     /** Of a key with several values. */
     enum Quantifier {
@@ -72,10 +76,28 @@ record Condition(
                 || values.stream().allMatch(expected -> expected.pattern().isResolved(facts));
     }
 
-    /** For the key, or for what it is compared with. */
-    boolean asksForTags() {
-        return key.isOfExistingObject()
-                || values.stream().anyMatch(expected -> expected.pattern().namesExistingTag());
+    /** Returns true if the condition's key, or a variable in its values, is such a key. */
+    boolean uses(Predicate<ConditionKey> keys) {
+        return keys.test(key)
+                || values.stream().anyMatch(expected -> expected.pattern().uses(keys));
+    }
+
+    /** Rejects an {@code aws:PrincipalArn} that no user can have. A condition that was meant to exclude that user would exclude nobody. */
+    void requireMatchablePrincipals() {
+        if (!key.text().equals(PRINCIPAL_ARN) || !comparison.isOfText()) {
+            return;
+        }
+        for (Comparison.Expected expected : values) {
+            // A wildcard for the account could also stand for the "user/" that follows, so the last part is checked by
+            // itself.
+            String[] parts = expected.text().split(":", Comparison.ARN_COLONS + 1);
+            boolean namesUser = parts.length <= Comparison.ARN_COLONS
+                    || Pattern.of(parts[Comparison.ARN_COLONS], Wildcards.YES).canBegin("user/");
+            if (!namesUser || !expected.pattern().canBegin(CallerFacts.USER_ARN_PREFIX)) {
+                throw new MalformedPolicyException("aws:PrincipalArn '" + expected.text()
+                        + "' matches no user of Flare: write " + CallerFacts.USER_ARN_PREFIX + "NAME");
+            }
+        }
     }
 
     private boolean isOneOf(String actual, Facts facts) {

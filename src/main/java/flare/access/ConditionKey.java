@@ -23,6 +23,10 @@ record ConditionKey(String text) {
             "s3:authtype",
             "s3:signatureage",
             "s3:signatureversion",
+            "s3:tlsversion",
+            "s3:if-match",
+            "s3:if-none-match",
+            "s3:objectcreationoperation",
             "s3:resourceaccount",
             "s3:requestobjecttagkeys",
             "s3:object-lock-mode",
@@ -54,6 +58,9 @@ record ConditionKey(String text) {
             "aws:userid",
             "aws:principaltype",
             "aws:principalaccount",
+            "aws:principalarn",
+            "aws:principalisawsservice",
+            "aws:viaawsservice",
             "aws:resourceaccount");
 
     static Optional<ConditionKey> known(String name) {
@@ -69,6 +76,13 @@ record ConditionKey(String text) {
     /** Whether it speaks of an object that is there already. */
     boolean isOfExistingObject() {
         return text.startsWith(EXISTING_TAG);
+    }
+
+    /** Returns true if the key may describe a setting that an object is written with, such as its encryption, ACL, lock or tags. */
+    boolean isOfWriteSetting() {
+        return text.startsWith("s3:x-amz-")
+                || text.startsWith("s3:object-lock-")
+                || text.startsWith("s3:requestobjecttag");
     }
 
     /** Returns true if the key's value is a {@link GrantList}. */

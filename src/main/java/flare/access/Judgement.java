@@ -4,6 +4,7 @@ import flare.access.Grantee.Group;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The one place where it is decided. Root may. Else a Deny that applies, of a user's policies or of the bucket's, decides;
@@ -58,6 +59,16 @@ public final class Judgement {
     /** Returns true if a Deny statement in one of the caller's own policies applies. */
     public static boolean isDeniedByUserPolicy(Question question) {
         return ofPolicies(question) == Effect.DENY;
+    }
+
+    /** Returns true if a Deny statement in the bucket's policy applies. */
+    public static boolean isDeniedByBucketPolicy(Question question, BucketAccess bucket) {
+        return ofPolicy(question, bucket) == Effect.DENY;
+    }
+
+    /** Returns true if a policy may depend on the settings that an object is written with. */
+    public static boolean dependsOnWriteSettings(Caller caller, BucketAccess bucket) {
+        return anyPolicy(caller, bucket, policy -> policy.uses(ConditionKey::isOfWriteSetting));
     }
 
     /** Returns true if one of the caller's own policies allows the action on some resource, under some condition. */
@@ -121,10 +132,13 @@ public final class Judgement {
     private static boolean asksForTags(Question question, BucketAccess bucket) {
         boolean isOfObject =
                 question.resource().startsWith(Question.object(bucket.name().value(), ""));
-        return isOfObject
-                && (bucket.policy().filter(Policy::asksForTags).isPresent()
-                        || (question.caller() instanceof Caller.User user
-                                && user.policies().stream().anyMatch(Policy::asksForTags)));
+        return isOfObject && anyPolicy(question.caller(), bucket, Policy::asksForTags);
+    }
+
+    private static boolean anyPolicy(Caller caller, BucketAccess bucket, Predicate<Policy> test) {
+        return bucket.policy().filter(test).isPresent()
+                || (caller instanceof Caller.User user
+                        && user.policies().stream().anyMatch(test));
     }
 
     private static Effect ofPolicies(Question question) {

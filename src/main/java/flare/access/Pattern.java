@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -124,10 +125,28 @@ final class Pattern {
         return parts.size() == 1 || resolved(facts).isPresent();
     }
 
-    boolean namesExistingTag() {
+    /** Returns true if a variable names such a key. */
+    boolean uses(Predicate<ConditionKey> keys) {
+        return parts.stream().anyMatch(part -> part instanceof Part.Variable variable && keys.test(variable.key()));
+    }
+
+    /** Returns true if every matching text contains the character. */
+    boolean alwaysContains(char c) {
+        return countLiteral(c) > 0;
+    }
+
+    /** Returns true if some matching text contains the character. */
+    boolean canContain(char c) {
+        return alwaysContains(c) || !isFixed();
+    }
+
+    /** Counts the occurrences of a character outside of variables. */
+    long countLiteral(char c) {
         return parts.stream()
-                .anyMatch(part ->
-                        part instanceof Part.Variable variable && variable.key().isOfExistingObject());
+                .flatMapToInt(
+                        part -> part instanceof Part.Fixed known ? IntStream.of(known.tokens()) : IntStream.empty())
+                .filter(token -> token == c)
+                .count();
     }
 
     /** Whether it can match one text only, whatever the request. */

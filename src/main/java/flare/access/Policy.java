@@ -1,15 +1,17 @@
 package flare.access;
 
+import flare.access.PolicyParser.Input;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
- * A policy in the language of IAM, understood whole: what is not understood is refused when it is put, so that no sentence of
- * one that is kept means nothing.
+ * A parsed IAM policy. Anything that could restrict access and is not understood is rejected when the policy is stored.
  *
  * @see <a href="https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_grammar.html">Grammar</a>
  */
@@ -18,39 +20,31 @@ public final class Policy {
     public static final int MAX_BYTES = 20 * 1024;
 
     private final List<Statement> statements;
+    private final List<String> warnings;
 
-    Policy(List<Statement> statements) {
+    Policy(List<Statement> statements, List<String> warnings) {
         this.statements = List.copyOf(statements);
+        this.warnings = List.copyOf(warnings);
     }
 
-    /** A user's policy. Throws {@link FlareException} with MALFORMED_ACCESS_POLICY. */
+    /** Parses a stored user policy. Throws {@link FlareException} with MALFORMED_ACCESS_POLICY. */
     public static Policy ofUser(byte[] json) {
-        return parsed(json, PolicyParser.ofUser());
+        return parsed(json, new PolicyParser(Optional.empty(), Input.STORED));
     }
 
-    /** A bucket's policy. Throws {@link FlareException} with MALFORMED_ACCESS_POLICY. */
+    /** Parses a stored bucket policy. Throws {@link FlareException} with MALFORMED_ACCESS_POLICY. */
     public static Policy ofBucket(byte[] json, BucketName bucket) {
-        return parsed(json, PolicyParser.ofBucket(bucket));
+        return parsed(json, new PolicyParser(Optional.of(bucket), Input.STORED));
     }
 
-    /**
-     * A bucket's policy that is put now. As S3 refuses it, each action must apply to a resource of its statement: a Deny of
-     * {@code s3:DeleteObject} with the bucket's ARN alone denies nothing. Stored policies are not held to it, for one that can't
-     * be read shuts everybody out. Throws {@link FlareException} with MALFORMED_ACCESS_POLICY.
-     */
+    /** Like {@link #ofUser}, with the stricter checks for a policy that is about to be stored. */
+    public static Policy ofUserToPut(byte[] json) {
+        return parsed(json, new PolicyParser(Optional.empty(), Input.NEW));
+    }
+
+    /** Like {@link #ofBucket}, with the stricter checks for a policy that is about to be stored. */
     public static Policy ofBucketToPut(byte[] json, BucketName bucket) {
-        Policy policy = ofBucket(json, bucket);
-        for (Statement statement : policy.statements) {
-            statement.idleAction(bucket).ifPresent(action -> {
-                throw new FlareException(
-                        Fault.MALFORMED_ACCESS_POLICY,
-                        "Action does not apply to any resource(s) in statement: '" + action
-                                + "'. Actions on objects need "
-                                + Question.object(bucket.value(), "*") + ", those on the bucket "
-                                + Question.bucket(bucket.value()));
-            });
-        }
-        return policy;
+        return parsed(json, new PolicyParser(Optional.of(bucket), Input.NEW));
     }
 
     private static Policy parsed(byte[] json, PolicyParser parser) {
@@ -59,6 +53,11 @@ public final class Policy {
         } catch (MalformedPolicyException e) {
             throw new FlareException(Fault.MALFORMED_ACCESS_POLICY, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** Returns one message for each action or resource that the policy allows without effect. */
+    public List<String> warnings() {
+        return warnings;
     }
 
     Effect of(Question question) {
@@ -80,7 +79,12 @@ public final class Policy {
 
     /** Whether an answer may need the tags of the object. */
     boolean asksForTags() {
-        return statements.stream().anyMatch(Statement::asksForTags);
+        return uses(ConditionKey::isOfExistingObject);
+    }
+
+    /** Returns true if a condition or a variable names such a key. */
+    boolean uses(Predicate<ConditionKey> keys) {
+        return statements.stream().anyMatch(statement -> statement.uses(keys));
     }
 
     /**

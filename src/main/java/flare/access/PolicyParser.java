@@ -1,30 +1,28 @@
 package flare.access;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import flare.access.Pattern.Wildcards;
 import flare.access.Statement.Patterns;
 import flare.model.BucketName;
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads policies, and refuses what it does not understand by its name. Bounded in bytes and depth. */
+/**
+ * Parses one policy. Input that is not understood never widens a permission: it is dropped, with a warning, only where it could
+ * only have granted something (the Action or Resource of an Allow), and rejected by name everywhere else.
+ */
 final class PolicyParser {
 
-    private static final int MAX_NESTING = 8;
     private static final String RESOURCE_PREFIX = "arn:aws:s3:::";
     private static final String VERSION_WITH_VARIABLES = "2012-10-17";
     private static final String OLD_VERSION = "2008-10-17";
-    private static final Set<String> POLICY_FIELDS = Set.of("Version", "Id", "Statement");
+    /** MinIO and RustFS export the Id as ID. */
+    private static final Set<String> POLICY_FIELDS = Set.of("Version", "Id", "ID", "Statement");
+
     private static final Set<String> STATEMENT_FIELDS = Set.of(
             "Sid",
             "Effect",
@@ -36,82 +34,75 @@ final class PolicyParser {
             "NotResource",
             "Condition");
 
-    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(MAX_NESTING)
-                            .maxNumberLength(40)
-                            .build())
-                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    /** New input gets stricter checks than a stored policy, which locks everybody out if it fails to load. */
+    enum Input {
+        STORED,
+        NEW
+    }
 
     private final Optional<BucketName> bucket;
+    private final Input input;
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private boolean withVariables;
 
-    private PolicyParser(Optional<BucketName> bucket) {
+    /** @param bucket empty for a user's policy */
+    PolicyParser(Optional<BucketName> bucket, Input input) {
         this.bucket = bucket;
-    }
-
-    static PolicyParser ofUser() {
-        return new PolicyParser(Optional.empty());
-    }
-
-    /** All of its statements must be about this bucket, and about somebody. */
-    static PolicyParser ofBucket(BucketName bucket) {
-        return new PolicyParser(Optional.of(bucket));
+        this.input = input;
     }
 
     /** Throws {@link MalformedPolicyException}. */
     Policy parse(byte[] json) {
-        if (json.length > Policy.MAX_BYTES) {
+        JsonNode root = PolicyJson.read(json);
+        PolicyJson.requireKnown(root, POLICY_FIELDS, "a policy");
+        String version = PolicyJson.text(root, "Version").orElse(OLD_VERSION);
+        withVariables = version.equals(VERSION_WITH_VARIABLES);
+        if (!withVariables && !version.equals(OLD_VERSION)) {
             throw new MalformedPolicyException(
-                    "the policy has " + json.length + " bytes, at most " + Policy.MAX_BYTES + " are allowed");
+                    "Version is " + VERSION_WITH_VARIABLES + " or " + OLD_VERSION + ", not '" + version + "'");
         }
-        JsonNode root;
-        try {
-            root = JSON.readTree(json);
-        } catch (IOException e) {
-            throw new MalformedPolicyException("the policy is not JSON that a policy can be", e);
-        }
-        if (root == null || !root.isObject()) {
-            throw new MalformedPolicyException("a policy is a JSON object");
-        }
-        requireKnown(root, POLICY_FIELDS, "a policy");
-        boolean withVariables = switch (text(root, "Version").orElse(OLD_VERSION)) {
-            case VERSION_WITH_VARIABLES -> true;
-            case OLD_VERSION -> false;
-            default ->
-                throw new MalformedPolicyException("Version is " + VERSION_WITH_VARIABLES + " or " + OLD_VERSION
-                        + ", not '" + text(root, "Version").orElse("") + "'");
-        };
-        text(root, "Id");
+        PolicyJson.text(root, "Id");
+        PolicyJson.text(root, "ID");
         JsonNode statements = root.path("Statement");
         if (!statements.isObject() && (!statements.isArray() || statements.isEmpty())) {
             throw new MalformedPolicyException("Statement is a statement, or a list of one or more");
         }
         List<Statement> parsed = new ArrayList<>();
+        int number = 0;
         for (JsonNode statement : statements.isArray() ? statements : List.of(statements)) {
-            parsed.add(statement(statement, withVariables));
+            number++;
+            try {
+                statement(statement).ifPresent(parsed::add);
+            } catch (MalformedPolicyException e) {
+                throw new MalformedPolicyException("statement " + number + ": " + e.getMessage(), e);
+            }
         }
-        return new Policy(parsed);
+        return new Policy(parsed, List.copyOf(warnings));
     }
 
-    private Statement statement(JsonNode node, boolean withVariables) {
+    /** Returns empty for an Allow that is only about other services. Its resources and conditions are theirs, and are not read. */
+    private Optional<Statement> statement(JsonNode node) {
         if (!node.isObject()) {
             throw new MalformedPolicyException("a statement is a JSON object");
         }
-        requireKnown(node, STATEMENT_FIELDS, "a statement");
-        text(node, "Sid");
-        boolean allows = switch (text(node, "Effect").orElse("")) {
+        PolicyJson.requireKnown(node, STATEMENT_FIELDS, "a statement");
+        PolicyJson.text(node, "Sid");
+        boolean allows = switch (PolicyJson.text(node, "Effect").orElse("")) {
             case "Allow" -> true;
             case "Deny" -> false;
             default -> throw new MalformedPolicyException("Effect is Allow or Deny, not " + node.path("Effect"));
         };
-        return new Statement(
-                allows,
-                principals(node, allows),
-                actions(node),
-                resources(node, withVariables),
-                conditions(node, withVariables));
+        Optional<Principals> principals = principals(node, allows);
+        Patterns actions = actions(node, allows);
+        if (actions.matchNothing()) {
+            return Optional.empty();
+        }
+        Statement statement =
+                new Statement(allows, principals, actions, resources(node, allows), conditions(node, allows));
+        if (input == Input.NEW) {
+            statement.idleAction(bucket).ifPresent(action -> reportIdleAction(action, allows));
+        }
+        return Optional.of(statement);
     }
 
     private Optional<Principals> principals(JsonNode statement, boolean allows) {
@@ -133,38 +124,60 @@ final class PolicyParser {
         return Optional.of(PrincipalParser.parse(statement.get(negated ? "NotPrincipal" : "Principal"), negated));
     }
 
-    private Patterns actions(JsonNode statement) {
-        List<Pattern> patterns = new ArrayList<>();
+    private Patterns actions(JsonNode statement, boolean allows) {
         String field = either(statement, "Action", "NotAction");
-        for (String action : texts(statement.get(field), field)) {
-            Pattern pattern = Pattern.of(bounded(action), Wildcards.YES).lowerCase();
+        boolean negated = field.equals("NotAction");
+        List<Pattern> patterns = new ArrayList<>();
+        List<String> rejected = new ArrayList<>();
+        for (String action : PolicyJson.texts(statement.get(field), field)) {
+            Pattern pattern = Pattern.of(action, Wildcards.YES).lowerCase();
             boolean isOfS3 = action.equals("*") || Pattern.lowerCase(action).startsWith(Actions.SERVICE);
-            boolean isOfServer = bucket.isEmpty() && Actions.isAdministering(pattern);
-            if (!isOfServer && (!isOfS3 || !Actions.isOneOf(pattern))) {
-                throw new MalformedPolicyException(field + " '" + action + "' is no action of S3");
+            if ((isOfS3 && Actions.isOneOf(pattern)) || (bucket.isEmpty() && Actions.isAdministering(pattern))) {
+                patterns.add(pattern);
+            } else if (negated ? !Actions.isOfOtherService(action) : !(allows && mayBeIgnored(action))) {
+                rejected.add("'" + action + "'");
+            } else if (!negated) {
+                warnings.add("Flare has no action '" + action + "', so allowing it grants nothing");
             }
-            patterns.add(pattern);
         }
-        return new Patterns(patterns, field.equals("NotAction"));
+        if (!rejected.isEmpty()) {
+            throw new MalformedPolicyException("Flare does not know the " + field + " " + String.join(", ", rejected)
+                    + (allows ? "" : " in a Deny") + ": correct the spelling or remove it");
+        }
+        return new Patterns(patterns, negated);
     }
 
-    private Patterns resources(JsonNode statement, boolean withVariables) {
-        List<Pattern> patterns = new ArrayList<>();
+    /** PutBucketPolicy cannot return a warning, so it rejects misspelled actions and those of other services, as S3 does. */
+    private boolean mayBeIgnored(String action) {
+        return bucket.isEmpty() ? Actions.isWellFormed(action) : Actions.isUnsupported(action);
+    }
+
+    private Patterns resources(JsonNode statement, boolean allows) {
         String field = either(statement, "Resource", "NotResource");
-        for (String resource : texts(statement.get(field), field)) {
-            Pattern pattern = withVariables
-                    ? Pattern.withVariables(bounded(resource), Wildcards.YES)
-                    : Pattern.of(bounded(resource), Wildcards.YES);
-            if (!resource.equals("*") && !resource.startsWith(RESOURCE_PREFIX)) {
+        boolean negated = field.equals("NotResource");
+        List<Pattern> patterns = new ArrayList<>();
+        for (String resource : PolicyJson.texts(statement.get(field), field)) {
+            if (resource.equals("*") || resource.startsWith(RESOURCE_PREFIX)) {
+                patterns.add(resource(field, resource));
+            } else if (allows && !negated && bucket.isEmpty() && resource.startsWith("arn:")) {
+                warnings.add("the resource '" + resource + "' does not begin with " + RESOURCE_PREFIX
+                        + ", so allowing it grants nothing");
+            } else {
                 throw new MalformedPolicyException(
                         field + " '" + resource + "' does not begin with " + RESOURCE_PREFIX);
             }
-            if (bucket.isPresent() && !isAbout(bucket.get(), pattern)) {
-                throw new MalformedPolicyException(field + " '" + resource + "' is not in the bucket " + bucket.get());
-            }
-            patterns.add(pattern);
         }
-        return new Patterns(patterns, field.equals("NotResource"));
+        return new Patterns(patterns, negated);
+    }
+
+    private Pattern resource(String field, String resource) {
+        requireVersionForVariables(resource);
+        Pattern pattern =
+                withVariables ? Pattern.withVariables(resource, Wildcards.YES) : Pattern.of(resource, Wildcards.YES);
+        if (bucket.isPresent() && !isAbout(bucket.get(), pattern)) {
+            throw new MalformedPolicyException(field + " '" + resource + "' is not in the bucket " + bucket.get());
+        }
+        return pattern;
     }
 
     private static boolean isAbout(BucketName bucket, Pattern resource) {
@@ -172,93 +185,75 @@ final class PolicyParser {
         return resource.canBegin(itself + "/") || resource.matches(itself, Facts.NONE);
     }
 
-    private static List<Condition> conditions(JsonNode statement, boolean withVariables) {
+    private List<Condition> conditions(JsonNode statement, boolean allows) {
         List<Condition> conditions = new ArrayList<>();
         if (!statement.has("Condition")) {
             return conditions;
         }
-        for (Map.Entry<String, JsonNode> entry : object(statement.get("Condition"), "Condition")) {
+        for (Map.Entry<String, JsonNode> entry : PolicyJson.object(statement.get("Condition"), "Condition")) {
             ConditionOperator operator = ConditionOperator.parse(entry.getKey())
                     .orElseThrow(() -> new MalformedPolicyException(
                             "the condition operator '" + entry.getKey() + "' is not known"));
-            for (Map.Entry<String, JsonNode> line : object(entry.getValue(), entry.getKey())) {
-                ConditionKey key = ConditionKey.known(line.getKey())
-                        .orElseThrow(() ->
-                                new MalformedPolicyException("the condition key '" + line.getKey() + "' is not known"));
-                conditions.add(new Condition(
-                        operator.comparison(),
-                        operator.negated(),
-                        operator.quantifier(),
-                        operator.ifExists(),
-                        key,
-                        texts(line.getValue(), line.getKey()).stream()
-                                .map(PolicyParser::bounded)
-                                .map(value -> key.isGrantList()
-                                                && operator.comparison().isOfText()
-                                        ? GrantList.normalize(value)
-                                        : value)
-                                .map(value -> operator.comparison().expected(value, withVariables))
-                                .toList()));
+            Set<Map.Entry<String, JsonNode>> keys = PolicyJson.object(entry.getValue(), entry.getKey());
+            if (keys.isEmpty() && input == Input.NEW) {
+                throw new MalformedPolicyException("the condition operator " + entry.getKey()
+                        + " has no key, so it would always be true: add a key or remove the operator");
+            }
+            for (Map.Entry<String, JsonNode> key : keys) {
+                Condition condition = condition(operator, key.getKey(), key.getValue());
+                if (allows == condition.negated()) {
+                    condition.requireMatchablePrincipals();
+                }
+                conditions.add(condition);
             }
         }
         return conditions;
     }
 
-    private static Set<Map.Entry<String, JsonNode>> object(JsonNode node, String name) {
-        if (!node.isObject()) {
-            throw new MalformedPolicyException(name + " is a JSON object");
+    private Condition condition(ConditionOperator operator, String name, JsonNode values) {
+        ConditionKey key = ConditionKey.known(name)
+                .orElseThrow(() -> new MalformedPolicyException("the condition key '" + name + "' is not known"));
+        Comparison comparison = operator.comparison();
+        List<Comparison.Expected> expected = new ArrayList<>();
+        for (String value : PolicyJson.texts(values, name)) {
+            requireVersionForVariables(value);
+            boolean isGrantList = key.isGrantList() && comparison.isOfText();
+            expected.add(comparison.expected(isGrantList ? GrantList.normalize(value) : value, withVariables));
         }
-        return node.properties();
+        return new Condition(comparison, operator.negated(), operator.quantifier(), operator.ifExists(), key, expected);
     }
 
+    /** In the old version a variable is literal text, so a Deny with one would deny nothing. */
+    private void requireVersionForVariables(String text) {
+        if (input == Input.NEW && !withVariables && text.contains("${")) {
+            throw new MalformedPolicyException("the variable in '" + text + "' needs \"Version\": \""
+                    + VERSION_WITH_VARIABLES + "\": set it at the top of the policy");
+        }
+    }
+
+    /** S3 rejects such a bucket policy. IAM accepts such a user policy, and many published ones have a harmless Allow of this kind. */
+    private void reportIdleAction(Pattern action, boolean allows) {
+        String name = bucket.map(BucketName::value).orElse("BUCKET");
+        String message = "Action does not apply to any resource(s) in statement: '" + action
+                + "'. Actions on objects need " + Question.object(name, "*") + ", those on the bucket "
+                + Question.bucket(name);
+        if (!allows || bucket.isPresent()) {
+            throw new MalformedPolicyException(message);
+        }
+        warnings.add(message);
+    }
+
+    /** An empty list counts as absent, because RustFS exports both fields. */
     private static String either(JsonNode statement, String one, String other) {
-        if (statement.has(one) == statement.has(other)) {
-            throw new MalformedPolicyException("a statement has either " + one + " or " + other);
-        }
-        return statement.has(one) ? one : other;
-    }
-
-    private static void requireKnown(JsonNode object, Set<String> fields, String what) {
-        Set<String> unknown = new HashSet<>();
-        object.fieldNames().forEachRemaining(unknown::add);
-        unknown.removeAll(fields);
-        if (!unknown.isEmpty()) {
+        if (isPresent(statement, one) == isPresent(statement, other)) {
             throw new MalformedPolicyException(
-                    "the field '" + unknown.iterator().next() + "' of " + what + " is not known");
+                    "a statement has either " + one + " or " + other + ", with at least one value");
         }
+        return isPresent(statement, one) ? one : other;
     }
 
-    private static Optional<String> text(JsonNode object, String field) {
-        JsonNode node = object.get(field);
-        if (node == null) {
-            return Optional.empty();
-        }
-        if (!node.isTextual()) {
-            throw new MalformedPolicyException(field + " is text");
-        }
-        return Optional.of(node.textValue());
-    }
-
-    /** One, or a list of one or more; numbers and booleans as they are written. */
-    static List<String> texts(JsonNode node, String field) {
-        List<String> texts = new ArrayList<>();
-        for (JsonNode one : node.isArray() ? node : List.of(node)) {
-            if (!one.isValueNode() || one.isNull()) {
-                throw new MalformedPolicyException(field + " is text, or a list of texts");
-            }
-            texts.add(one.asText());
-        }
-        if (texts.isEmpty()) {
-            throw new MalformedPolicyException(field + " is empty");
-        }
-        return texts;
-    }
-
-    private static String bounded(String text) {
-        if (text.length() > Pattern.MAX_LENGTH) {
-            throw new MalformedPolicyException("a text of " + text.length() + " characters is longer than "
-                    + Pattern.MAX_LENGTH + ": '" + text.substring(0, 32) + "…'");
-        }
-        return text;
+    private static boolean isPresent(JsonNode statement, String field) {
+        JsonNode node = statement.get(field);
+        return node != null && !(node.isArray() && node.isEmpty());
     }
 }

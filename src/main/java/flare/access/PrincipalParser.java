@@ -34,7 +34,7 @@ final class PrincipalParser {
             if (!canonical && !entry.getKey().equals("AWS")) {
                 throw new MalformedPolicyException("the principal '" + entry.getKey() + "' is not known");
             }
-            for (String text : PolicyParser.texts(entry.getValue(), entry.getKey())) {
+            for (String text : PolicyJson.texts(entry.getValue(), entry.getKey())) {
                 if (!canonical && text.equals("*")) {
                     everybody = true;
                 } else {

@@ -3,6 +3,7 @@ package flare.access;
 import flare.model.BucketName;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * One sentence of a policy. Who, what and on what are each said or said of all but these.
@@ -32,8 +33,12 @@ record Statement(
             return negated;
         }
 
-        boolean nameExistingTags() {
-            return patterns.stream().anyMatch(Pattern::namesExistingTag);
+        boolean matchNothing() {
+            return patterns.isEmpty() && !negated;
+        }
+
+        boolean use(Predicate<ConditionKey> keys) {
+            return patterns.stream().anyMatch(pattern -> pattern.uses(keys));
         }
 
         boolean areResolved(Facts facts) {
@@ -73,21 +78,29 @@ record Statement(
                 && conditions.stream().allMatch(condition -> condition.isResolved(facts));
     }
 
-    /** The first of its actions that applies to none of its resources, whatever is asked: with it the statement says nothing. */
-    Optional<Pattern> idleAction(BucketName bucket) {
-        if (actions.negated() || resources.negated()) {
+    /**
+     * Returns the first action that can apply to none of the resources, such as {@code s3:DeleteObject} with only a bucket's ARN.
+     *
+     * @param bucket empty for a user's policy, whose resources may name any bucket
+     */
+    Optional<Pattern> idleAction(Optional<BucketName> bucket) {
+        if (actions.negated() || resources.negated() || resources.matchNothing()) {
             return Optional.empty();
         }
-        String itself = Question.bucket(bucket.value());
-        boolean namesBucket = resources.patterns().stream().anyMatch(resource -> resource.canBe(itself));
-        boolean namesObjects = resources.patterns().stream().anyMatch(resource -> resource.canBegin(itself + "/"));
+        Optional<String> arn = bucket.map(name -> Question.bucket(name.value()));
+        boolean namesBucket = resources.patterns().stream()
+                .anyMatch(resource -> arn.map(resource::canBe).orElse(!resource.alwaysContains('/')));
+        boolean namesObjects = resources.patterns().stream()
+                .anyMatch(resource ->
+                        arn.map(itself -> resource.canBegin(itself + "/")).orElse(resource.canContain('/')));
         return actions.patterns().stream()
+                .filter(action -> !Actions.isAdministering(action))
                 .filter(action -> !(namesBucket && Actions.isOfBuckets(action)))
                 .filter(action -> !(namesObjects && Actions.isOfObjects(action)))
                 .findFirst();
     }
 
-    boolean asksForTags() {
-        return resources.nameExistingTags() || conditions.stream().anyMatch(Condition::asksForTags);
+    boolean uses(Predicate<ConditionKey> keys) {
+        return resources.use(keys) || conditions.stream().anyMatch(condition -> condition.uses(keys));
     }
 }

@@ -95,8 +95,9 @@ public final class UserAdministration {
 
     /** @param json empty: the built-in policy of that name */
     public CompletionStage<UserStatus> setPolicy(UserName name, PolicyName policy, byte[] json) {
-        byte[] document = UserPolicies.checked(policy, json);
-        return changed(name, user -> users.setPolicy(user.id(), policy, Optional.of(document)));
+        UserPolicies.Checked checked = UserPolicies.checked(policy, json);
+        return changed(name, user -> users.setPolicy(user.id(), policy, Optional.of(checked.document())))
+                .thenApply(user -> user.withWarnings(checked.warnings()));
     }
 
     public CompletionStage<UserStatus> removePolicy(UserName name, PolicyName policy) {

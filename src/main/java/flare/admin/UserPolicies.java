@@ -7,6 +7,7 @@ import flare.model.FlareException;
 import flare.model.PolicyName;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /** What may be put as a user's policy. */
@@ -14,19 +15,21 @@ final class UserPolicies {
 
     private UserPolicies() {}
 
+    /** @param warnings one for each action or resource that the policy allows without effect */
+    record Checked(byte[] document, List<String> warnings) {}
+
     /**
-     * The document, found to be a policy. Throws {@link FlareException} with MALFORMED_ACCESS_POLICY.
+     * Validates a policy that is about to be stored. Throws {@link FlareException} with MALFORMED_ACCESS_POLICY.
      *
      * @param json empty: the built-in policy of that name
      */
-    static byte[] checked(PolicyName name, byte[] json) {
+    static Checked checked(PolicyName name, byte[] json) {
         byte[] document = json.length > 0 ? json : builtin(name).getBytes(StandardCharsets.UTF_8);
         try {
-            Policy.ofUser(document);
+            return new Checked(document, Policy.ofUserToPut(document).warnings());
         } catch (FlareException refusal) {
             throw new FlareException(refusal.fault(), "policy " + name + ": " + refusal.getMessage(), refusal);
         }
-        return document;
     }
 
     private static String builtin(PolicyName name) {

@@ -57,7 +57,11 @@ final class UserPolicyCommand implements Runnable {
                     @Nullable
                     String file) {
         Order document = file == null ? Order.NOTHING : new Order(read(file));
-        change(server, "PUT", name, policy, document, "put");
+        for (String warning :
+                change(server, "PUT", name, policy, document, "put").warnings()) {
+            spec.commandLine().getErr().println("flare: warning: policy " + policy + ": " + warning);
+        }
+        spec.commandLine().getErr().flush();
     }
 
     private byte[] read(String file) {
@@ -98,9 +102,9 @@ final class UserPolicyCommand implements Runnable {
         change(server, "DELETE", name, policy, Order.NOTHING, "removed");
     }
 
-    private static void change(
+    private static UserStatus change(
             AdminConnection server, String method, String name, String policy, Order document, String done) {
-        server.order(
+        return server.order(
                 method,
                 path(name, policy),
                 document,

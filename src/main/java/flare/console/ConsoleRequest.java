@@ -37,7 +37,8 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
                 http.getAttribute(AttributeKeys.remoteAddress)
                         .flatMap(RemoteAddress::getAddress)
                         .orElse(null),
-                http.getAttribute(HttpServer.SECURE).orElse(false));
+                http.getAttribute(HttpServer.SECURE).orElse(false),
+                http.getAttribute(HttpServer.TLS_VERSION).orElse(null));
         return new ConsoleRequest(
                 http, headers, target, target.rawPath().substring(PREFIX.length()), origins.of(peer, headers));
     }

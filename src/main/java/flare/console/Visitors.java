@@ -1,6 +1,7 @@
 package flare.console;
 
 import flare.access.Caller;
+import flare.access.CallerFacts;
 import flare.access.Facts;
 import flare.access.Judgement;
 import flare.access.ParsedPolicies;
@@ -11,7 +12,6 @@ import flare.model.Origin;
 import flare.model.UserInfo;
 import flare.s3.Login;
 import flare.s3.Logins;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,18 +84,7 @@ final class Visitors {
         }
         String id = user.id().value();
         String name = user.name().value();
-        Instant now = clock.instant();
-        Facts.Builder facts = Facts.builder()
-                .put("aws:SecureTransport", Boolean.toString(origin.secure()))
-                .put("aws:CurrentTime", now.toString())
-                .put("aws:EpochTime", Long.toString(now.getEpochSecond()))
-                .put("aws:username", name)
-                .put("aws:userid", id)
-                .put("aws:PrincipalAccount", id)
-                .put("aws:PrincipalType", "User");
-        if (origin.address() != null) {
-            facts.put("aws:SourceIp", origin.address().getHostAddress().replaceFirst("%.*", ""));
-        }
+        Facts.Builder facts = CallerFacts.of(Optional.of(user), origin, clock.instant());
         Question question = new Question(
                 new Caller.User(id, name, given), Judgement.ADMINISTER, Question.EVERYTHING, facts.build());
         return Judgement.of(question) == Judgement.Verdict.ALLOWED;

@@ -9,8 +9,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address null where a trusted proxy does not tell
  * @param secure whether the client's own connection was encrypted, to us or to a trusted proxy
+ * @param tlsVersion such as {@code 1.3}; null without TLS, and where a proxy terminated it
  */
-public record Origin(@Nullable InetAddress address, boolean secure) {
+public record Origin(
+        @Nullable InetAddress address,
+        boolean secure,
+        @Nullable String tlsVersion) {
+
+    public Origin(@Nullable InetAddress address, boolean secure) {
+        this(address, secure, null);
+    }
 
     /** The address alone, with RFC 7239's word for none. */
     @Override

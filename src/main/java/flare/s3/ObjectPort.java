@@ -190,7 +190,8 @@ public final class ObjectPort implements Function<HttpRequest, CompletionStage<H
                 request.getAttribute(AttributeKeys.remoteAddress)
                         .flatMap(RemoteAddress::getAddress)
                         .orElseThrow(() -> new IllegalStateException("the port does not tell who connected")),
-                request.getAttribute(HttpServer.SECURE).orElse(false));
+                request.getAttribute(HttpServer.SECURE).orElse(false),
+                request.getAttribute(HttpServer.TLS_VERSION).orElse(null));
     }
 
     private CompletionStage<HttpResponse> handled(Exchange exchange, Headers headers, Authenticator who) {

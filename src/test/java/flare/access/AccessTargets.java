@@ -56,8 +56,15 @@ public final class AccessTargets {
                         Policies.json(BuiltinPolicy.OWNER.json()),
                         Policies.json("{'Version': '2012-10-17', 'Statement': {'Effect': 'Allow', 'Action': '*', "
                                 + "'Resource': ['*', 'arn:aws:s3:::${aws:username}*'], 'Condition': " + CONDITIONS
-                                + "}}")),
-                input -> judged(Policy.ofUser(input), Caller.ANONYMOUS));
+                                + "}}"),
+                        Policies.json(
+                                "{'ID': '', 'Statement': [{'Effect': 'Allow', 'Action': 'admin:*'}, {'Effect': 'Allow',"
+                                        + " 'Action': [], 'NotAction': 'iam:*', 'Resource': ['arn:aws:kms:::a', 'arn:aws:s3:::b'],"
+                                        + " 'Condition': {'ArnNotLike': {'aws:PrincipalArn': 'arn:aws:iam::*:user/a'}}}]}")),
+                input -> {
+                    judged(Policy.ofUser(input), Caller.ANONYMOUS);
+                    Policy.ofUserToPut(input);
+                });
     }
 
     /** Whatever it says, it says something of each request. */

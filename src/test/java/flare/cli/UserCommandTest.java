@@ -133,6 +133,14 @@ class UserCommandTest {
     }
 
     @Test
+    void printsTheWarningsAboutAPolicy() {
+        answer = USER.replace("\"policies\"", "\"warnings\":[\"no effect\"],\"policies\"");
+
+        assertThat(run("user", "policy", "put", "anna", "p")).isZero();
+        assertThat(err.toString()).isEqualToIgnoringNewLines("flare: warning: policy p: no effect");
+    }
+
+    @Test
     void ordersByMethodAndPath() throws IOException {
         Path file = Files.writeString(directory.resolve("policy"), "{}");
         assertThat(run("user", "disable", "anna")).isZero();

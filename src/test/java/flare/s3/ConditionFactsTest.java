@@ -2,12 +2,19 @@ package flare.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.http.tls.TlsFiles;
+import flare.model.BucketId;
+import flare.model.BucketInfo.DocumentKind;
+import flare.s3.sign.OpenAuthenticator;
+import flare.s3.sign.OpenForms;
 import flare.sigv4.Payload;
 import flare.sigv4.WireRequest;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -16,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.zip.CRC32;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -164,6 +172,91 @@ class ConditionFactsTest {
         assertThat(write(users.carol, Carrier.HEADER, Map.of())).isEqualTo(200);
         assertThat(write(users.carol, Carrier.PRESIGNED_QUERY, Map.of("x-amz-content-sha256", hash)))
                 .isEqualTo(403);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void onlyAnAsteriskSatisfiesAWriteOncePolicy(Carrier carrier) throws IOException {
+        allowCarol("s3:PutObject", "'Null': {'s3:if-none-match': 'false'}");
+        users.root.ask("DELETE", bucket + "/written", "");
+
+        assertThat(write(users.carol, carrier, Map.of())).isEqualTo(403);
+        assertThat(write(users.carol, carrier, Map.of("if-none-match", "\"other\"")))
+                .isEqualTo(403);
+        assertThat(write(users.carol, carrier, Map.of("if-none-match", "*"))).isIn(200, 204);
+    }
+
+    @Test
+    void conditionsSeeTheCallersArn() throws IOException {
+        String key = bucket + "/arn";
+        assertThat(users.alice.put(key)).isEqualTo(200);
+        putPolicy("Allow", "'*'", "s3:GetObject", "'ArnLike': {'aws:PrincipalArn': 'arn:aws:iam::*:user/c*'}");
+        assertThat(List.of(users.carol.get(key), users.bob.get(key), users.nobody.get(key)))
+                .containsExactly(200, 403, 403);
+
+        String notAService = ", 'Bool': {'aws:PrincipalIsAWSService': false}";
+        deny("s3:GetObject", "'ArnNotEquals': {'aws:PrincipalArn': 'arn:aws:iam:::user/alice'}" + notAService);
+        assertThat(users.alice.get(key)).isEqualTo(200);
+        deny("s3:GetObject", "'ArnNotEquals': {'aws:PrincipalArn': 'arn:aws:iam::1:role/alice'}" + notAService);
+        assertThat(users.alice.get(key)).isEqualTo(403);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TLSv1.2, 403", "TLSv1.3, 200"})
+    void conditionsSeeTheTlsVersion(String protocol, int status) throws Exception {
+        String tls = "flare.http.tls { certificate = \"%s\", key = \"%s\" }"
+                .formatted(TlsFiles.path("ec.crt"), TlsFiles.path("ec.key"));
+        String policy = UsersPort.policy(
+                UsersPort.statement("/object", "Allow", "'*'", "s3:ListBucket", ""),
+                UsersPort.statement(
+                        "/object",
+                        "Deny",
+                        "'*'",
+                        "s3:*",
+                        ", 'Condition': {'NumericLessThan': {'s3:TlsVersion': 1.3}}"));
+        try (TestPort port = new TestPort(
+                        new ObjectPort.Access(new OpenAuthenticator(), new OpenForms(Clock.systemUTC()), false), tls);
+                SSLSocket socket = (SSLSocket) TlsFiles.trusting("ec.crt")
+                        .getSocketFactory()
+                        .createSocket(InetAddress.getLoopbackAddress(), port.port())) {
+            port.objects.buckets.setDocument(
+                    new BucketId(1), DocumentKind.POLICY, Optional.of(SignedClient.bytes(policy)));
+            socket.setSoTimeout(10_000);
+            socket.setEnabledProtocols(new String[] {protocol});
+            socket.getOutputStream().write(SignedClient.bytes("GET /object HTTP/1.1\r\nHost: localhost\r\n\r\n"));
+            assertThat(new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
+                    .isEqualTo("HTTP/1.1 " + status);
+        }
+    }
+
+    @Test
+    void theTagCountNeedsThePermissionToReadTags() throws IOException {
+        String key = bucket + "/counted";
+        String count = "x-amz-tagging-count";
+        String tagged = "'StringEquals': {'s3:ExistingObjectTag/a': 'b'}";
+        assertThat(users.alice.put(key, "x-amz-tagging", "a=b")).isEqualTo(200);
+        for (String method : List.of("GET", "HEAD")) {
+            allowCarol("s3:GetObject", tagged);
+            RawClient.Response response = users.carol.ask(method, key, "");
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.header(count)).isEmpty();
+            allowCarol("s3:GetObject*", tagged);
+            assertThat(users.carol.ask(method, key, "").header(count)).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void anErrorNamesThePolicyWhoseDenyApplies() throws IOException {
+        deny("s3:PutObject", "'Null': {'s3:x-amz-server-side-encryption': 'true'}");
+        assertThat(users.alice.ask("PUT", bucket + "/k", "x").body())
+                .contains(
+                        "user alice is not allowed to perform s3:PutObject, because of a Deny statement in the policy of bucket "
+                                + bucket.substring(1));
+        Who dave = users.user(
+                "dave", 'd', Optional.of(UsersPort.policy("{'Effect': 'Deny', 'Action': '*', 'Resource': '*'}")));
+        assertThat(dave.ask("GET", bucket, "").body()).contains("a Deny statement in one of the user");
+        assertThat(users.nobody.ask("GET", bucket, "").body())
+                .contains("anonymous requests are not allowed to perform s3:ListBucket<");
     }
 
     private void deny(String action, String condition) throws IOException {

@@ -70,6 +70,18 @@ class UnreadableAccessTest {
         isReadableAgain();
     }
 
+    /** An older process meets such a policy during a rolling upgrade. It must not skip the policy, which may contain a Deny. */
+    @Test
+    void aUserPolicyOfANewerVersionBlocksItsUser() throws IOException {
+        String everybodyReads = UsersPort.policy(bucket, "Allow", "'*'", "s3:GetObject", "");
+        assertThat(users.root.status("PUT", bucket + "?policy", everybodyReads)).isEqualTo(204);
+        String newer = UsersPort.policy(
+                "{'Effect': 'Deny', 'Action': '*', 'Resource': '*', 'Condition': {'Bool': {'aws:Future': true}}}");
+
+        assertThat(users.user("dave", 'd', Optional.of(newer)).get(key)).isEqualTo(500);
+        assertThat(users.carol.get(key)).isEqualTo(200);
+    }
+
     @Test
     void anAcl() throws IOException {
         spoil(DocumentKind.ACL, DocumentKind.POLICY);

@@ -1,5 +1,6 @@
 package flare.admin.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import flare.model.PolicyName;
 import flare.model.UserInfo;
 import java.util.List;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param created ISO 8601
  * @param policies their names
+ * @param warnings about a policy that was just stored; omitted from the JSON if there are none
  */
 public record UserStatus(
         String name,
@@ -19,11 +21,17 @@ public record UserStatus(
         boolean enabled,
         String created,
         List<Key> keys,
-        List<String> policies) {
+        List<String> policies,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {
 
     public UserStatus {
         keys = List.copyOf(keys);
         policies = List.copyOf(policies);
+        warnings = warnings == null ? List.of() : List.copyOf(warnings);
+    }
+
+    public UserStatus withWarnings(List<String> messages) {
+        return new UserStatus(name, id, displayName, email, enabled, created, keys, policies, messages);
     }
 
     /** @param created ISO 8601 */
@@ -41,6 +49,7 @@ public record UserStatus(
                         .map(key -> new Key(
                                 key.accessKey(), key.enabled(), key.created().toString()))
                         .toList(),
-                user.policies().keySet().stream().map(PolicyName::value).toList());
+                user.policies().keySet().stream().map(PolicyName::value).toList(),
+                List.of());
     }
 }

@@ -8,12 +8,14 @@ import flare.model.HeapRoom;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import javax.net.ssl.SSLEngine;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -60,6 +62,9 @@ public final class HttpServer {
 
     /** Of each request: whether it came over TLS. */
     public static final AttributeKey<Boolean> SECURE = AttributeKey.create("secure", Boolean.class);
+
+    /** The TLS version of a request that came over TLS, such as {@code 1.3}. */
+    public static final AttributeKey<String> TLS_VERSION = AttributeKey.create("tls-version", String.class);
 
     /** Longest request target: a key of 1,024 bytes takes three times that in percent-encoding, and a query follows. */
     private static final int MAX_TARGET_LENGTH = 8 * 1024;
@@ -258,17 +263,17 @@ public final class HttpServer {
             OpenConnections.Connection opened,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         Turns turns = new Turns();
-        AtomicBoolean secure = new AtomicBoolean(port.tls().isPresent());
+        AtomicReference<Optional<SSLEngine>> engine = new AtomicReference<>(Optional.empty());
         RemoteAddress client = RemoteAddress.create(connection.remoteAddress());
         Flow<HttpRequest, HttpResponse, NotUsed> answers = Flow.of(HttpRequest.class)
                 .mapAsync(
                         1,
                         request -> turns.next(request, () -> {
                             opened.asked();
-                            return handler.apply(LastChunk.required(request)
-                                            .addAttribute(AttributeKeys.remoteAddress, client)
-                                            .addAttribute(CLIENT_LEFT, opened::isWritten)
-                                            .addAttribute(SECURE, secure.get()))
+                            return handler.apply(
+                                            withTls(LastChunk.required(request), Objects.requireNonNull(engine.get()))
+                                                    .addAttribute(AttributeKeys.remoteAddress, client)
+                                                    .addAttribute(CLIENT_LEFT, opened::isWritten))
                                     .thenApply(response -> {
                                         opened.answers(request, response);
                                         return port.drain().hasBegun()
@@ -278,7 +283,7 @@ public final class HttpServer {
                         }));
         IdleTimeout idle = new IdleTimeout(port.limits().idleTimeout(), connection, turns::isSending);
         return port.http()
-                .atop(BidiFlow.fromGraph(idle).atop(layers(port, guard, connection, opened, secure)))
+                .atop(BidiFlow.fromGraph(idle).atop(layers(port, guard, connection, opened, engine)))
                 .join(connection.flow().watchTermination(Keep.right()), Keep.right())
                 .join(answers);
     }
@@ -288,7 +293,7 @@ public final class HttpServer {
             RequestGuard guard,
             OpenSocket connection,
             OpenConnections.Connection opened,
-            AtomicBoolean secure) {
+            AtomicReference<Optional<SSLEngine>> engine) {
         Flow<ByteString, ByteString, NotUsed> inbound = Flow.of(ByteString.class)
                 .via(port.cut().flow())
                 .initialTimeout(port.limits().silence());
@@ -298,14 +303,25 @@ public final class HttpServer {
                 opened.outbound().via(port.cut().flow());
         return port.tls().isPresent()
                 ? guarded(guard)
-                        .atop(BidiFlow.fromGraph(tls(port.tls().get(), port, connection.remoteAddress(), secure)))
+                        .atop(BidiFlow.fromGraph(tls(port.tls().get(), port, connection.remoteAddress(), engine)))
                         .atop(BidiFlow.fromFlows(outbound, inbound))
                 : BidiFlow.fromFlows(outbound, inbound.via(guard));
     }
 
-    private static TlsStage tls(PortTls tls, Port port, InetSocketAddress from, AtomicBoolean secure) {
-        Optional<Runnable> plain = tls.isOptional() ? Optional.of(() -> secure.set(false)) : Optional.empty();
-        return new TlsStage(tls.engine(), port.patience().head(), why -> tls.refused(from, why), plain);
+    /** @param inUse set to the connection's engine, and cleared if the client turns out to speak plain HTTP */
+    private static TlsStage tls(
+            PortTls tls, Port port, InetSocketAddress from, AtomicReference<Optional<SSLEngine>> inUse) {
+        SSLEngine engine = tls.engine();
+        inUse.set(Optional.of(engine));
+        Optional<Runnable> plain = tls.isOptional() ? Optional.of(() -> inUse.set(Optional.empty())) : Optional.empty();
+        return new TlsStage(engine, port.patience().head(), why -> tls.refused(from, why), plain);
+    }
+
+    private static HttpRequest withTls(HttpRequest request, Optional<SSLEngine> engine) {
+        return engine.map(tls -> request.addAttribute(
+                        TLS_VERSION, tls.getSession().getProtocol().replace("TLSv", "")))
+                .orElse(request)
+                .addAttribute(SECURE, engine.isPresent());
     }
 
     private static BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> guarded(RequestGuard guard) {

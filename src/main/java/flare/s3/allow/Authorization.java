@@ -74,7 +74,7 @@ public final class Authorization implements Authorizer {
         Facts facts = RequestFacts.of(who, what, head, account(who.owner().orElse("")), clock.instant());
         Question listing = new Question(caller, what.route().rule().action(), Question.EVERYTHING, facts);
         VisibleBuckets visible =
-                VisibleBuckets.of(listing, this::account).orElseThrow(() -> denied(who, listing.action()));
+                VisibleBuckets.of(listing, this::account).orElseThrow(() -> denied(who, listing, Optional.empty()));
         return CompletableFuture.completedFuture(Rights.ALL.withVisibleBuckets(visible));
     }
 
@@ -95,7 +95,7 @@ public final class Authorization implements Authorizer {
             Question question =
                     new Question(caller, action, Question.bucket(what.bucket().value()), facts);
             if (Judgement.of(question) != Verdict.ALLOWED) {
-                throw denied(who, action);
+                throw denied(who, question, Optional.empty());
             }
         };
         actions.forEach(ask);
@@ -126,18 +126,21 @@ public final class Authorization implements Authorizer {
         }
         return bucket(name, head, ExpectedOwner.OF_BUCKET)
                 .thenCompose(bucket -> source(caller, who, what, head).thenCompose(source -> {
-                    Facts facts = WriteFacts.tagged(facts(who, what, head, bucket), source.tags());
+                    Facts own = WriteFacts.tagged(facts(who, what, head, bucket), source.tags());
                     BucketAccess access = access(bucket, caller);
-                    BucketRights asked = new BucketRights(services.objects(), bucket, access, caller, who, facts);
-                    return asked.permit(what, head)
-                            .thenCompose(rights -> WrittenAcl.isWrittenBy(what) && (writesAcl || !free)
-                                    ? new WrittenAcl(grantees, asked)
-                                            .with(
-                                                    rights,
-                                                    (Operation.OfObject) what,
-                                                    head.headers(),
-                                                    !source.tags().isEmpty())
-                                    : CompletableFuture.completedFuture(rights))
+                    return new UploadFacts(services, rootId, bucket, access)
+                            .addTo(own, caller, what, head)
+                            .thenApply(
+                                    facts -> new BucketRights(services.objects(), bucket, access, caller, who, facts))
+                            .thenCompose(asked -> asked.permit(what, head)
+                                    .thenCompose(rights -> WrittenAcl.isWrittenBy(what) && (writesAcl || !free)
+                                            ? new WrittenAcl(grantees, asked)
+                                                    .with(
+                                                            rights,
+                                                            (Operation.OfObject) what,
+                                                            head.headers(),
+                                                            !source.tags().isEmpty())
+                                            : CompletableFuture.completedFuture(rights)))
                             .thenApply(source::in);
                 }));
     }
@@ -221,11 +224,25 @@ public final class Authorization implements Authorizer {
         return who instanceof Principal.Root ? Caller.ROOT : Caller.ANONYMOUS;
     }
 
-    public static FlareException denied(Principal who, String what) {
-        return new FlareException(
-                Fault.ACCESS_DENIED,
-                who instanceof Principal.User user
-                        ? "user " + user.info().name() + " has no right to " + what
-                        : "the request is not signed, and not everybody has the right to " + what);
+    public static FlareException denied(Principal who, String action) {
+        return new FlareException(Fault.ACCESS_DENIED, notAllowed(who, action));
+    }
+
+    /** Names the policy whose Deny applies. The object's tags are not considered, so the message does not reveal that it exists. */
+    static FlareException denied(Principal who, Question question, Optional<BucketAccess> bucket) {
+        String reason = "";
+        if (Judgement.isDeniedByUserPolicy(question)) {
+            reason = ", because of a Deny statement in one of the user's policies";
+        } else if (bucket.isPresent() && Judgement.isDeniedByBucketPolicy(question, bucket.get())) {
+            reason = ", because of a Deny statement in the policy of bucket "
+                    + bucket.get().name();
+        }
+        return new FlareException(Fault.ACCESS_DENIED, notAllowed(who, question.action()) + reason);
+    }
+
+    private static String notAllowed(Principal who, String action) {
+        String subject =
+                who instanceof Principal.User user ? "user " + user.info().name() + " is" : "anonymous requests are";
+        return "Access denied: " + subject + " not allowed to perform " + action;
     }
 }

@@ -136,7 +136,8 @@ final class BucketRights {
             return CompletableFuture.completedFuture(rights.with(true, Rights.Tagging.ANY, this::permitDelete));
         }
         String action = what.route().rule().action();
-        require(Judgement.of(question(action, Question.bucket(name()), facts), access), action);
+        Question question = question(action, Question.bucket(name()), facts);
+        require(Judgement.of(question, access), question);
         return CompletableFuture.completedFuture(rights);
     }
 
@@ -232,7 +233,7 @@ final class BucketRights {
                     return read -> require(question, Optional.of(read));
                 });
             }
-            require(verdict, question.action());
+            require(verdict, question);
             return CompletableFuture.completedFuture(Rights.ANY_VERSION);
         } catch (FlareException refusal) {
             return CompletableFuture.failedFuture(refusal);
@@ -256,8 +257,12 @@ final class BucketRights {
         });
     }
 
-    private boolean mayAlso(String action, String key) {
-        return Judgement.of(question(action, resource(key), facts), access) == Verdict.ALLOWED;
+    private boolean mayAlso(String action, String key, Optional<ObjectInfo> object) {
+        Question question = question(action, resource(key), facts);
+        Verdict verdict = Judgement.of(question, access);
+        return (verdict == Verdict.OBJECT_NEEDED && object.isPresent())
+                ? Judgement.of(question, access, object.map(ObjectAccess::of)) == Verdict.ALLOWED
+                : verdict == Verdict.ALLOWED;
     }
 
     boolean mayList(ObjectKey key) {
@@ -278,12 +283,12 @@ final class BucketRights {
     }
 
     private void require(Question question, Optional<ObjectInfo> object) {
-        require(Judgement.of(question, access, object.map(ObjectAccess::of)), question.action());
+        require(Judgement.of(question, access, object.map(ObjectAccess::of)), question);
     }
 
-    private void require(Verdict verdict, String action) {
+    private void require(Verdict verdict, Question question) {
         if (verdict != Verdict.ALLOWED) {
-            throw Authorization.denied(who, action);
+            throw Authorization.denied(who, question, Optional.of(access));
         }
     }
 }

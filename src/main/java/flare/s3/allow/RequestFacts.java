@@ -1,9 +1,10 @@
 package flare.s3.allow;
 
+import flare.access.CallerFacts;
 import flare.access.Facts;
 import flare.http.Headers;
 import flare.http.RawTarget;
-import flare.model.Origin;
+import flare.model.UserInfo;
 import flare.model.VersionId;
 import flare.s3.route.BucketRoute;
 import flare.s3.route.CopySource;
@@ -41,17 +42,13 @@ final class RequestFacts {
      * @param owner of the bucket, canonical id
      */
     static Facts of(Principal who, Operation what, S3Request head, String owner, Instant now) {
-        Facts.Builder facts = Facts.builder();
+        Optional<UserInfo> user = who instanceof Principal.User known ? Optional.of(known.info()) : Optional.empty();
+        Facts.Builder facts = CallerFacts.of(user, head.origin(), now);
         Headers headers = head.headers();
-        facts.put("aws:SourceIp", address(head.origin()));
-        facts.put("aws:SecureTransport", Boolean.toString(head.origin().secure()));
-        facts.put("aws:CurrentTime", now.toString());
-        facts.put("aws:EpochTime", Long.toString(now.getEpochSecond()));
         facts.put("aws:Referer", headers.first("referer"));
         facts.put("aws:UserAgent", headers.first("user-agent"));
         facts.put("s3:" + CUSTOMER_ALGORITHM, headers.first(CUSTOMER_ALGORITHM).map(String::strip));
         facts.put("s3:" + SignatureAuthenticator.PAYLOAD_HEADER, payload(head));
-        ofCaller(facts, who);
         ofSignature(facts, who, head, now);
         ofTarget(facts, what, head.target());
         WriteFacts.add(facts, what, headers, now);
@@ -61,14 +58,6 @@ final class RequestFacts {
         return facts.put("s3:ResourceAccount", owner)
                 .put("aws:ResourceAccount", owner)
                 .build();
-    }
-
-    private static Optional<String> address(Origin origin) {
-        return Optional.ofNullable(origin.address()).map(known -> {
-            String text = known.getHostAddress();
-            int zone = text.indexOf('%');
-            return zone < 0 ? text : text.substring(0, zone);
-        });
     }
 
     /** The body is verified against a query parameter only in a version 4 URL, and only under the parameter's exact name. */
@@ -82,15 +71,6 @@ final class RequestFacts {
                         .filter(parameter -> !(presigned && parameter.name().equals(PAYLOAD_PARAMETER)))
                         .noneMatch(unverified -> unverified.value().equals(value)))
                 .map(value -> value.chars().allMatch(HexFormat::isHexDigit) ? value.toLowerCase(Locale.ROOT) : value);
-    }
-
-    private static void ofCaller(Facts.Builder facts, Principal who) {
-        if (who instanceof Principal.User user) {
-            String id = user.info().id().value();
-            facts.put("aws:username", user.info().name().value());
-            facts.put("aws:userid", id).put("aws:PrincipalAccount", id);
-        }
-        facts.put("aws:PrincipalType", who instanceof Principal.Anonymous ? "Anonymous" : "User");
     }
 
     private static void ofSignature(Facts.Builder facts, Principal who, S3Request head, Instant now) {

@@ -74,9 +74,14 @@ public record Rights(
     /** Whether who asks has another right to an object of the bucket. */
     @FunctionalInterface
     public interface Others {
-        Others ANY = (action, key) -> true;
+        Others ANY = (action, key, object) -> true;
 
-        boolean allow(String action, String key);
+        /** @param object if empty, the result is false where it depends on the object's tags */
+        boolean allow(String action, String key, Optional<ObjectInfo> object);
+
+        default boolean allow(String action, String key) {
+            return allow(action, key, Optional.empty());
+        }
     }
 
     public static final Rights ALL = new Rights(

@@ -3,8 +3,10 @@ package flare.s3.allow;
 import flare.access.Acl;
 import flare.access.Facts;
 import flare.access.GrantList;
+import flare.http.Conditions;
 import flare.http.Headers;
 import flare.model.VersionLock;
+import flare.model.WriteCondition;
 import flare.s3.route.BucketRoute;
 import flare.s3.route.CopySource;
 import flare.s3.route.HeaderList;
@@ -30,10 +32,12 @@ final class WriteFacts {
     private static final String LEGAL_HOLD = "s3:object-lock-legal-hold";
     private static final Set<Route> SET_ACL =
             Set.of(ObjectRoute.PUT_ACL, BucketRoute.PUT_ACL, BucketRoute.CREATE_BUCKET);
+    private static final Set<Route> CREATE_OBJECT =
+            Set.of(ObjectRoute.PUT_OBJECT, ObjectRoute.COPY_OBJECT, ObjectRoute.COMPLETE_UPLOAD);
 
     private WriteFacts() {}
 
-    /** Adds every key except the tags. Throws {@link flare.model.FlareException} for an invalid ACL, lock or directive. */
+    /** Adds every key except the tags. Throws {@link flare.model.FlareException} for an invalid ACL, lock, directive or precondition. */
     static void add(Facts.Builder facts, Operation what, Headers headers, Instant now) {
         boolean writesObject = WrittenAcl.isWrittenBy(what);
         if (writesObject || SET_ACL.contains(what.route())) {
@@ -48,6 +52,12 @@ final class WriteFacts {
         }
         if (what.route() == BucketRoute.CREATE_BUCKET) {
             facts.put("s3:" + OWNERSHIP, headers.first(OWNERSHIP));
+        }
+        if (what.route().rule().action().equals("s3:PutObject")) {
+            facts.put("s3:ObjectCreationOperation", Boolean.toString(CREATE_OBJECT.contains(what.route())));
+        }
+        if (what.route().rule().headers().contains("if-match")) {
+            addPreconditions(facts, Conditions.of(headers).forWrite());
         }
     }
 
@@ -83,7 +93,7 @@ final class WriteFacts {
         }
     }
 
-    private static void addAcl(Facts.Builder facts, Acl acl, String rootId) {
+    static void addAcl(Facts.Builder facts, Acl acl, String rootId) {
         if (acl instanceof Acl.Granted granted) {
             AclHeaders.GRANTS.forEach((header, permission) -> facts.put(
                     "s3:" + header,
@@ -91,6 +101,19 @@ final class WriteFacts {
                             .filter(grantees -> !grantees.isEmpty())));
         } else {
             facts.put("s3:" + AclHeaders.CANNED, acl.text());
+        }
+    }
+
+    /**
+     * Policies require {@code s3:if-none-match} to forbid overwrites. Unlike S3, Flare also accepts an ETag in that header, which does not
+     * prevent an overwrite, so only {@code *} sets the key.
+     */
+    private static void addPreconditions(Facts.Builder facts, WriteCondition condition) {
+        if (condition.ifNoneMatch().contains("*")) {
+            facts.put("s3:if-none-match", "*");
+        }
+        if (!condition.ifMatch().isEmpty()) {
+            facts.put("s3:if-match", String.join(",", condition.ifMatch()));
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * What a form asks for, as the headers of a PutObject would say it: that alone decides whether it may, so it must be what the
- * form's file is stored with. What S3 has as {@code x-amz-*} headers stands in the form's fields; all else is as it was sent.
+ * form's file is stored with. The form's fields replace the {@code x-amz-*} headers and the preconditions; other headers stay as sent.
  */
 final class FormHead {
 
@@ -27,11 +27,11 @@ final class FormHead {
      * @param tags what the field {@code tagging} says
      */
     static Headers of(Headers sent, boolean checked, Headers fields, Map<String, String> tags) {
-        Headers all = sent.only(name -> !HeaderList.isOfAmazon(name)
+        Headers all = sent.only(name -> !HeaderList.isHeader(name)
                 || name.equals(ExpectedOwner.OF_BUCKET)
                 || (checked && name.equals(SignatureAuthenticator.PAYLOAD_HEADER)));
         for (String name : fields.names()) {
-            if (HeaderList.isOfAmazon(name) && !name.equals(SignatureAuthenticator.PAYLOAD_HEADER)) {
+            if (HeaderList.isHeader(name) && !name.equals(SignatureAuthenticator.PAYLOAD_HEADER)) {
                 all = with(all, name, fields.first(name).orElseThrow());
             }
         }

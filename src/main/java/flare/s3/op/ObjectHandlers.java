@@ -171,15 +171,23 @@ public final class ObjectHandlers {
         return withObjectInRefusals(response, decision, request);
     }
 
-    /** Of few objects there is more to tell. */
+    /** Returns the headers for lock, tags and encryption, which most objects don't have. */
     private static List<HttpHeader> more(ObjectInfo info, ReadDecision decision, AuthorizedRequest request) {
-        List<HttpHeader> lock = lock(info, request);
-        if (info.extras().encryption().isEmpty()) {
-            return lock;
+        List<HttpHeader> all = new ArrayList<>(lock(info, request));
+        if (!info.extras().tags().isEmpty() && mayReadTags(info, request)) {
+            all.add(RawHeader.create(
+                    "x-amz-tagging-count", Integer.toString(info.extras().tags().size())));
         }
-        List<HttpHeader> all = new ArrayList<>(lock);
-        all.addAll(EncryptionHeaders.told(info, decision.customerKey()));
+        if (info.extras().encryption().isPresent()) {
+            all.addAll(EncryptionHeaders.told(info, decision.customerKey()));
+        }
         return all;
+    }
+
+    private static boolean mayReadTags(ObjectInfo info, AuthorizedRequest request) {
+        boolean ofVersion = request.head().target().parameter("versionId").isPresent();
+        String action = ofVersion ? "s3:GetObjectVersionTagging" : "s3:GetObjectTagging";
+        return request.rights().others().allow(action, info.key().text(), Optional.of(info));
     }
 
     /** As far as who asks may know it. */

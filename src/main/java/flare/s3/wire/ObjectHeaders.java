@@ -128,15 +128,11 @@ public final class ObjectHeaders {
         }
     }
 
-    /** All that a GET or HEAD says of an object beside its length. */
+    /** The headers of a GET or HEAD response that need no further permission, except the length. */
     static List<HttpHeader> of(ObjectInfo info) {
         List<HttpHeader> headers = validators(info);
         headers.add(RawHeader.create("Accept-Ranges", "bytes"));
         headers.addAll(version(info));
-        if (!info.extras().tags().isEmpty()) {
-            headers.add(RawHeader.create(
-                    "x-amz-tagging-count", Integer.toString(info.extras().tags().size())));
-        }
         headers.addAll(metadata(info.attributes().userMetadata()));
         return headers;
     }

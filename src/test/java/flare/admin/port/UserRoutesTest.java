@@ -192,6 +192,21 @@ class UserRoutesTest {
     }
 
     @Test
+    void returnsWarningsForActionsThatGrantNothing() throws Exception {
+        add("anna", "{}");
+        String policy = "{\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"admin:*\"}}";
+
+        assertThat(send("PUT", "/admin/users/anna/policies/minio", policy)
+                        .path("warnings")
+                        .toString())
+                .contains("admin:*");
+        assertThat(send("PUT", "/admin/users/anna/policies/readwrite", "").has("warnings"))
+                .isFalse();
+        assertThat(refused(400, send("PUT", "/admin/users/anna/policies/minio", policy.replace("Allow", "Deny"))))
+                .contains("'admin:*' in a Deny");
+    }
+
+    @Test
     void putsShowsAndRemovesPolicies() throws Exception {
         add("anna", "{}");
         String policy = "{\"Version\":\"2012-10-17\",\"Statement\":[{\"Effect\":\"Allow\",\"Action\":\"s3:GetObject\","

@@ -1,0 +1,202 @@
+package flare.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import flare.model.FlareException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Policies as other systems export them and as people mistype them. Input that is not understood never widens a permission. */
+class PolicyInputTest {
+
+    private static final String ALLOW_ALL = "'Effect': 'Allow', 'Action': 's3:*', 'Resource': '*'";
+
+    @Test
+    void miniosConsoleAdminGrantsItsS3ActionsAndWarnsAboutTheRest() {
+        Policy policy = Policy.ofUserToPut(document("{'Effect': 'Allow', 'Action': ['admin:*']},"
+                + " {'Effect': 'Allow', 'Action': ['kms:*']},"
+                + " {'Effect': 'Allow', 'Action': ['s3:*'], 'Resource': ['arn:aws:s3:::*']}"));
+
+        assertThat(policy.warnings())
+                .containsExactly(
+                        "Flare has no action 'admin:*', so allowing it grants nothing",
+                        "Flare has no action 'kms:*', so allowing it grants nothing");
+        assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
+        assertThat(policy.of(new Question(Caller.ANONYMOUS, Judgement.ADMINISTER, Question.EVERYTHING, Facts.NONE)))
+                .isEqualTo(Effect.NOTHING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "s3:HeadBucket",
+                "s3:ListenBucketNotification",
+                "s3:GetAccountPublicAccessBlock",
+                "s3:DeleteObjcet",
+                "kms:Decrypt",
+                "s3-object-lambda:*",
+                "admin:*"
+            })
+    void anUnknownActionIsIgnoredInAnAllowAndRejectedInADeny(String action) {
+        String rest = "', 'Action': ['s3:GetObject', '" + action + "'], 'Resource': '*'}";
+        Policy policy = Policy.ofUserToPut(document("{'Effect': 'Allow" + rest));
+
+        assertThat(policy.warnings()).singleElement().asString().contains(action);
+        assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
+        assertThat(effect(policy, "s3:DeleteObject")).isEqualTo(Effect.NOTHING);
+        rejected(document("{'Effect': 'Deny" + rest), "'" + action + "' in a Deny");
+    }
+
+    @Test
+    void resourcesAndConditionsOfOtherServicesGrantNothing() {
+        Policy policy = Policy.ofUserToPut(document("{'Effect': 'Allow', 'Action': 'kms:Decrypt', 'Resource': '*',"
+                + " 'Condition': {'StringEquals': {'kms:ViaService': 's3.amazonaws.com'}}},"
+                + " {'Effect': 'Allow', 'Action': 's3:*', 'Resource': ['arn:aws:kms:*:*:key/*', 'arn:*']}"));
+
+        assertThat(policy.warnings()).hasSize(3);
+        assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.NOTHING);
+    }
+
+    @Test
+    void notActionMayExcludeOtherServices() {
+        Policy policy = Policy.ofUserToPut(
+                document("{'Effect': 'Allow', 'NotAction': ['iam:*', 's3:DeleteObject'], 'Resource': '*'}"));
+
+        assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
+        assertThat(effect(policy, "s3:DeleteObject")).isEqualTo(Effect.NOTHING);
+    }
+
+    @Test
+    void aBucketPolicyMayAllowMiniosActions() {
+        Policy policy = Policy.ofBucketToPut(
+                document("{'Effect': 'Allow', 'Principal': '*', 'Resource': 'arn:aws:s3:::photos/*',"
+                        + " 'Action': ['s3:GetObject', 's3:ListenBucketNotification']}"),
+                Policies.BUCKET);
+
+        assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
+        assertThat(effect(policy, "s3:PutObject")).isEqualTo(Effect.NOTHING);
+    }
+
+    @Test
+    void acceptsTheEmptyFieldsThatRustfsExports() {
+        Policy policy = Policy.ofUserToPut(Policies.json("{'ID': '', 'Version': '2012-10-17', 'Statement': [{'Sid': '',"
+                + " 'Effect': 'Allow', 'Action': ['s3:GetObject'], 'NotAction': [], 'Resource': ['arn:aws:s3:::photos/*'],"
+                + " 'NotResource': [], 'Condition': {}}]}"));
+
+        assertThat(policy.warnings()).isEmpty();
+        assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
+        assertThat(effect(policy, "s3:PutObject")).isEqualTo(Effect.NOTHING);
+        assertThat(policy.of(new Question(Caller.ANONYMOUS, "s3:GetObject", "arn:aws:s3:::other/a", Facts.NONE)))
+                .isEqualTo(Effect.NOTHING);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '~',
+            value = {
+                "'Effect': 'Allow', 'NotAction': 's3:DeleteObjcet', 'Resource': '*' | s3:DeleteObjcet",
+                "'Effect': 'Allow', 'NotAction': ['s4:DeleteObject', 'DeleteBucket'], 'Resource': '*' | 's4:DeleteObject', 'DeleteBucket'",
+                "'Effect': 'Allow', 'NotAction': [], 'Resource': '*' | either Action or NotAction",
+                "'Effect': 'Allow', 'Action': [], 'NotAction': [], 'Resource': '*' | either Action or NotAction",
+                "'Effect': 'Allow', 'Action': 's3:*', 'NotAction': null, 'Resource': '*' | either Action or NotAction",
+                "'Effect': 'Allow', 'NotAction': null, 'Resource': '*' | NotAction is text",
+                "'Effect': 'Allow', 'NotAction': [['s3:*']], 'Resource': '*' | NotAction is text",
+                "'Effect': 'Allow', 'NotAction': '', 'Resource': '*' | NotAction ''",
+                "'Effect': 'Allow', 'Action': '*:GetObject', 'Resource': '*' | *:GetObject",
+                "'Effect': 'Allow', 'Action': true, 'Resource': '*' | 'true'",
+                "'Effect': 'Allow', 'Action': ['admin:*', 's3:*'] | either Resource or NotResource",
+                "'Effect': 'Allow', 'Action': 's3:*', 'NotResource': [] | either Resource or NotResource",
+                "'Effect': 'Allow', 'Action': 's3:*', 'NotResource': 'arn:aws:s3::photos/*' | does not begin with",
+                "'Effect': 'Allow', 'Action': 's3:*', 'Resource': 'photos/*' | does not begin with",
+                "'Effect': 'Deny', 'Action': 's3:*', 'Resource': 'arn:aws:s3::photos/*' | does not begin with",
+                "'Effect': 'Deny', 'Action': 's3:*' | either Resource or NotResource",
+                "'Effect': null, 'Action': 's3:*', 'Resource': '*' | Effect is text",
+                ALLOW_ALL + ", 'Condition': null | Condition is a JSON object",
+                ALLOW_ALL + ", 'Condition': [] | Condition is a JSON object",
+                ALLOW_ALL + ", 'Condition': {'StringEquals': null} | StringEquals is a JSON object",
+                ALLOW_ALL + ", 'Condition': {'StringNotEquals': {'s3:prefix': []}} | s3:prefix is empty",
+                ALLOW_ALL + ", 'Condition': {'StringNotEquals': {'s3:prefix': null}} | s3:prefix is text",
+                ALLOW_ALL + ", 'Condition': {'StringEquals': {'aws:SourceVpc': 'x'}} | aws:SourceVpc",
+                ALLOW_ALL + ", 'Condition': {'ArnLike': {'aws:PrincipalArn': 'anna'}} | is no ARN",
+                ALLOW_ALL
+                        + ", 'Condition': {'ArnNotEquals': {'aws:PrincipalArn': 'arn:aws:iam::1:user/a'}} | matches no user",
+                "'Effect': 'Deny', 'Action': '*', 'Resource': '*', 'Condition': {'ArnLike': {'aws:PrincipalArn': 'arn:aws:iam::*:role/a'}}"
+                        + " | matches no user"
+            })
+    void rejectsWhatCouldWidenAPermission(String statement, String message) {
+        rejected(document("{" + ALLOW_ALL + "}, {" + statement + "}"), "statement 2: ", message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '~',
+            value = {
+                "{'Statement': {" + ALLOW_ALL + ", 'Condition': {'IpAddress': {}}}} | has no key",
+                "{'Statement': {'Effect': 'Deny', 'Action': '*', 'Resource': 'arn:aws:s3:::b/${aws:username}'}} | 2012-10-17",
+                "{'Statement': {'Effect': 'Deny', 'Action': 's3:DeleteObject', 'Resource': 'arn:aws:s3:::b'}} | BUCKET/*",
+                "{'Statement': {'Effect': 'Deny', 'Action': 's3:DeleteBucket', 'Resource': 'arn:aws:s3:::b/*'}} | s3:DeleteBucket"
+            })
+    void stricterChecksApplyToNewPoliciesOnly(String json, String message) {
+        rejected(Policies.json(json), message);
+        assertThat(Policy.ofUser(Policies.json(json)).warnings()).isEmpty();
+    }
+
+    @Test
+    void warnsAboutAnAllowThatAppliesToNoResource() {
+        assertThat(Policy.ofUserToPut(
+                                document("{'Effect': 'Allow', 'Action': 's3:GetObject', 'Resource': 'arn:aws:s3:::b'}"))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains("s3:GetObject", "arn:aws:s3:::BUCKET/*");
+        for (String resource : List.of("*", "arn:aws:s3:::b*", "arn:aws:s3:::*")) {
+            assertThat(Policy.ofUserToPut(document("{'Effect': 'Deny', 'Resource': '" + resource
+                                    + "', 'Action': ['s3:DeleteObject', 's3:DeleteBucket', 'flare:Administer']}"))
+                            .warnings())
+                    .isEmpty();
+        }
+        for (BuiltinPolicy builtin : BuiltinPolicy.values()) {
+            assertThat(Policy.ofUserToPut(Policies.json(builtin.json())).warnings())
+                    .isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '~',
+            value = {
+                "{^'Statement': {" + ALLOW_ALL + "},^} | line 3, column 1",
+                "{^// comment^'Statement': {" + ALLOW_ALL + "}} | line 2, column 1",
+                "```json^{'Statement': {" + ALLOW_ALL + "}}^``` | line 1, column",
+                "{'Statement': {" + ALLOW_ALL + ",^'Effect': 'Deny'}} | Duplicate field 'Effect'",
+                "{'Statement': {" + ALLOW_ALL + "}}^{} | line 2, column 1",
+                "{'Statement': [^ | line 2, column"
+            })
+    void syntaxErrorsNameTheirPositionAndCause(String json, String message) {
+        assertThatThrownBy(() -> Policy.ofUserToPut(Policies.json(json.replace('^', '\n'))))
+                .isInstanceOf(FlareException.class)
+                .hasMessageContaining(message)
+                .hasMessageNotContainingAny("Feature", "jackson", "Source");
+    }
+
+    private static byte[] document(String statements) {
+        return Policies.json("{'Version': '2012-10-17', 'Statement': [" + statements + "]}");
+    }
+
+    private static Effect effect(Policy policy, String action) {
+        return policy.of(new Question(Caller.ANONYMOUS, action, "arn:aws:s3:::photos/a", Facts.NONE));
+    }
+
+    private static void rejected(byte[] json, String... messageParts) {
+        assertThatThrownBy(() -> Policy.ofUserToPut(json))
+                .isInstanceOf(FlareException.class)
+                .hasMessageContainingAll(messageParts);
+    }
+}
