@@ -78,7 +78,7 @@ enum BucketSetting {
     String shown(String s3Document) {
         return switch (this) {
             case VERSIONING -> wordOf(s3Document, "Status", "off");
-            case ENCRYPTION -> wordOf(s3Document, "SSEAlgorithm", "?");
+            case ENCRYPTION -> shownEncryption(s3Document);
             case LIFECYCLE -> rules(s3Document, "Rule");
             case OBJECT_LOCK -> shownLock(s3Document);
             case POLICY -> "set";
@@ -100,6 +100,11 @@ enum BucketSetting {
         }
         return "<ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256"
                 + "</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>";
+    }
+
+    private static String shownEncryption(String document) {
+        boolean blocksCustomerKeys = all(document, "EncryptionType").contains("SSE-C");
+        return wordOf(document, "SSEAlgorithm", "?") + (blocksCustomerKeys ? " (SSE-C is blocked)" : "");
     }
 
     private static String lifecycle(String value) {

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
  * <p>Level 1 is what version 0.1.0 knows. Level 2 brings {@link Command.DrainNode}, {@link Command.RetireCopy}, when chunks
  * were given copies, for {@link Command.DropCopy#checkedAt}, and which sessions a restore ended.
  * Level 3 brings object lock and quotas, level 4 encryption and lifecycle rules; with it data nodes keep
- * small chunks in packs. Level 5 brings {@link Command.ResetTime}.
+ * small chunks in packs. Level 5 brings blocked SSE-C, lifecycle rules as they were written, and
+ * {@link Command.ResetTime}.
  */
 public final class FeatureLevel {
 

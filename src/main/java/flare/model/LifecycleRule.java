@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,6 +15,8 @@ import java.util.TreeMap;
  *
  * @param id unique in its bucket
  * @param enabled else it only stands there
+ * @param loneMarkersOff true if the client wrote {@code ExpiredObjectDeleteMarker = false}. That is the default and has no effect,
+ *     but clients compare the rule they read with the rule they wrote
  */
 public record LifecycleRule(
         String id,
@@ -21,7 +24,8 @@ public record LifecycleRule(
         Filter filter,
         Optional<Expiration> expiration,
         Optional<Noncurrent> noncurrent,
-        Optional<Integer> abortUploadsAfterDays) {
+        Optional<Integer> abortUploadsAfterDays,
+        boolean loneMarkersOff) {
 
     public static final int MAX_ID_LENGTH = 255;
 
@@ -37,7 +41,7 @@ public record LifecycleRule(
      * Which versions and uploads are meant: those that fit all there is in it.
      *
      * @param prefix empty: none was written, which means the same as an empty one
-     * @param tags that a version must have, others beside them
+     * @param tags the tags that a version must have, in the order in which the client wrote them
      */
     public record Filter(
             Form form,
@@ -48,7 +52,7 @@ public record LifecycleRule(
 
         public Filter {
             Objects.requireNonNull(form);
-            tags = Collections.unmodifiableMap(new TreeMap<>(tags));
+            tags = Collections.unmodifiableMap(new LinkedHashMap<>(tags));
         }
 
         public static Filter prefix(String prefix) {
@@ -116,5 +120,26 @@ public record LifecycleRule(
         if (!acts || abortUploadsAfterDays.filter(number -> number < 1).isPresent()) {
             throw new IllegalArgumentException("rule " + id + " does nothing, or aborts uploads after no day");
         }
+    }
+
+    public LifecycleRule(
+            String id,
+            boolean enabled,
+            Filter filter,
+            Optional<Expiration> expiration,
+            Optional<Noncurrent> noncurrent,
+            Optional<Integer> abortUploadsAfterDays) {
+        this(id, enabled, filter, expiration, noncurrent, abortUploadsAfterDays, false);
+    }
+
+    /** Returns a rule with the same effect, with sorted tags and without {@link #loneMarkersOff}. */
+    public LifecycleRule normalized() {
+        Filter sorted = new Filter(
+                filter.form(),
+                filter.prefix(),
+                new TreeMap<>(filter.tags()),
+                filter.largerThan(),
+                filter.smallerThan());
+        return new LifecycleRule(id, enabled, sorted, expiration, noncurrent, abortUploadsAfterDays);
     }
 }

@@ -40,6 +40,11 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
         this(rules, DEFAULT_MINIMUM_SIZE);
     }
 
+    /** Returns the same rules, each {@link LifecycleRule#normalized}. */
+    public LifecycleRules normalized() {
+        return new LifecycleRules(rules.stream().map(LifecycleRule::normalized).toList(), minimumSize);
+    }
+
     /** What rules look at. */
     public record Version(ObjectKey key, long size, Map<String, String> tags, Instant written) {
 

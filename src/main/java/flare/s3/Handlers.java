@@ -9,6 +9,7 @@ import flare.object.ObjectService;
 import flare.s3.allow.Authorization;
 import flare.s3.allow.AuthorizedRequest;
 import flare.s3.allow.Authorizer;
+import flare.s3.allow.BlockedEncryption;
 import flare.s3.op.AccessHandlers;
 import flare.s3.op.AttributesHandler;
 import flare.s3.op.BucketConfigHandlers;
@@ -67,7 +68,8 @@ final class Handlers {
             Settings settings,
             InstantSource clock,
             Materializer materializer) {
-        this.authorizer = new Authorization(services, settings.s3(), clock, access.open());
+        this.authorizer = new BlockedEncryption(
+                new Authorization(services, settings.s3(), clock, access.open()), services.buckets());
         this.service = services.objects();
         ObjectService objects = service;
         Owners owners = new Owners(services.users(), settings.s3());

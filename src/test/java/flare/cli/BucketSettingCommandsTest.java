@@ -131,6 +131,13 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
     }
 
     @Test
+    void showsThatCustomerKeysAreBlocked() {
+        assertThat(BucketSetting.ENCRYPTION.shown(
+                        "<SSEAlgorithm>AES256</SSEAlgorithm><EncryptionType>SSE-C</EncryptionType>"))
+                .isEqualTo("AES256 (SSE-C is blocked)");
+    }
+
+    @Test
     void saysWhatIsWrong() throws IOException {
         assertThat(bucket("set", "photos", "colour", "red")).isEqualTo(FlareCommand.WRONG_USAGE);
         assertThat(err.toString()).contains("there is no setting 'colour'", "versioning");

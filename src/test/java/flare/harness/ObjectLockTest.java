@@ -137,13 +137,15 @@ class ObjectLockTest {
         String enabled = "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>%s"
                 + "</ObjectLockConfiguration>";
         refused(send("PUT", "/object?object-lock", enabled.formatted("")), 409, "InvalidBucketState");
-        refused(
-                send(
-                        "PUT",
-                        "/kept?versioning",
-                        "<VersioningConfiguration><Status>Suspended</Status></VersioningConfiguration>"),
-                409,
-                "InvalidBucketState");
+        HttpResponse<String> suspended = send(
+                "PUT",
+                "/kept?versioning",
+                "<VersioningConfiguration><Status>Suspended</Status></VersioningConfiguration>");
+        refused(suspended, 409, "InvalidBucketState");
+        assertThat(suspended.body())
+                .as("Terraform's AWS provider matches this message when it destroys a bucket")
+                .contains(
+                        "An Object Lock configuration is present on this bucket, so the versioning state cannot be changed");
         String rule = "<Rule><DefaultRetention><Mode>%s</Mode>%s</DefaultRetention></Rule>";
         for (String wrong : new String[] {
             rule.formatted("COMPLIANT", "<Days>1</Days>"),

@@ -56,6 +56,49 @@ class BucketConfigTest {
     }
 
     @Test
+    void returnsTagsInTheOrderInWhichTheyWereWritten() throws IOException {
+        String a = "<Tag><Key>a</Key><Value>1</Value></Tag>";
+        String b = "<Tag><Key>b</Key><Value>2</Value></Tag>";
+        assertThat(put("/ordered", configuration("<Tags>" + b + a + "</Tags>")).statusCode())
+                .isEqualTo(200);
+        assertThat(port.get("/ordered?tagging").body()).contains(b + a);
+        assertThat(put("/ordered", configuration("<Tags>" + a + b + "</Tags>")).statusCode())
+                .as("creating the bucket again with the same tags in another order")
+                .isEqualTo(200);
+        assertThat(put("/ordered?tagging", tagging(12)).statusCode()).isEqualTo(204);
+        assertThat(port.get("/ordered?tagging").body()).contains(tags(12));
+    }
+
+    @Test
+    void returnsCorsRulesInTheOrderInWhichTheyWereWritten() throws IOException {
+        String rule = "<CORSRule><ID>%s</ID><AllowedHeader>X-B</AllowedHeader><AllowedHeader>x-a</AllowedHeader>"
+                + "<AllowedMethod>PUT</AllowedMethod><AllowedMethod>GET</AllowedMethod>"
+                + "<AllowedOrigin>https://b</AllowedOrigin><AllowedOrigin>https://a</AllowedOrigin>"
+                + "<ExposeHeader>b</ExposeHeader><ExposeHeader>A</ExposeHeader><MaxAgeSeconds>0</MaxAgeSeconds></CORSRule>";
+        String rules = rule.formatted("z") + rule.formatted("a");
+        put("/origins", "");
+        put("/origins?cors", "<CORSConfiguration>" + rules + "</CORSConfiguration>");
+        assertThat(port.get("/origins?cors").body()).contains(rules);
+    }
+
+    @Test
+    void returnsEncryptionOptionsAsTheyWereWritten() throws IOException {
+        put("/encrypted", "");
+        String blocked = "<BlockedEncryptionTypes><EncryptionType>%s</EncryptionType></BlockedEncryptionTypes>";
+        for (String options : new String[] {
+            "<BucketKeyEnabled>true</BucketKeyEnabled>",
+            "<BucketKeyEnabled>true</BucketKeyEnabled>" + blocked.formatted("NONE"),
+            "<BucketKeyEnabled>false</BucketKeyEnabled>" + blocked.formatted("SSE-C")
+        }) {
+            String rule = "<Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256</SSEAlgorithm>"
+                    + "</ApplyServerSideEncryptionByDefault>" + options + "</Rule>";
+            String document = "<ServerSideEncryptionConfiguration>" + rule + "</ServerSideEncryptionConfiguration>";
+            assertThat(put("/encrypted?encryption", document).statusCode()).isEqualTo(200);
+            assertThat(port.get("/encrypted?encryption").body()).contains(rule);
+        }
+    }
+
+    @Test
     void keepsWhoPays() throws IOException {
         assertThat(port.get("/object?requestPayment").body()).contains("<Payer>BucketOwner</Payer>");
         String requester = "<RequestPaymentConfiguration><Payer>Requester</Payer></RequestPaymentConfiguration>";

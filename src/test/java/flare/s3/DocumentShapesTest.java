@@ -62,6 +62,12 @@ class DocumentShapesTest {
                         </PublicAccessBlockConfiguration>"""),
                 Arguments.of("PUT /object?requestPayment", """
                         <RequestPaymentConfiguration><Payer>BucketOwner</Payer></RequestPaymentConfiguration>"""),
+                Arguments.of("PUT /shared?encryption", """
+                        <ServerSideEncryptionConfiguration><Rule><ApplyServerSideEncryptionByDefault>
+                        <SSEAlgorithm>AES256</SSEAlgorithm></ApplyServerSideEncryptionByDefault>
+                        <BucketKeyEnabled>true</BucketKeyEnabled><BlockedEncryptionTypes>
+                        <EncryptionType>SSE-C</EncryptionType></BlockedEncryptionTypes></Rule>
+                        </ServerSideEncryptionConfiguration>"""),
                 Arguments.of("PUT /shared?acl", acl("<Grantee>" + ALL_USERS + "</Grantee>")),
                 Arguments.of("PUT /created", """
                         <CreateBucketConfiguration><LocationConstraint>us-east-1</LocationConstraint>
@@ -113,6 +119,16 @@ class DocumentShapesTest {
                 "<PublicAccessBlockConfiguration>true</PublicAccessBlockConfiguration>");
         assertMalformed("PUT /object/key?tagging", "<Tagging><TagSet>keep=true</TagSet></Tagging>");
         assertMalformed("PUT /object?logging", "<BucketLoggingStatus>Enabled</BucketLoggingStatus>");
+    }
+
+    /** The client would believe that a protection is in place. */
+    @Test
+    void rejectsUnknownValuesOfProtections() throws Exception {
+        assertMalformed("PUT /object?versioning", """
+                <VersioningConfiguration><Status>Enabled</Status><MfaDelete>true</MfaDelete></VersioningConfiguration>""");
+        assertMalformed("PUT /object?encryption", """
+                <ServerSideEncryptionConfiguration><Rule><BlockedEncryptionTypes><EncryptionType>SSEC</EncryptionType>
+                </BlockedEncryptionTypes></Rule></ServerSideEncryptionConfiguration>""");
     }
 
     @Test

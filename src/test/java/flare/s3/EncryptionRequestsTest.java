@@ -70,13 +70,8 @@ class EncryptionRequestsTest {
                 .contains("InvalidArgument");
         assertThat(refused(rule("ROT13", "", ""), 400)).contains("MalformedXML");
         assertThat(refused("<ServerSideEncryptionConfiguration/>", 400)).contains("MalformedXML");
-        assertThat(refused(
-                        rule(
-                                "AES256",
-                                "",
-                                "<BlockedEncryptionTypes><EncryptionType>SSE-C</EncryptionType></BlockedEncryptionTypes>"),
-                        501))
-                .contains("bucket policy");
+        assertThat(refused(rule("AES256", "", "<BucketKeyEnabled>maybe</BucketKeyEnabled>"), 400))
+                .contains("BucketKeyEnabled must be true or false");
         assertThat(port.get("/object?encryption").statusCode()).isEqualTo(404);
     }
 

@@ -71,6 +71,8 @@ class LifecycleConfigTest {
                 "<Filter><Prefix></Prefix></Filter>",
                 "<Filter><Prefix>täglich &amp; &lt;mehr&gt;</Prefix></Filter>",
                 "<Filter><Tag><Key>k</Key><Value></Value></Tag></Filter>",
+                "<Filter><And><Tag><Key>b</Key><Value>2</Value></Tag><Tag><Key>c</Key><Value>3</Value></Tag>"
+                        + "<Tag><Key>a</Key><Value>1</Value></Tag></And></Filter>",
                 "<Filter><ObjectSizeGreaterThan>0</ObjectSizeGreaterThan></Filter>",
                 "<Filter><And><Prefix>p</Prefix><Tag><Key>a</Key><Value>1</Value></Tag><Tag><Key>b</Key><Value>2</Value>"
                         + "</Tag><ObjectSizeGreaterThan>5</ObjectSizeGreaterThan><ObjectSizeLessThan>500"
@@ -87,6 +89,9 @@ class LifecycleConfigTest {
             strings = {
                 "<Expiration><Date>2030-01-31T00:00:00.000Z</Date></Expiration>",
                 "<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>",
+                "<Expiration><Days>3</Days><ExpiredObjectDeleteMarker>false</ExpiredObjectDeleteMarker></Expiration>",
+                "<Expiration><ExpiredObjectDeleteMarker>false</ExpiredObjectDeleteMarker></Expiration>"
+                        + "<NoncurrentVersionExpiration><NoncurrentDays>30</NoncurrentDays></NoncurrentVersionExpiration>",
                 "<NoncurrentVersionExpiration><NoncurrentDays>30</NoncurrentDays></NoncurrentVersionExpiration>",
                 "<NoncurrentVersionExpiration><NewerNoncurrentVersions>5</NewerNoncurrentVersions>"
                         + "</NoncurrentVersionExpiration>",

@@ -8,6 +8,7 @@ import flare.metadata.wire.DocumentValue;
 import flare.metadata.wire.Operation;
 import flare.metadata.wire.Operation.CommandCase;
 import flare.metadata.wire.SetDocumentOrder;
+import flare.model.BucketEncryption;
 import flare.model.BucketInfo.Document;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketName;
@@ -70,16 +71,25 @@ final class BucketSpecs {
                             BucketSpecs::write,
                             from -> read(from.getSetDocument()))
                     .checked(set -> set.document().ifPresent(document -> check(set.kind(), document)))
-                    .since(set -> set.kind().since()));
+                    .since(set -> set.document()
+                            .map(document -> level(set.kind(), document))
+                            .orElse(set.kind().since())));
 
     private BucketSpecs() {}
 
     private static int level(Command.CreateBucket create) {
-        int ofDocuments = create.documents().keySet().stream()
-                .mapToInt(DocumentKind::since)
+        int ofDocuments = create.documents().entrySet().stream()
+                .mapToInt(entry -> level(entry.getKey(), entry.getValue()))
                 .max()
                 .orElse(1);
         return Math.max(ofDocuments, create.objectLock() ? 3 : 1);
+    }
+
+    /** A server of level 4 would store a block on SSE-C but not enforce it. */
+    private static int level(DocumentKind kind, Document document) {
+        boolean blocksCustomerKeys =
+                kind == DocumentKind.ENCRYPTION && BucketEncryption.blocksCustomerKeys(document.bytes());
+        return blocksCustomerKeys ? 5 : kind.since();
     }
 
     private static void write(Command.CreateBucket create, Operation.Builder to) {

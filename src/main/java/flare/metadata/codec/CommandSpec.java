@@ -137,17 +137,22 @@ public final class CommandSpec<R, C extends Command<R>> {
      * NOT_IMPLEMENTED, saying what an operator can do, where nothing does.
      */
     public Command<R> allowedAt(int clusterLevel, Command<R> command) {
-        int needed = level(command);
-        if (needed <= clusterLevel) {
+        if (level(command) <= clusterLevel) {
             return command;
         }
-        return older.map(replacing -> replacing.apply(type.cast(command)))
-                .orElseThrow(() -> new FlareException(
-                        Fault.NOT_IMPLEMENTED,
-                        type.getSimpleName() + " needs feature level " + needed + " and the cluster is of level "
-                                + clusterLevel + ", since an older version of Flare may still run in it. Once all API"
-                                + " processes are upgraded the level rises by itself, or at once by 'flare settings set"
-                                + " feature-level=" + needed + "'"));
+        Command<R> replacement =
+                older.map(replacing -> replacing.apply(type.cast(command))).orElse(command);
+        // The replacement can be too new for the cluster as well.
+        int needed = CommandSpecs.of(replacement).level(replacement);
+        if (needed <= clusterLevel) {
+            return replacement;
+        }
+        throw new FlareException(
+                Fault.NOT_IMPLEMENTED,
+                type.getSimpleName() + " needs feature level " + needed + " and the cluster is of level "
+                        + clusterLevel + ", since an older version of Flare may still run in it. Once all API"
+                        + " processes are upgraded the level rises by itself, or at once by 'flare settings set"
+                        + " feature-level=" + needed + "'");
     }
 
     void write(Command<?> command, Operation.Builder to) {

@@ -9,6 +9,8 @@ import flare.model.LifecycleRule.Form;
 import flare.model.LifecycleRule.Noncurrent;
 import flare.model.LifecycleRules;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Lifecycle rules to and from Protocol Buffers. */
@@ -29,6 +31,7 @@ public final class LifecycleCodec {
                 .setEnabled(rule.enabled())
                 .setForm(filter.form().name())
                 .addAllTags(ValueCodec.encode(filter.tags()).getTagsList())
+                .setLoneMarkersOff(rule.loneMarkersOff())
                 .setAbortDays(rule.abortUploadsAfterDays().orElse(0));
         filter.prefix().ifPresent(encoded::setPrefix);
         filter.largerThan().ifPresent(encoded::setLargerThan);
@@ -50,10 +53,12 @@ public final class LifecycleCodec {
     }
 
     private static LifecycleRule decode(LifecycleRuleValue rule) {
+        Map<String, String> tags = new LinkedHashMap<>();
+        rule.getTagsList().forEach(tag -> tags.put(tag.getName(), tag.getValue()));
         Filter filter = new Filter(
                 Form.valueOf(rule.getForm()),
                 rule.hasPrefix() ? Optional.of(rule.getPrefix()) : Optional.empty(),
-                ValueCodec.map(rule.getTagsList()),
+                tags,
                 rule.hasLargerThan() ? Optional.of(rule.getLargerThan()) : Optional.empty(),
                 rule.hasSmallerThan() ? Optional.of(rule.getSmallerThan()) : Optional.empty());
         boolean expires = rule.getExpireDays() != 0 || rule.hasExpireMillis() || rule.getExpireLoneMarkers();
@@ -73,7 +78,8 @@ public final class LifecycleCodec {
                 noncurrent
                         ? Optional.of(new Noncurrent(number(rule.getNoncurrentDays()), number(rule.getNewerKept())))
                         : Optional.empty(),
-                number(rule.getAbortDays()));
+                number(rule.getAbortDays()),
+                rule.getLoneMarkersOff());
     }
 
     private static Optional<Integer> number(int value) {

@@ -27,7 +27,9 @@ final class LifecycleSpecs {
                             LifecycleSpecs::write,
                             from -> read(from.getSetLifecycle()))
                     .checked(set -> set.rules().ifPresent(LifecycleSpecs::check))
-                    .since(4),
+                    .since(LifecycleSpecs::level)
+                    .below(set ->
+                            new Command.SetLifecycle(set.bucket(), set.rules().map(LifecycleRules::normalized))),
             CommandSpec.of(
                             Command.IndexAges.class,
                             CommandCase.INDEX_AGES,
@@ -60,6 +62,14 @@ final class LifecycleSpecs {
                     .since(4));
 
     private LifecycleSpecs() {}
+
+    /** A peer of level 4 normalizes the rules when it applies the command, so it would store other bytes than a newer peer. */
+    private static int level(Command.SetLifecycle set) {
+        boolean normalized = set.rules()
+                .map(rules -> LifecycleCodec.encode(rules).equals(LifecycleCodec.encode(rules.normalized())))
+                .orElse(true);
+        return normalized ? 4 : 5;
+    }
 
     private static void write(Command.SetLifecycle set, Operation.Builder to) {
         SetLifecycleOrder.Builder order =

@@ -225,10 +225,13 @@ public final class BucketHandlers {
         return DocumentBody.read(request, settings.http(), materializer).thenCompose(document -> {
             XmlElement root =
                     XmlElement.parse(document, "VersioningConfiguration").knowing("Status", "MfaDelete");
-            if (root.child("MfaDelete")
-                    .filter(mfa -> mfa.text().strip().equals("Enabled"))
-                    .isPresent()) {
+            String mfaDelete =
+                    root.child("MfaDelete").map(XmlElement::text).orElse("").strip();
+            if (mfaDelete.equals("Enabled")) {
                 throw new FlareException(Fault.NOT_IMPLEMENTED, "MfaDelete is not implemented");
+            }
+            if (!mfaDelete.isEmpty() && !mfaDelete.equalsIgnoreCase("Disabled")) {
+                throw XmlElement.malformed("MfaDelete must be Enabled or Disabled, but is '" + mfaDelete + "'", null);
             }
             boolean enabled = switch (root.only("Status").text().strip()) {
                 case "Enabled" -> true;
@@ -237,7 +240,20 @@ public final class BucketHandlers {
             };
             return with(
                     name,
-                    bucket -> buckets.setVersioning(bucket.id(), enabled).thenApply(done -> Responses.empty(200)));
+                    bucket -> buckets.setVersioning(bucket.id(), enabled)
+                            .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withS3Message(failure)))
+                            .thenApply(done -> Responses.empty(200)));
         });
+    }
+
+    /** Terraform suspends versioning before it destroys a bucket, and continues only if the error has S3's exact message. */
+    private static Throwable withS3Message(Throwable failure) {
+        if (Refusals.of(failure).fault() != Fault.INVALID_BUCKET_STATE) {
+            return failure;
+        }
+        return new FlareException(
+                Fault.INVALID_BUCKET_STATE,
+                "An Object Lock configuration is present on this bucket, so the versioning state cannot be changed.",
+                failure);
     }
 }

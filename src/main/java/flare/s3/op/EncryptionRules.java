@@ -1,42 +1,45 @@
 package flare.s3.op;
 
+import flare.model.BucketEncryption;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.s3.wire.EncryptionHeaders;
 import flare.s3.wire.XmlElement;
 import flare.s3.wire.XmlWriter;
 import java.util.List;
+import java.util.Locale;
 
 /**
- * What a bucket says of encryption, as documents spell it. There is one thing that it can say: new objects are encrypted with keys of the
- * cluster's, unless their request asks for another key.
+ * A bucket's encryption configuration. Every configuration encrypts new objects with SSE-S3 by default, and it can block SSE-C.
+ * {@code BucketKeyEnabled} only affects KMS keys; it is stored because tools such as Terraform compare it with what they wrote.
  */
 public final class EncryptionRules {
 
     private static final String ROOT = "ServerSideEncryptionConfiguration";
     private static final String BY_DEFAULT = "ApplyServerSideEncryptionByDefault";
+    private static final String BUCKET_KEY = "BucketKeyEnabled";
+    private static final String BLOCKED = "BlockedEncryptionTypes";
+    private static final String TYPE = "EncryptionType";
     private static final String AES256 = "AES256";
+    private static final List<String> BLOCKED_TYPES = List.of("NONE", BucketEncryption.CUSTOMER_KEYS);
 
     private EncryptionRules() {}
 
-    /** As it is kept, and given back. */
-    public static byte[] document() {
-        return XmlWriter.document(out -> {
-            out.root(ROOT);
-            out.open("Rule");
-            out.open(BY_DEFAULT);
-            out.element("SSEAlgorithm", AES256);
-            out.close();
-            out.element("BucketKeyEnabled", "false");
-            out.close();
-        });
-    }
-
-    /** Throws {@link FlareException} with MALFORMED_XML; NOT_IMPLEMENTED for keys of a KMS. */
+    /** Returns the document to store. Throws {@link FlareException} with MALFORMED_XML, or NOT_IMPLEMENTED for KMS keys. */
     static byte[] parse(byte[] document) {
         XmlElement root = XmlElement.parse(document, ROOT).knowing("Rule");
-        XmlElement rule = root.only("Rule").knowing(BY_DEFAULT, "BucketKeyEnabled", "BlockedEncryptionTypes");
-        XmlElement byDefault = rule.only(BY_DEFAULT).knowing("SSEAlgorithm", "KMSMasterKeyID");
+        XmlElement rule = root.only("Rule").knowing(BY_DEFAULT, BUCKET_KEY, BLOCKED);
+        List<String> blocked =
+                rule.child(BLOCKED).map(EncryptionRules::blockedTypes).orElse(List.of());
+        // As in S3, a rule may name only the blocked types. The default is then SSE-S3.
+        if (blocked.isEmpty() || rule.child(BY_DEFAULT).isPresent()) {
+            requireSseS3(rule.only(BY_DEFAULT));
+        }
+        return document(rule.child(BUCKET_KEY).map(EncryptionRules::isEnabled).orElse(false), blocked);
+    }
+
+    private static void requireSseS3(XmlElement byDefault) {
+        byDefault.knowing("SSEAlgorithm", "KMSMasterKeyID");
         String algorithm = byDefault.only("SSEAlgorithm").text().strip();
         if (!List.of(AES256, "aws:kms", "aws:kms:dsse").contains(algorithm)) {
             throw XmlElement.malformed("SSEAlgorithm must be AES256, here '" + algorithm + "'", null);
@@ -46,15 +49,48 @@ public final class EncryptionRules {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT, "a KMSMasterKeyID goes with the algorithm aws:kms, and not with " + AES256);
         }
-        boolean blocks = rule.child("BlockedEncryptionTypes").stream()
-                .flatMap(types -> types.all("EncryptionType").stream())
-                .anyMatch(type -> !type.text().strip().equals("NONE"));
-        if (blocks) {
-            throw new FlareException(
-                    Fault.NOT_IMPLEMENTED,
-                    "BlockedEncryptionTypes is not implemented: a bucket policy can deny keys of clients, by the condition"
-                            + " s3:x-amz-server-side-encryption-customer-algorithm");
+    }
+
+    private static List<String> blockedTypes(XmlElement blocked) {
+        List<String> types = blocked.knowing(TYPE).children().stream()
+                .map(type -> type.text().strip())
+                .distinct()
+                .toList();
+        if (types.size() > 1 || !BLOCKED_TYPES.containsAll(types)) {
+            throw XmlElement.malformed(
+                    BLOCKED + " must be either " + String.join(" or ", BLOCKED_TYPES) + ", but is " + types, null);
         }
-        return document();
+        return types;
+    }
+
+    private static boolean isEnabled(XmlElement bucketKey) {
+        String text = bucketKey.text().strip();
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "1" -> true;
+            case "false", "0", "" -> false;
+            default -> throw XmlElement.malformed(BUCKET_KEY + " must be true or false, but is '" + text + "'", null);
+        };
+    }
+
+    /** Returns the configuration of a new bucket that encrypts by default. */
+    public static byte[] document() {
+        return document(false, List.of());
+    }
+
+    private static byte[] document(boolean bucketKey, List<String> blocked) {
+        return XmlWriter.document(out -> {
+            out.root(ROOT);
+            out.open("Rule");
+            out.open(BY_DEFAULT);
+            out.element("SSEAlgorithm", AES256);
+            out.close();
+            out.element(BUCKET_KEY, Boolean.toString(bucketKey));
+            if (!blocked.isEmpty()) {
+                out.open(BLOCKED);
+                blocked.forEach(type -> out.element(TYPE, type));
+                out.close();
+            }
+            out.close();
+        });
     }
 }

@@ -20,11 +20,11 @@ import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
@@ -95,7 +95,11 @@ final class LifecycleXml {
         if (picks && expiration.filter(Expiration::loneMarkers).isPresent()) {
             throw unfit("ExpiredObjectDeleteMarker");
         }
-        return new LifecycleRule(id(rule), isEnabled(rule), filter, expiration, noncurrent, abort);
+        boolean loneMarkersOff = rule.child("Expiration")
+                .flatMap(action -> action.child("ExpiredObjectDeleteMarker"))
+                .filter(markers -> !truth(markers))
+                .isPresent();
+        return new LifecycleRule(id(rule), isEnabled(rule), filter, expiration, noncurrent, abort, loneMarkersOff);
     }
 
     private static FlareException unfit(String action) {
@@ -173,7 +177,7 @@ final class LifecycleXml {
     }
 
     private static Map<String, String> tags(XmlElement in) {
-        Map<String, String> tags = new TreeMap<>();
+        Map<String, String> tags = new LinkedHashMap<>();
         for (XmlElement tag : in.all("Tag")) {
             String key = tag.knowing("Key", "Value").only("Key").text();
             String value = tag.only("Value").text();
@@ -291,15 +295,7 @@ final class LifecycleXml {
             out.close();
         }
         out.element("Status", rule.enabled() ? "Enabled" : "Disabled");
-        rule.expiration().ifPresent(expiration -> {
-            out.open("Expiration");
-            expiration.days().ifPresent(days -> out.element("Days", days.toString()));
-            expiration.date().ifPresent(date -> out.element("Date", XmlWriter.iso(date)));
-            if (expiration.loneMarkers()) {
-                out.element("ExpiredObjectDeleteMarker", "true");
-            }
-            out.close();
-        });
+        writeExpiration(out, rule);
         rule.noncurrent().ifPresent(noncurrent -> {
             out.open("NoncurrentVersionExpiration");
             noncurrent.days().ifPresent(days -> out.element("NoncurrentDays", days.toString()));
@@ -324,5 +320,20 @@ final class LifecycleXml {
         });
         filter.largerThan().ifPresent(size -> out.element("ObjectSizeGreaterThan", size.toString()));
         filter.smallerThan().ifPresent(size -> out.element("ObjectSizeLessThan", size.toString()));
+    }
+
+    private static void writeExpiration(XmlWriter out, LifecycleRule rule) {
+        Optional<Expiration> expiration = rule.expiration();
+        if (expiration.isEmpty() && !rule.loneMarkersOff()) {
+            return;
+        }
+        out.open("Expiration");
+        expiration.flatMap(Expiration::days).ifPresent(days -> out.element("Days", days.toString()));
+        expiration.flatMap(Expiration::date).ifPresent(date -> out.element("Date", XmlWriter.iso(date)));
+        boolean loneMarkers = expiration.filter(Expiration::loneMarkers).isPresent();
+        if (loneMarkers || rule.loneMarkersOff()) {
+            out.element("ExpiredObjectDeleteMarker", Boolean.toString(loneMarkers));
+        }
+        out.close();
     }
 }

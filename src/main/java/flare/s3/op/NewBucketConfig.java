@@ -17,10 +17,10 @@ import flare.s3.allow.AuthorizedRequest;
 import flare.s3.allow.Grantees;
 import flare.s3.wire.S3Xml;
 import flare.s3.wire.Services;
+import flare.s3.wire.TagSet;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -96,9 +96,8 @@ public final class NewBucketConfig {
         boolean sameOwnership =
                 !headers.has(OWNERSHIP) || asked.ownershipOrDefault().equals(there.ownershipOrDefault());
         boolean sameAcl = asked.acl().equals(there.acl());
-        boolean sameTags = !documents.containsKey(DocumentKind.TAGGING)
-                || Objects.equals(
-                        documents.get(DocumentKind.TAGGING), bucket.documents().get(DocumentKind.TAGGING));
+        boolean sameTags =
+                !documents.containsKey(DocumentKind.TAGGING) || tags(documents).equals(tags(bucket.documents()));
         boolean sameLock = bucket.lock().isPresent() || !Authorization.enablesObjectLock(headers);
         if (!sameOwnership || !sameAcl || !sameTags || !sameLock) {
             String other = !sameLock
@@ -109,6 +108,12 @@ public final class NewBucketConfig {
                     "bucket " + bucket.name() + " is yours already, with " + other + " than this: "
                             + "PutBucketOwnershipControls, PutBucketAcl and PutBucketTagging change them, CreateBucket does not");
         }
+    }
+
+    /** Parses the tags, so that they can be compared regardless of their order. */
+    private static Map<String, String> tags(Map<DocumentKind, Document> documents) {
+        Document tagging = documents.get(DocumentKind.TAGGING);
+        return tagging == null ? Map.of() : TagSet.ofDocument(tagging.bytes(), BucketConfigHandlers.MAX_TAGS);
     }
 
     private static Document document(String text) {

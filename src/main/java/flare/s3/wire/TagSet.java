@@ -7,6 +7,7 @@ import flare.model.ObjectExtras;
 import flare.model.PercentCode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -60,9 +61,9 @@ public final class TagSet {
         return of(XmlElement.parse(document, "Tagging").knowing("TagSet").only("TagSet"), maxTags);
     }
 
-    /** The same of an element that holds them. */
+    /** Returns the tags inside an element, in document order. */
     public static Map<String, String> of(XmlElement set, int maxTags) {
-        Map<String, String> tags = new TreeMap<>();
+        Map<String, String> tags = new LinkedHashMap<>();
         for (XmlElement tag : set.knowing("Tag").all("Tag")) {
             tag.knowing("Key", "Value");
             add(tags, tag.only("Key").text(), tag.only("Value").text());

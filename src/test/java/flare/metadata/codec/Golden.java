@@ -39,6 +39,7 @@ enum Golden {
     LOCKS("level-3-locks", GoldenLocks::entry),
     ENCRYPTED("level-4-encrypted", GoldenEncrypted::entry),
     LIFECYCLE("level-4-lifecycle", GoldenLifecycle::entry),
+    BUCKET_SETTINGS("level-5-bucket-settings", GoldenBucketSettings::entry),
     RESET_TIME("level-5-reset-time", GoldenResetTime::entry);
 
     /** Of all but the first. */

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** An entry with all that can be said of what expires, in a bucket of its own, which follows {@link GoldenEntry}'s. */
 final class GoldenLifecycle {
@@ -73,7 +74,11 @@ final class GoldenLifecycle {
 
     private static LifecycleRules rules() {
         Filter all = new Filter(
-                Form.AND, Optional.of("old/"), Map.of("a", "1", "b", "2"), Optional.of(5L), Optional.of(500L));
+                Form.AND,
+                Optional.of("old/"),
+                new TreeMap<>(Map.of("a", "1", "b", "2")),
+                Optional.of(5L),
+                Optional.of(500L));
         return new LifecycleRules(
                 List.of(
                         new LifecycleRule(

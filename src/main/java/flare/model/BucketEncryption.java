@@ -1,0 +1,18 @@
+package flare.model;
+
+import java.nio.charset.StandardCharsets;
+
+/** Reads a bucket's stored encryption configuration, for the layers that have no XML parser. */
+public final class BucketEncryption {
+
+    /** The encryption type of customer-provided keys, as S3 names it. */
+    public static final String CUSTOMER_KEYS = "SSE-C";
+
+    private BucketEncryption() {}
+
+    /** Flare writes the stored document itself, without comments or free text, so a substring search is exact. */
+    public static boolean blocksCustomerKeys(byte[] storedDocument) {
+        return new String(storedDocument, StandardCharsets.UTF_8)
+                .contains("<EncryptionType>" + CUSTOMER_KEYS + "</EncryptionType>");
+    }
+}
