@@ -96,6 +96,16 @@ class MinioRequestsTest {
         assertThat(listWith("s3:GetObjectTagging", "")).contains(TAGS).doesNotContain("UserMetadata");
     }
 
+    @Test
+    void evaluatesConditionsAsForARequestForTheObject() throws IOException {
+        String condition = ", 'Condition': {'StringEquals': {'%s': '%s'}}";
+        assertThat(listWith("s3:GetObject", condition.formatted("s3:ExistingObjectTag/kind", "a b")))
+                .contains(METADATA);
+        assertThat(listWith("s3:GetObject", condition.formatted("s3:ExistingObjectTag/kind", "other")))
+                .doesNotContain("UserMetadata");
+        assertThat(listWith("s3:*", condition.formatted("s3:prefix", "p"))).doesNotContain("UserMetadata", "UserTags");
+    }
+
     /** Returns the listing for a user who may list the bucket and perform one more action. */
     private static String listWith(String action, String condition) throws IOException {
         String bucket = bucketWithObject();

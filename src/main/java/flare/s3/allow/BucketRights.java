@@ -24,6 +24,7 @@ import flare.s3.route.Route;
 import flare.s3.wire.Principal;
 import flare.s3.wire.Refusals;
 import flare.s3.wire.S3Request;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -258,7 +259,13 @@ final class BucketRights {
     }
 
     private boolean mayAlso(String action, String key, Optional<ObjectInfo> object) {
-        Question question = question(action, resource(key), facts);
+        // A listing asks about its objects, too. A request for an object has none of the listing's condition keys.
+        Facts ofObject = facts.more()
+                .put("s3:prefix", List.of())
+                .put("s3:delimiter", List.of())
+                .put("s3:max-keys", List.of())
+                .build();
+        Question question = question(action, resource(key), ofObject);
         Verdict verdict = Judgement.of(question, access);
         return (verdict == Verdict.OBJECT_NEEDED && object.isPresent())
                 ? Judgement.of(question, access, object.map(ObjectAccess::of)) == Verdict.ALLOWED

@@ -7,6 +7,7 @@ import flare.s3.wire.EncryptionHeaders;
 import flare.s3.wire.TagSet;
 import flare.s3.wire.XmlWriter;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
@@ -32,10 +33,11 @@ final class MinioListing {
         }
         return (out, object) -> {
             String key = object.key().text();
-            if (!EncryptionHeaders.needsCustomerKey(object.extras()) && rights.allow("s3:GetObject", key)) {
+            if (!EncryptionHeaders.needsCustomerKey(object.extras())
+                    && rights.allow("s3:GetObject", key, Optional.of(object))) {
                 metadata(out, object);
             }
-            if (!object.extras().tags().isEmpty() && rights.allow("s3:GetObjectTagging", key)) {
+            if (!object.extras().tags().isEmpty() && rights.allow("s3:GetObjectTagging", key, Optional.of(object))) {
                 out.element("UserTags", TagSet.header(object.extras().tags()));
             }
         };
