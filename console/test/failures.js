@@ -1,6 +1,6 @@
 /** A machine that fails, as the console shows it: a data node in a process of its own, added and then killed. */
-import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
+import { seededBytes } from './bytes.js';
 import { Server } from './server.js';
 import { open, visitLong } from './world.js';
 
@@ -31,7 +31,7 @@ visitLong('names a killed data node within 15 seconds, and counts down the repai
     await fetch(`${server.admin}/admin/settings?copies=2`, { method: 'POST' });
     await server.s3('PUT', 'kept');
     for (let n = 0; n < 60; n++) {
-      await server.s3('PUT', `kept/${n}`, new Uint8Array(randomBytes(2 * MIB)));
+      await server.s3('PUT', `kept/${n}`, new Uint8Array(seededBytes(2 * MIB)));
     }
     await open(page, '', server);
     // One API node is a risk of its own, which is told.

@@ -1,8 +1,8 @@
 /** Nodes and background work, and where an object's bytes are. */
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { seededBytes } from './bytes.js';
 import { Server } from './server.js';
 import { newBucket, open, server, visit, visitLong } from './world.js';
 
@@ -25,7 +25,7 @@ async function hasCopies(bucket, key, count) {
 
 visit('tells where an object is, and that its copies are sound', async (page) => {
   const bucket = await newBucket();
-  await server.s3('PUT', `${bucket}/x.bin`, new Uint8Array(randomBytes(2 * MIB)));
+  await server.s3('PUT', `${bucket}/x.bin`, new Uint8Array(seededBytes(2 * MIB)));
   await open(page, `object/${bucket}/x.bin`);
   const where = page.getByRole('region', { name: 'Where it is' });
   await where.getByRole('button', { name: 'Show' }).click();
@@ -53,7 +53,7 @@ visit('warns that one copy on one disk is not redundant, and shows the free spac
 visitLong('finds and heals a flipped byte', async (page) => {
   await order('settings?copies=2');
   const bucket = await newBucket();
-  const content = new Uint8Array(randomBytes(MIB));
+  const content = new Uint8Array(seededBytes(MIB));
   await server.s3('PUT', `${bucket}/precious.bin`, content);
   await hasCopies(bucket, 'precious.bin', 2);
   const files = readdirSync(join(server.directory, 'data'), { recursive: true, withFileTypes: true })

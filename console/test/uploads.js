@@ -1,10 +1,11 @@
 /** Uploads: folders, odd names, large files that go on after a reload, names that are taken. */
 import assert from 'node:assert/strict';
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { after } from 'node:test';
+import { seededBytes } from './bytes.js';
 import { choose, newBucket, open, saved, server, visit, visitLong } from './world.js';
 
 const MIB = 1024 * 1024;
@@ -113,7 +114,7 @@ visit('does not replace another object unasked, and takes the same file as done'
 /** @param {import('playwright-core').Page} page @param {number} mebibytes */
 async function goesOn(page, mebibytes) {
   const bucket = await newBucket();
-  const content = randomBytes(mebibytes * MIB);
+  const content = seededBytes(mebibytes * MIB);
   const path = file(`large-${mebibytes}.bin`, content);
   // The third part never arrives, as if the line were cut there.
   const third = (/** @type {URL} */ url) => url.searchParams.get('partNumber') === '3';

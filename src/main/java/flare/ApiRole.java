@@ -177,6 +177,7 @@ final class ApiRole {
                 new S3Documents(new OwnRequests(system, port)),
                 new KeyAdministration(objects.keys(), secret.secret()),
                 objects.locator());
+        admin.alsoReport(local.disks()::packsNotReady);
         Doctor doctor = Examination.ofCluster(
                 system,
                 settings,

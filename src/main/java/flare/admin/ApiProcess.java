@@ -72,6 +72,7 @@ public final class ApiProcess implements AdminOperations {
     private final BucketDocuments buckets;
     private final KeyAdministration keys;
     private final Function<ObjectLocator.Question, CompletionStage<ObjectLocator.Page>> locator;
+    private volatile Supplier<List<String>> localObstacles = List::of;
 
     /**
      * @param writeQuorum the setting; 0 for a majority of the wanted copies
@@ -105,6 +106,11 @@ public final class ApiProcess implements AdminOperations {
         this.openUploads = new OpenUploads(metadata, Clock.systemUTC());
     }
 
+    /** Adds the reasons why this process's own data nodes are not ready to its readiness and status. */
+    public void alsoReport(Supplier<List<String>> obstacles) {
+        localObstacles = obstacles;
+    }
+
     @Override
     public CompletionStage<List<String>> obstacles() {
         return read(new Query.GetCluster())
@@ -119,6 +125,7 @@ public final class ApiProcess implements AdminOperations {
         if (!metadata.status().sessionLive()) {
             obstacles.add("this process has no live session with the metadata, so it can't write");
         }
+        obstacles.addAll(localObstacles.get());
         return List.copyOf(obstacles);
     }
 

@@ -16,4 +16,15 @@ public record Readiness(boolean ready, List<String> reasons) {
     public static Readiness of(List<String> obstacles) {
         return new Readiness(obstacles.isEmpty(), obstacles);
     }
+
+    /** Returns the form for callers who are not administrators: the details of a reason may quote paths and addresses. */
+    public Readiness withoutDetails() {
+        return new Readiness(ready, reasons.stream().map(Readiness::headline).toList());
+    }
+
+    /** The details begin at the first colon or semicolon. */
+    private static String headline(String reason) {
+        String headline = reason.split("[:;]", 2)[0];
+        return headline.contains("/") || headline.contains("\\") ? "see 'flare status' for the reason" : headline;
+    }
 }

@@ -39,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The admin port: {@code target → access → route → JSON}. Health is open to all and tells nothing of the inside;
+ * The admin port: {@code target → access → route → JSON}. Health is open to all, but its details are not;
  * everything else goes through {@link AdminAccess}. Only {@link UserRoutes} and {@link BucketSettingsRoute} take a body.
  */
 public final class AdminPort {
@@ -66,7 +66,6 @@ public final class AdminPort {
     private final Supplier<CompletionStage<DoctorReport>> doctor;
     private final Scrape scrape;
     private final LateAnswers lateAnswers;
-    private final Map<String, Route> health;
     private final Map<String, Route> routes;
     private volatile boolean stopping;
 
@@ -82,9 +81,6 @@ public final class AdminPort {
         this.doctor = doctor;
         this.scrape = scrape;
         this.lateAnswers = new LateAnswers(PATIENCE, system.classicSystem());
-        health = Map.of(
-                "/health/live", new Route(HttpMethods.GET, () -> json(StatusCodes.OK, Map.of("live", true))),
-                "/health/ready", new Route(HttpMethods.GET, this::ready));
         routes = Map.ofEntries(
                 Map.entry("/metrics", new Route(HttpMethods.GET, this::metrics)),
                 Map.entry("/admin/status", new Route(HttpMethods.GET, this::status)),
@@ -180,9 +176,12 @@ public final class AdminPort {
         if (overload.isPresent()) {
             return refuse(StatusCodes.SERVICE_UNAVAILABLE, overload.get().value());
         }
-        Route open = health.get(path);
-        if (open != null) {
-            return run(open, request);
+        if (path.equals("/health/live")) {
+            return run(new Route(HttpMethods.GET, () -> ok(Map.of("live", true))), request);
+        }
+        if (path.equals("/health/ready")) {
+            boolean isAdministrator = judge.apply(request) == AdminAccess.Verdict.GRANTED;
+            return run(new Route(HttpMethods.GET, () -> ready(isAdministrator)), request);
         }
         return switch (judge.apply(request)) {
             case GRANTED -> {
@@ -364,12 +363,14 @@ public final class AdminPort {
                 .thenApply(response -> response.addHeader(RawHeader.create("Allow", route.method.name())));
     }
 
-    private CompletionStage<HttpResponse> ready() {
+    private CompletionStage<HttpResponse> ready(boolean withDetails) {
         CompletionStage<List<String>> obstacles = stopping
                 ? CompletableFuture.completedStage(List.of("this process is stopping"))
                 : operations.obstacles();
         return obstacles
+                .exceptionally(failure -> List.of("the readiness check failed: " + FlareException.unwrap(failure)))
                 .thenApply(Readiness::of)
+                .thenApply(readiness -> withDetails ? readiness : readiness.withoutDetails())
                 .thenCompose(readiness ->
                         json(readiness.ready() ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE, readiness));
     }

@@ -40,6 +40,7 @@ abstract class AdminPortFixture {
     final FixedBuckets buckets = new FixedBuckets();
     final List<NodeHealth> health = new ArrayList<>(
             List.of(healthy(1), slow(2), new NodeHealth(new NodeId(3), false, true, "full", "", 10, 100, 20, 7, "")));
+    final List<String> localObstacles = new ArrayList<>();
     final Doctor doctor = new Doctor(
             List.of(new ReadyCheck(() -> CompletableFuture.completedStage(List.of("data-1: its disk failed")))),
             Duration.ofSeconds(5));
@@ -76,6 +77,7 @@ abstract class AdminPortFixture {
                 buckets,
                 FixedKeys.administration(),
                 this::locate);
+        process.alsoReport(() -> localObstacles);
         return new AdminPort(kit.system(), access, process, doctor::examine, scrape());
     }
 

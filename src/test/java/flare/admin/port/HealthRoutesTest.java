@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.admin.json.NodeHealth;
+import flare.admin.json.Readiness;
 import flare.model.NodeId;
+import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.junit.jupiter.api.Test;
 
 /** Whether a process is live and ready, and why it is not. */
@@ -68,6 +71,39 @@ class HealthRoutesTest extends AdminPortFixture {
 
         assertThat(response.status().intValue()).isEqualTo(503);
         assertThat(json(response).path("reasons").get(0).asText()).isEqualTo("this process is stopping");
+    }
+
+    @Test
+    void givesTheDetailsOfItsReasonsOnlyToAdministrators() {
+        health.set(1, new NodeHealth(new NodeId(2), false, false, "/srv/disk2 is gone", "", -1, -1, -1, -1, ""));
+
+        HttpResponse anonymous = get(TOKEN, "/health/ready");
+        HttpResponse withToken = await(port(TOKEN)
+                .handle(HttpRequest.GET("/health/ready")
+                        .addHeader(RawHeader.create("Authorization", "Bearer swordfish"))));
+
+        assertThat(anonymous.status().intValue()).isEqualTo(503);
+        assertThat(text(anonymous))
+                .isEqualTo("{\"ready\":false,\"reasons\":[\"a write needs 2 usable data nodes and there are 1\"]}");
+        assertThat(text(withToken)).contains("/srv/disk2 is gone");
+    }
+
+    @Test
+    void hidesAReasonThatBeginsWithAPath() {
+        assertThat(Readiness.of(List.of("Cannot read /srv/meta: denied"))
+                        .withoutDetails()
+                        .reasons())
+                .containsExactly("see 'flare status' for the reason");
+    }
+
+    @Test
+    void isNotReadyWhileADataNodeOfItsOwnCannotReadItsPacks() {
+        localObstacles.add("data node 1 cannot read small chunks");
+
+        HttpResponse response = get(LOOPBACK, "/health/ready");
+
+        assertThat(response.status().intValue()).isEqualTo(503);
+        assertThat(json(response).path("reasons").get(0).asText()).isEqualTo("data node 1 cannot read small chunks");
     }
 
     @Test

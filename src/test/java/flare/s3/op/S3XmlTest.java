@@ -21,6 +21,7 @@ import flare.s3.wire.ErrorMapping;
 import flare.s3.wire.Owners;
 import flare.s3.wire.S3Xml;
 import flare.s3.wire.XmlWriter;
+import flare.testing.Seed;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -98,7 +99,7 @@ class S3XmlTest {
     /** Whatever a key holds, a parser reads the document, and reads the key unless XML 1.0 can't hold it. */
     @Test
     void everyKeyLeavesAsWellFormedXml() throws XMLStreamException {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 500; i++) {
             String text = random.ints(1 + random.nextInt(12), 1, random.nextBoolean() ? 0x80 : 0x10FFFF)
@@ -131,7 +132,7 @@ class S3XmlTest {
 
     @Test
     void tokensComeBackAndAnythingElseIsRefused() {
-        long seed = new Random().nextLong();
+        long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 500; i++) {
             byte[] position = new byte[1 + random.nextInt(40)];
