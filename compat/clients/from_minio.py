@@ -142,7 +142,7 @@ def add_users(c: Context) -> None:
     mc(c, "admin", "policy", "attach", "old", "readwrite", "--user", "former")
     mc(c, "admin", "user", "disable", "old", "former")
     mc(c, "admin", "policy", "create", "old", "all-photos", policy(c, "s3:*", "photos/*"))
-    mc(c, "admin", "policy", "attach", "old", "all-photos", "--user", "anna")
+    mc(c, "admin", "policy", "attach", "old", "all-photos", "diagnostics", "--user", "anna")
     mc(c, "admin", "policy", "create", "old", "read-history", policy(c, "s3:GetObject", "history/*"))
     mc(c, "admin", "group", "add", "old", "readers", "anna")
     mc(c, "admin", "policy", "attach", "old", "read-history", "--group", "readers")
