@@ -28,6 +28,7 @@ from clients import (
     s3cmd,
     s3fs,
     s5cmd,
+    terraform_aws,
     verdaccio,
 )
 from clients.current import RCLONE, RESTIC
@@ -44,6 +45,7 @@ APPLICATIONS = [
     registry.DEBIAN,
     registry.CURRENT,
     opentofu,
+    terraform_aws,
     ansible,
     postgresql,
     carrierwave,

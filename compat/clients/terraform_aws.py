@@ -1,0 +1,156 @@
+"""Terraform's AWS provider, run by OpenTofu. The provider reads every setting back and compares it with what it wrote."""
+
+import os
+
+import install as packages
+from context import Context
+from steps import true
+
+NAME = "terraform-aws"
+PROJECT = """
+terraform {
+  required_providers {
+    aws = { source = "registry.terraform.io/hashicorp/aws" }
+  }
+}
+variable "endpoint" { type = string }
+variable "bucket" { type = string }
+variable "blocked" { default = "NONE" }
+
+provider "aws" {
+  s3_use_path_style           = true
+  skip_credentials_validation = true
+  skip_metadata_api_check     = true
+  skip_requesting_account_id  = true
+  max_retries                 = 2
+  endpoints {
+    s3        = var.endpoint
+    s3control = var.endpoint
+    iam       = var.endpoint
+    sts       = var.endpoint
+  }
+}
+
+resource "aws_s3_bucket" "this" {
+  bucket              = var.bucket
+  object_lock_enabled = true
+  tags                = { team = "red", cost = "7", area = "north" }
+}
+resource "aws_s3_bucket_versioning" "this" {
+  bucket = aws_s3_bucket.this.id
+  versioning_configuration { status = "Enabled" }
+}
+resource "aws_s3_bucket_server_side_encryption_configuration" "this" {
+  bucket = aws_s3_bucket.this.id
+  rule {
+    bucket_key_enabled       = true
+    blocked_encryption_types = [var.blocked]
+    apply_server_side_encryption_by_default { sse_algorithm = "AES256" }
+  }
+}
+resource "aws_s3_bucket_lifecycle_configuration" "this" {
+  bucket = aws_s3_bucket.this.id
+  rule {
+    id     = "ten-tags"
+    status = "Enabled"
+    filter {
+      and {
+        prefix = "logs/"
+        tags   = { for n in range(10) : "key-${n}" => "value-${n}" }
+      }
+    }
+    expiration { days = 30 }
+  }
+  rule {
+    id     = "old-versions"
+    status = "Enabled"
+    filter {}
+    expiration { expired_object_delete_marker = false }
+    noncurrent_version_expiration {
+      noncurrent_days           = 7
+      newer_noncurrent_versions = 3
+    }
+    abort_incomplete_multipart_upload { days_after_initiation = 2 }
+  }
+  rule {
+    id     = "large"
+    status = "Disabled"
+    filter { object_size_greater_than = 1048576 }
+    expiration { date = "2040-01-01T00:00:00Z" }
+  }
+}
+resource "aws_s3_bucket_cors_configuration" "this" {
+  bucket = aws_s3_bucket.this.id
+  cors_rule {
+    id              = "uploads"
+    allowed_methods = ["PUT", "GET"]
+    allowed_origins = ["https://b.example", "https://a.example"]
+    allowed_headers = ["*"]
+    expose_headers  = ["ETag"]
+    max_age_seconds = 600
+  }
+}
+resource "aws_s3_bucket_object_lock_configuration" "this" {
+  bucket = aws_s3_bucket.this.id
+  rule {
+    default_retention {
+      mode = "GOVERNANCE"
+      days = 1
+    }
+  }
+}
+resource "aws_s3_bucket_ownership_controls" "this" {
+  bucket = aws_s3_bucket.this.id
+  rule { object_ownership = "BucketOwnerPreferred" }
+}
+resource "aws_s3_bucket_acl" "this" {
+  bucket = aws_s3_bucket_ownership_controls.this.bucket
+  acl    = "private"
+}
+resource "aws_s3_bucket_public_access_block" "this" {
+  bucket             = aws_s3_bucket.this.id
+  block_public_acls  = true
+  ignore_public_acls = true
+}
+resource "aws_s3_bucket_policy" "this" {
+  bucket = aws_s3_bucket.this.id
+  policy = jsonencode({
+    Version = "2012-10-17"
+    Statement = [{
+      Effect    = "Deny"
+      Principal = "*"
+      Action    = "s3:DeleteObject"
+      Resource  = "arn:aws:s3:::${var.bucket}/keep/*"
+    }]
+  })
+}
+"""
+
+
+def install() -> str:
+    return packages.conda(NAME)
+
+
+def job(c: Context) -> None:
+    # AWS_ENDPOINT_URL covers the services that the provider block does not name, so no request can go to AWS.
+    environment = {"AWS_ENDPOINT_URL": c.endpoint, "TF_VAR_endpoint": c.endpoint, "TF_VAR_bucket": c.bucket}
+
+    def tofu(command: str, *arguments: str) -> str:
+        program = os.path.join(c.installed, "bin", "tofu")
+        return c.run(program, command, "-no-color", "-input=false", *arguments, env=environment).decode()
+
+    def apply_and_plan(*variables: str) -> None:
+        tofu("apply", "-auto-approve", *variables)
+        plan = tofu("plan", *variables)
+        true("No changes." in plan, f"the second plan is not empty: {plan[-3000:]}")
+
+    with open(c.path("main.tf"), "w") as f:
+        f.write(PROJECT)
+    with c.step("apply all settings; a second plan shows no change", needed=True):
+        tofu("init", f"-plugin-dir={os.path.join(c.installed, 'plugins')}")
+        apply_and_plan()
+    with c.step("block SSE-C; a second plan shows no change"):
+        apply_and_plan("-var=blocked=SSE-C")
+    with c.step("destroy"):
+        tofu("destroy", "-auto-approve")
+        true(f"<Name>{c.bucket}</Name>" not in c.signed(f"{c.endpoint}/").decode(), "the bucket still exists")
