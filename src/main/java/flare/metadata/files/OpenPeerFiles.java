@@ -41,17 +41,17 @@ public final class OpenPeerFiles implements Closeable {
                 return Optional.of(path + " is not accessible (" + IoReason.of(e) + ")");
             }
         }
-
-        private static Optional<Object> inodeOf(Path path) throws IOException {
-            return Optional.ofNullable(
-                    Files.readAttributes(path, BasicFileAttributes.class).fileKey());
-        }
     }
+
+    /** A log segment that Ratis had open. It keeps its first index and its inode when Ratis closes and renames it. */
+    private record WrittenSegment(long first, Optional<Object> inode) {}
 
     private final MetaDirectory directory;
     private final Identity identity;
     private final Pinned log;
     private final Pinned state;
+    /** Used by {@link #segmentReplacement} only. */
+    private Optional<WrittenSegment> written = Optional.empty();
 
     public OpenPeerFiles(MetaDirectory directory, Identity identity) throws IOException {
         this.directory = directory;
@@ -98,6 +98,33 @@ public final class OpenPeerFiles implements Closeable {
         return covered >= flushed
                 ? Optional.empty()
                 : Optional.of("the log segment with entry " + (covered + 1) + " is missing from " + log.path);
+    }
+
+    /**
+     * Checks that the segment that was open at an earlier call is still the same file: Ratis would never write to a copy in its
+     * place. Not thread-safe.
+     *
+     * @param appendOnly false if a leader may truncate this peer's log, which recreates a segment under the same name
+     */
+    public Optional<String> segmentReplacement(boolean appendOnly) throws IOException {
+        Optional<WrittenSegment> open = Optional.empty();
+        for (Segment segment : LogFiles.segments(log.path)) {
+            if (written.isPresent() && written.get().first() == segment.first()) {
+                if (!inodeOf(segment.file()).equals(written.get().inode())) {
+                    return Optional.of(segment.file() + " was replaced");
+                }
+            } else if (segment.last().isEmpty()) {
+                open = Optional.of(new WrittenSegment(segment.first(), inodeOf(segment.file())));
+            }
+        }
+        // Remembers a segment while it is away, because a copy may come back.
+        written = appendOnly ? open.or(() -> written) : Optional.empty();
+        return Optional.empty();
+    }
+
+    private static Optional<Object> inodeOf(Path path) throws IOException {
+        return Optional.ofNullable(
+                Files.readAttributes(path, BasicFileAttributes.class).fileKey());
     }
 
     /** Checks the state directory. A start rebuilds it from the snapshot and the log. */

@@ -10,6 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +87,18 @@ final class DirectoryWatch implements Closeable {
         files.logDirectoryLoss().ifPresent(cause -> loss.set(new Loss(cause, false)));
     }
 
+    /**
+     * Returns true if a snapshot may be written. After a loss, only a stopping peer whose directories are in place takes one: it
+     * saves what a lost segment held. A running peer would stop if the snapshot found damage, and it may hold the last copy.
+     */
+    boolean allowsSnapshot(BooleanSupplier stopping) throws IOException {
+        checkLogDirectory();
+        return loss.get() == null
+                || (stopping.getAsBoolean()
+                        && files.logDirectoryLoss().isEmpty()
+                        && files.stateLoss().isEmpty());
+    }
+
     private void check() {
         try {
             Loss before = loss.get();
@@ -106,6 +119,9 @@ final class DirectoryWatch implements Closeable {
         }
         if (cause.isEmpty()) {
             cause = segmentLoss();
+        }
+        if (cause.isEmpty()) {
+            cause = files.segmentReplacement(division.isAlone());
         }
         return cause.isPresent()
                 ? Optional.of(new Loss(cause.get(), false))

@@ -66,8 +66,8 @@ final class MetadataStateMachine extends BaseStateMachine {
         /** Enough was applied since the last snapshot: replaying it would make the next start slow. */
         void snapshotDue();
 
-        /** Returns true if the peer's directory was deleted or replaced: nothing may be created at its path. */
-        boolean hasLostFiles();
+        /** Returns false if a loss of files forbids a snapshot: nothing may be created at the path of a deleted directory. */
+        boolean allowsSnapshot() throws IOException;
 
         /** Whether another peer still needs the log that a snapshot would purge. */
         boolean isBringingUpAPeer();
@@ -170,7 +170,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         long replayed = getLastAppliedTermIndex().getIndex();
         Snapshots.Snapshot latest = snapshots.latest();
         boolean stillReplaying = position.index() > replayed;
-        if (failed || stillReplaying || position.index() <= 0 || host.hasLostFiles()) {
+        if (failed || stillReplaying || position.index() <= 0 || !host.allowsSnapshot()) {
             return latest == null ? -1 : latest.position().index();
         }
         if (latest == null || latest.position().index() < position.index()) {

@@ -346,9 +346,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         }
 
         @Override
-        public boolean hasLostFiles() {
-            directoryWatch.ifPresent(DirectoryWatch::checkLogDirectory);
-            return lostFiles().isPresent();
+        public boolean allowsSnapshot() throws IOException {
+            // Ratis also stops by itself, when it cannot rename a deleted segment.
+            return directoryWatch.isEmpty()
+                    || directoryWatch.get().allowsSnapshot(() -> closing || !division.info().isAlive());
         }
 
         @Override

@@ -12,6 +12,7 @@ import flare.model.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,39 @@ class LostFilesTest {
             }
             create(peer, 2);
             assertThat(cluster.failures).isEmpty();
+        }
+    }
+
+    /** A move to another file system and back has the same effect, as has a restore with tar or rsync. */
+    @Test
+    void aCopyInThePlaceOfTheOpenSegmentIsALoss() throws Exception {
+        try (RaftCluster cluster = new RaftCluster(root, 1)) {
+            RaftMetadata peer = startWithOneWrite(cluster);
+            Path meta = cluster.directory("a");
+            awaitCompleteCheck(peer, meta);
+            Path segment = find(meta, "log_inprogress_0");
+            Path copy = Files.copy(segment, root.resolve("copy"));
+            create(peer, 2);
+
+            Files.move(copy, segment, StandardCopyOption.ATOMIC_MOVE);
+
+            assertReadOnly(peer, "log_inprogress_0 was replaced");
+            cluster.stop("a");
+            assertThat(bucket(start(cluster), 2)).isPresent();
+        }
+    }
+
+    @Test
+    void aCleanStopSavesTheStateAfterTheLogWasDeleted() throws Exception {
+        try (RaftCluster cluster = new RaftCluster(root, 1)) {
+            RaftMetadata peer = startWithOneWrite(cluster);
+            Files.delete(find(cluster.directory("a"), "log_inprogress_0"));
+            assertReadOnly(peer, "is missing");
+            cluster.stop("a");
+
+            RaftMetadata restarted = start(cluster);
+            assertThat(bucket(restarted, 1)).isPresent();
+            create(restarted, 2);
         }
     }
 
@@ -91,6 +125,14 @@ class LostFilesTest {
             assertThat(cluster.failures).containsOnlyKeys("c");
             assertThat(cluster.failures.get("c")).hasMessageContainingAll("identity was deleted", "--replace c");
         }
+    }
+
+    /** Only a check that finds every file in place ends the read-only state. */
+    private void awaitCompleteCheck(RaftMetadata peer, Path meta) throws IOException {
+        Path away = Files.move(meta.resolve("identity"), root.resolve("away"));
+        await().until(() -> peer.lostFiles().isPresent());
+        Files.move(away, meta.resolve("identity"));
+        await().until(() -> peer.lostFiles().isEmpty());
     }
 
     private static void assertReadOnly(RaftMetadata peer, String remedy) throws Exception {

@@ -32,8 +32,8 @@ class LogFailureTest {
                 new SnapshotPace(Long.MAX_VALUE, Long.MAX_VALUE, System::nanoTime),
                 new MetadataStateMachine.Host() {
                     @Override
-                    public boolean hasLostFiles() {
-                        return false;
+                    public boolean allowsSnapshot() {
+                        return true;
                     }
 
                     @Override
