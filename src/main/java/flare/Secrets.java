@@ -15,6 +15,7 @@ import flare.sigv4.SecretKey;
 import flare.telemetry.Metrics;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +107,7 @@ final class Secrets {
         try {
             return new ClusterSecretFile(path);
         } catch (IOException e) {
-            throw StartFailedException.misconfigured("flare.cluster-secret-file: " + SecretFile.explain(path, e), e);
+            throw unreadable("flare.cluster-secret-file", path, e);
         } catch (IllegalArgumentException e) {
             throw StartFailedException.misconfigured(e.getMessage() + ". Correct " + path + ".", e);
         }
@@ -145,19 +146,25 @@ final class Secrets {
         try {
             return SecretFile.read(path);
         } catch (IOException e) {
-            throw StartFailedException.misconfigured(
-                    "flare.s3.root-secret-key-file: " + SecretFile.explain(path, e), e);
+            throw unreadable("flare.s3.root-secret-key-file", path, e);
         }
     }
 
     /**
-     * Converts a refused certificate into a failed start. Only a file that is missing or not accessible is a misconfiguration:
-     * a certificate can also be refused because the clock is not set yet.
+     * Only a denied permission is a misconfiguration, after which a supervisor gives up. A missing file or an I/O error can end
+     * without an operator: after a reboot, a disk may be mounted late, or an agent may not have written the secret yet.
      */
+    static StartFailedException unreadable(String setting, Path path, IOException failure) {
+        String message = setting + ": " + SecretFile.explain(path, failure);
+        return failure instanceof AccessDeniedException
+                ? StartFailedException.misconfigured(message, failure)
+                : new StartFailedException(message, failure);
+    }
+
+    /** Converts a refused certificate into a failed start. A supervisor retries invalid content: the clock may not be set yet. */
     static StartFailedException refusedCertificate(String setting, CertificateRefusedException refusal) {
-        if (refusal.getCause() instanceof FileSystemException unreadable && unreadable.getFile() != null) {
-            return StartFailedException.misconfigured(
-                    setting + ": " + SecretFile.explain(Path.of(unreadable.getFile()), unreadable), refusal);
+        if (refusal.getCause() instanceof FileSystemException failure && failure.getFile() != null) {
+            return unreadable(setting, Path.of(failure.getFile()), failure);
         }
         return new StartFailedException(setting + ": " + refusal.getMessage(), refusal);
     }

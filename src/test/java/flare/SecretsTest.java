@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.config.Settings;
 import flare.sigv4.SecretKey;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,18 @@ class SecretsTest {
 
         assertThat(Secrets.root(settings.s3()).orElseThrow().secret().isSameAs(SecretKey.of("root-secret-123")))
                 .isTrue();
+    }
+
+    @Test
+    void onlyADeniedPermissionTellsTheSupervisorToGiveUp() {
+        Path file = directory.resolve("secret");
+
+        assertThat(Secrets.unreadable("setting", file, new AccessDeniedException("secret"))
+                        .isMisconfiguration())
+                .isTrue();
+        assertThat(Secrets.unreadable("setting", file, new IOException("Stale file handle"))
+                        .isMisconfiguration())
+                .isFalse();
     }
 
     private Secrets.Loaded load(String more) {

@@ -43,21 +43,33 @@ class ServerCommandTest {
                 .doesNotContain("change-this-secret");
     }
 
+    /** After a power cut the file's disk may be mounted later, so the supervisor has to try again. */
     @Test
-    void anUnreadableSecretFileEndsTheStartWithStatus78AndTheRemedy(@TempDir Path directory) throws IOException {
+    void aMissingSecretFileEndsTheStartWithStatus1AndTheRemedy(@TempDir Path directory) throws IOException {
         Path secret = directory.resolve("absent");
-        Path file =
-                Files.writeString(directory.resolve("flare.conf"), """
-                flare { data-dir = "%s", cluster-secret-file = "%s" }
-                """.formatted(directory.resolve("data"), secret));
-        System.setProperty("config.file", file.toString());
         StringWriter err = new StringWriter();
 
-        int status = new CommandLine(new ServerCommand())
+        assertThat(startWithSecretFile(secret, err)).as("%s", err).isEqualTo(1);
+        assertThat(err.toString()).contains("Cannot read " + secret, "correct the path");
+    }
+
+    @Test
+    void anInvalidSecretFileEndsTheStartWithStatus78AndTheRemedy(@TempDir Path directory) throws IOException {
+        Path secret = Files.writeString(directory.resolve("secret"), "short");
+        StringWriter err = new StringWriter();
+
+        assertThat(startWithSecretFile(secret, err)).as("%s", err).isEqualTo(78);
+        assertThat(err.toString()).contains("Correct " + secret);
+    }
+
+    private static int startWithSecretFile(Path secret, StringWriter err) throws IOException {
+        Path file = Files.writeString(
+                secret.resolveSibling("flare.conf"), """
+                flare { data-dir = "%s", cluster-secret-file = "%s" }
+                """.formatted(secret.resolveSibling("data"), secret));
+        System.setProperty("config.file", file.toString());
+        return new CommandLine(new ServerCommand())
                 .setErr(new PrintWriter(err, true))
                 .execute();
-
-        assertThat(status).as("%s", err).isEqualTo(78);
-        assertThat(err.toString()).contains("Cannot read " + secret, "correct the path");
     }
 }
