@@ -2,10 +2,12 @@ package flare.fuzz;
 
 import com.sun.management.ThreadMXBean;
 import flare.access.AccessTargets;
+import flare.data.pack.PackTargets;
 import flare.data.store.StoreTargets;
 import flare.data.wire.DataTargets;
 import flare.http.server.HttpTargets;
 import flare.metadata.codec.MetadataTargets;
+import flare.s3.op.BucketDocumentTargets;
 import flare.s3.op.S3Targets;
 import flare.sigv4.Sigv4Targets;
 import java.lang.management.ManagementFactory;
@@ -41,9 +43,11 @@ public final class Fuzz {
                         Sigv4Targets.all(),
                         HttpTargets.all(),
                         S3Targets.all(),
+                        BucketDocumentTargets.all(),
                         AccessTargets.all(),
                         DataTargets.all(),
                         StoreTargets.all(),
+                        PackTargets.all(),
                         MetadataTargets.all())
                 .flatMap(List::stream)
                 .toList();

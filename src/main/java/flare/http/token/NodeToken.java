@@ -28,7 +28,9 @@ public final class NodeToken {
     public static final String BAD_SIGNATURE =
             "the token was not made for this call on this node, or with another flare.cluster-secret";
 
-    private static final Pattern SHAPE = Pattern.compile("v1\\.([0-9a-f-]{36})\\.([0-9]{1,18})\\.([A-Za-z0-9_-]{43})");
+    /** Only the canonical spelling of the cluster id and the expiry: the signature covers their values, not their text. */
+    private static final Pattern SHAPE = Pattern.compile(
+            "v1\\.([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\\.(0|[1-9][0-9]{0,17})\\.([A-Za-z0-9_-]{43})");
 
     private NodeToken() {}
 
@@ -67,12 +69,7 @@ public final class NodeToken {
         if (!parts.matches()) {
             throw new NodeTokenException(token.isEmpty() ? "the call carries no token" : "the token is malformed");
         }
-        UUID cluster;
-        try {
-            cluster = UUID.fromString(parts.group(1));
-        } catch (IllegalArgumentException e) {
-            throw new NodeTokenException("the token is malformed", e);
-        }
+        UUID cluster = UUID.fromString(parts.group(1));
         long expiryMillis = Long.parseLong(parts.group(2));
         if (!isSigned(secret, message(cluster, call, expiryMillis), parts.group(3))) {
             throw new NodeTokenException(BAD_SIGNATURE);
