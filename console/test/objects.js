@@ -86,6 +86,35 @@ visit('deletes a file, and restores its old bytes', async (page) => {
   assert.equal(String(await server.s3('GET', `${bucket}/notes.txt`)), 'first');
 });
 
+visit('changes only the tags of an older version, and nothing of the newest', async (page) => {
+  const path = `${await newBucket({ versions: true })}/a.txt`;
+  await server.s3('PUT', path, 'first', { 'x-amz-tagging': 'age=old' });
+  const version = (await fetch(`${server.objects}/${path}`, { method: 'HEAD' })).headers.get('x-amz-version-id');
+  await server.s3('PUT', path, 'second', { 'x-amz-tagging': 'age=new' });
+  await open(page, `object/${path}?version=${version}`);
+  await page.getByText('age: old').waitFor();
+  await page.getByRole('button', { name: 'More for this object' }).click();
+  assert.equal(await page.getByRole('button', { name: /^(Delete|Rename or move|Copy)$/ }).count(), 0);
+  await page.getByRole('button', { name: 'Tags', exact: true }).click();
+  await page.getByLabel('Value of tag 1').fill('older');
+  assert.equal(await page.getByRole('button', { name: 'Add metadata' }).count(), 0);
+  await page.getByRole('button', { name: 'Save' }).click();
+  await page.getByText('age: older').waitFor();
+  assert.match(String(await server.s3('GET', `${path}?tagging`)), /<Value>new</);
+});
+
+visit('keeps tags that failed to load when the metadata is saved', async (page) => {
+  const path = `${await newBucket()}/a.txt`;
+  await server.s3('PUT', path, 'x', { 'x-amz-tagging': 'keep=yes' });
+  await page.route(/\?tagging/, (route) => (route.request().method() === 'GET' ? route.fulfill({ status: 403 }) : route.continue()));
+  await open(page, `object/${path}`);
+  await page.getByRole('button', { name: 'Edit' }).click();
+  await page.getByRole('dialog').getByLabel('Type').fill('text/markdown');
+  await page.getByRole('button', { name: 'Save' }).click();
+  await page.getByRole('region', { name: 'About this object' }).getByText('text/markdown').waitFor();
+  assert.match(String(await server.s3('GET', `${path}?tagging`)), /<Key>keep</);
+});
+
 visit('says how many objects a folder’s deletion takes, with their versions', async (page) => {
   const bucket = await newBucket({ versions: true });
   for (const key of ['a/1', 'a/b/2', 'a/b/2', 'c']) {

@@ -136,6 +136,25 @@ visit('lets a user who may not list buckets open one by its name', async (page) 
   await page.getByText('This bucket is empty').waitFor();
 });
 
+visit('shows the warnings about a saved policy', async (page) => {
+  await open(page, '', closed);
+  await logIn(page, ROOT);
+  await (await makeUser(page, 'dora', 'warned')).getByRole('button', { name: 'Close' }).click();
+  const save = async (/** @type {string} */ Action) => {
+    await page.getByRole('button', { name: /^Edit / }).click();
+    const field = page.getByLabel('Policy, as JSON');
+    await page.waitForFunction(() => document.querySelector('textarea')?.value);
+    await field.fill(JSON.stringify({ Statement: { Effect: 'Allow', Action, Resource: '*' } }));
+    await page.getByRole('button', { name: 'Save' }).click();
+    await field.waitFor({ state: 'detached' });
+  };
+  const warning = page.getByText(/Flare has no action 's3:GetObjekt'/);
+  await save('s3:GetObjekt');
+  await warning.waitFor();
+  await save('s3:GetObject');
+  await warning.waitFor({ state: 'detached' });
+});
+
 /** What the AWS CLI says to a listing, with the files that the console told to write. @param {string} text @param {string} bucket */
 function listed(text, bucket) {
   const home = join(directory, 'aws');

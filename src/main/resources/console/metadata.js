@@ -103,20 +103,21 @@ export function encodeWords(value) {
  * Of an object, or of a bucket where the key is empty.
  * @param {string} bucket
  * @param {string} key
+ * @param {string} [version]
  * @returns {Promise<Pair[]>}
  */
-export async function tags(bucket, key) {
-  const { xml } = await s3('GET', bucket, key, { query: { tagging: '' } });
+export async function tags(bucket, key, version) {
+  const { xml } = await s3('GET', bucket, key, { query: { tagging: '', versionId: version } });
   return children(children(xml?.documentElement, 'TagSet')[0], 'Tag').map((tag) => ({ name: text(tag, 'Key'), value: text(tag, 'Value') }));
 }
 
-/** @param {string} bucket @param {string} key @param {Pair[]} pairs */
-export async function setTags(bucket, key, pairs) {
+/** @param {string} bucket @param {string} key @param {Pair[]} pairs @param {string} [version] */
+export async function setTags(bucket, key, pairs, version) {
   const list = pairs.map(({ name, value }) => `<Tag><Key>${escaped(name)}</Key><Value>${escaped(value)}</Value></Tag>`).join('');
   if (pairs.length === 0) {
-    await s3('DELETE', bucket, key, { query: { tagging: '' } });
+    await s3('DELETE', bucket, key, { query: { tagging: '', versionId: version } });
   } else {
-    await putXml(bucket, key, 'tagging', `<Tagging><TagSet>${list}</TagSet></Tagging>`);
+    await putXml(bucket, key, 'tagging', `<Tagging><TagSet>${list}</TagSet></Tagging>`, { version });
   }
 }
 

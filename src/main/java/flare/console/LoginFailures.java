@@ -9,8 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How often somebody at an address has tried a key pair in vain. Past a few times they have to wait, each time twice as long. Bounded:
- * the ones longest ago are forgotten first.
+ * Counts failed logins for each access key and address. After a few failures the client must wait, twice as long each time.
+ *
+ * <p>The table is bounded and evicts its oldest counter. An address inherits its evicted counters for every key that is not in the table,
+ * so attempts with other keys cannot end a lockout.
  */
 final class LoginFailures {
 
@@ -23,10 +25,19 @@ final class LoginFailures {
 
     private record Attempt(String accessKey, String address) {}
 
-    private record Tries(int count, Instant last) {}
+    private record Tries(int count, Instant last) {
+        boolean isExpired(Instant now) {
+            return last.plus(FORGOTTEN_AFTER).isBefore(now);
+        }
+
+        Tries max(Tries other) {
+            return new Tries(Math.max(count, other.count), last.isAfter(other.last) ? last : other.last);
+        }
+    }
 
     private final InstantSource clock;
     private final Map<Attempt, Tries> known = new LinkedHashMap<>();
+    private final Map<String, Tries> evictedByAddress = new LinkedHashMap<>();
 
     LoginFailures(InstantSource clock) {
         this.clock = clock;
@@ -42,20 +53,38 @@ final class LoginFailures {
         Attempt attempt = new Attempt(accessKey, origin.toString());
         Instant now = clock.instant();
         Tries tries = known.remove(attempt);
-        if (tries == null || tries.last().plus(FORGOTTEN_AFTER).isBefore(now)) {
+        if (tries == null) {
+            tries = evictedByAddress.get(attempt.address());
+        }
+        if (tries == null || tries.isExpired(now)) {
             tries = new Tries(0, now);
         }
         Instant next = tries.last().plus(wait(tries.count()));
         boolean refused = now.isBefore(next);
         known.put(attempt, refused ? tries : new Tries(tries.count() + 1, now));
         if (known.size() > MAX_KNOWN) {
-            known.remove(known.keySet().iterator().next());
+            evictOldest(now);
         }
         return refused ? Optional.of(Duration.between(now, next)) : Optional.empty();
     }
 
     synchronized void succeeded(String accessKey, Origin origin) {
         known.remove(new Attempt(accessKey, origin.toString()));
+    }
+
+    private void evictOldest(Instant now) {
+        Map.Entry<Attempt, Tries> oldest = known.entrySet().iterator().next();
+        String address = oldest.getKey().address();
+        Tries tries = oldest.getValue();
+        known.remove(oldest.getKey());
+        if (tries.isExpired(now)) {
+            return;
+        }
+        Tries earlier = evictedByAddress.remove(address);
+        evictedByAddress.put(address, earlier == null || earlier.isExpired(now) ? tries : tries.max(earlier));
+        if (evictedByAddress.size() > MAX_KNOWN) {
+            evictedByAddress.remove(evictedByAddress.keySet().iterator().next());
+        }
     }
 
     private static Duration wait(int failures) {

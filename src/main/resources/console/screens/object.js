@@ -30,8 +30,8 @@ class ObjectScreen extends Part {
   route = { screen: 'object', name: '', path: '', query: {} };
   /** @type {Facts | undefined} */
   facts = undefined;
-  /** @type {Pair[]} */
-  tags = [];
+  /** Undefined if the tags could not be read. @type {Pair[] | undefined} */
+  tags = undefined;
   /** @type {unknown} */
   failure = undefined;
 
@@ -48,7 +48,10 @@ class ObjectScreen extends Part {
     const { name: bucket, path: key, query } = this.route;
     this.failure = undefined;
     try {
-      const [known, tagged] = await Promise.all([facts(bucket, key, query.version), tags(bucket, key).catch(() => [])]);
+      const [known, tagged] = await Promise.all([
+        facts(bucket, key, query.version),
+        tags(bucket, key, query.version).catch(() => undefined),
+      ]);
       this.facts = known;
       this.tags = tagged;
     } catch (failure) {
@@ -76,8 +79,8 @@ class ObjectScreen extends Part {
   }
 
   async edit() {
-    const { name: bucket, path: key } = this.route;
-    if (this.facts && (await new MetadataDialog().ask({ bucket, key, facts: this.facts, tags: this.tags }))) {
+    const { name: bucket, path: key, query } = this.route;
+    if (this.facts && (await new MetadataDialog().ask({ bucket, key, version: query.version, facts: this.facts, tags: this.tags }))) {
       await this.load();
     }
   }
@@ -107,16 +110,17 @@ class ObjectScreen extends Part {
   actions() {
     const { name: bucket, path: key, query } = this.route;
     const { version } = query;
-    /** @returns {import('../parts/menu.js').Choice[]} */
-    const more = () => [
-      { label: 'Tags and metadata', icon: 'tag', does: () => void this.edit() },
+    /** @type {import('../parts/menu.js').Choice} */
+    const edit = { label: version ? 'Tags' : 'Tags and metadata', icon: 'tag', does: () => void this.edit() };
+    /** These act on the newest version, so the page of an older one does not offer them. @type {import('../parts/menu.js').Choice[]} */
+    const ofNewest = [
       { label: 'Rename or move', icon: 'edit', does: () => void this.copy(true) },
       { label: 'Copy', icon: 'copy', does: () => void this.copy(false) },
       { label: 'Delete', icon: 'trash', dangerous: true, does: () => void this.delete() },
     ];
     return html`<a class="button primary" href=${address(bucket, key, { versionId: version })} download=${lastPart(key)}>${icon('download')}Download</a>
       <button class="button" @click=${() => new ShareDialog().ask({ bucket, key, version })}>${icon('share')}Share</button>
-      ${menuButton('More for this object', more)}`;
+      ${menuButton('More for this object', () => (version ? [edit] : [edit, ...ofNewest]))}`;
   }
 
   about() {
@@ -132,7 +136,7 @@ class ObjectScreen extends Part {
         ${row('Size', html`${size(known.size)}${exact}`)} ${row('Type', known.type)} ${row('Changed', date(known.modified))}
         ${row('ETag', html`<code>${known.etag}</code>`)} ${row('Checksum', known.checksum && html`<code>${known.checksum}</code>`)}
         ${known.metadata.map((pair) => row(pair.name, pair.value))}
-        ${row('Tags', this.tags.length > 0 && this.tags.map((tag) => html`${badge(`${tag.name}: ${tag.value}`)} `))}
+        ${row('Tags', this.tags && this.tags.length > 0 && this.tags.map((tag) => html`${badge(`${tag.name}: ${tag.value}`)} `))}
       </dl></div>
     </section>`;
   }
@@ -145,30 +149,49 @@ class MetadataDialog extends Dialog {
   wide = true;
   bucket = '';
   key = '';
+  /** Set for an older version, whose metadata cannot be changed. @type {string | undefined} */
+  version = undefined;
   /** @type {Facts} */
   facts = /** @type {any} */ (undefined);
-  /** @type {Pair[]} */
-  tags = [];
+  /** @type {Pair[] | undefined} */
+  tags = undefined;
 
   content() {
+    const tagFields = this.tags
+      ? html`<fieldset class="stack"><legend>Tags</legend><flare-pairs what="tag" .pairs=${this.tags}></flare-pairs></fieldset>`
+      : note('The tags could not be read, so they stay unchanged.', 'warn');
+    if (this.version) {
+      return html`${note('The metadata of an older version cannot be changed. Restore the version first.')} ${tagFields}`;
+    }
     return html`<label class="field"><span>Type</span><input name="type" .defaultValue=${this.facts.type} spellcheck="false" /></label>
       <fieldset class="stack"><legend>Metadata</legend><flare-pairs what="metadata" .pairs=${this.facts.metadata}></flare-pairs></fieldset>
-      <fieldset class="stack"><legend>Tags</legend><flare-pairs what="tag" .pairs=${this.tags}></flare-pairs></fieldset>`;
+      ${tagFields}`;
+  }
+
+  /** @param {string} what */
+  entered(what) {
+    return /** @type {import('../parts/pairs.js').Pairs} */ (this.querySelector(`flare-pairs[what=${what}]`)).value;
   }
 
   async act() {
+    // Read first: the dialog renders again while it saves, which resets the fields.
+    const wanted = this.tags && this.entered('tag');
+    const copied = !this.version && (await this.saveMetadata());
+    if (wanted && (copied || JSON.stringify(wanted) !== JSON.stringify(this.tags))) {
+      await setTags(this.bucket, this.key, wanted, this.version);
+    }
+    return true;
+  }
+
+  /** Returns true if the metadata was changed. */
+  async saveMetadata() {
     const type = /** @type {HTMLInputElement} */ (this.querySelector('[name=type]')).value;
-    const [metadata, wanted] = [...this.querySelectorAll('flare-pairs')].map(
-      (each) => /** @type {import('../parts/pairs.js').Pairs} */ (each).value,
-    );
+    const metadata = this.entered('metadata');
     const same = type === this.facts.type && JSON.stringify(metadata) === JSON.stringify(this.facts.metadata);
     if (!same) {
       await changeMetadata(this.bucket, this.key, this.facts.etag, type, metadata);
     }
-    if (!same || JSON.stringify(wanted) !== JSON.stringify(this.tags)) {
-      await setTags(this.bucket, this.key, wanted);
-    }
-    return true;
+    return !same;
   }
 }
 customElements.define('flare-metadata', MetadataDialog);

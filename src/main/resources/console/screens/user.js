@@ -16,12 +16,14 @@ import { policyName } from './users.js';
 
 /** One user: keys and rights, and shutting them out. */
 class UserScreen extends Part {
-  static properties = { route: { attribute: false }, user: { state: true }, failure: { state: true } };
+  static properties = { route: { attribute: false }, user: { state: true }, warnings: { state: true }, failure: { state: true } };
 
   /** @type {import('../routes.js').Route} */
   route = { screen: 'user', name: '', path: '', query: {} };
   /** @type {User | undefined} */
   user = undefined;
+  /** Warnings about the policy that was saved last. @type {string[]} */
+  warnings = [];
   /** @type {unknown} */
   failure = undefined;
 
@@ -35,6 +37,7 @@ class UserScreen extends Part {
 
   /** Orders something about this user, and shows how it is then. @param {string} method @param {string} path @param {string} [text] */
   async order(method, path, text) {
+    this.warnings = [];
     try {
       const answer = await admin(`users/${encodeURIComponent(this.route.name)}${path}`, { method, text });
       this.user = answer;
@@ -89,8 +92,10 @@ class UserScreen extends Part {
 
   /** @param {string} policy empty: a new one */
   async edit(policy) {
-    if (await new PolicyDialog().ask({ user: this.route.name, policy })) {
+    const warnings = await new PolicyDialog().ask({ user: this.route.name, policy });
+    if (warnings) {
       await this.order('GET', '');
+      this.warnings = warnings;
     }
   }
 
@@ -104,6 +109,7 @@ class UserScreen extends Part {
     return html`${heading(crumbs(steps, this.route.name), actions)}
       <div class="stack panels">
         ${trouble(this.failure)} ${user && !user.enabled ? note('This user is disabled: all keys are refused.', 'bad') : nothing}
+        ${this.warnings.map((warning) => note(`The policy was saved with a warning: ${warning}.`, 'warn'))}
         ${user ? html`${this.keys(user)} ${this.rights(user)} ${this.about(user)}` : this.failure ? nothing : html`<div class="card pad">${waiting(4)}</div>`}
       </div>`;
   }
@@ -174,7 +180,7 @@ class UserScreen extends Part {
 }
 customElements.define('flare-user', UserScreen);
 
-/** Gives or changes one policy. @extends {Dialog<boolean>} */
+/** Gives or changes one policy. Its result is the server's warnings. @extends {Dialog<string[]>} */
 class PolicyDialog extends Dialog {
   /** @type {import('lit').PropertyDeclarations} */
   static properties = { name: { state: true }, text: { state: true } };
@@ -240,8 +246,8 @@ class PolicyDialog extends Dialog {
   }
 
   async act() {
-    await admin(this.path, { method: 'PUT', text: this.builtin ? '' : this.text });
-    return true;
+    const saved = await admin(this.path, { method: 'PUT', text: this.builtin ? '' : this.text });
+    return saved.warnings ?? [];
   }
 }
 customElements.define('flare-user-policy', PolicyDialog);

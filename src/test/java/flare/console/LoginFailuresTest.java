@@ -60,11 +60,28 @@ class LoginFailuresTest {
     }
 
     @Test
-    void keepsABoundedNumber() {
-        waitAfter(LoginFailures.FREE);
-        for (int i = 0; i < LoginFailures.MAX_KNOWN; i++) {
+    void attemptsWithOtherKeysDoNotEndALockout() throws UnknownHostException {
+        Duration wait = waitAfter(LoginFailures.FREE + 3);
+        for (int i = 0; i < 3 * LoginFailures.MAX_KNOWN; i++) {
             failures.attempt("key-" + i, HERE);
         }
+        assertThat(failures.attempt("anna", HERE)).contains(wait);
+        assertThat(failures.attempt("anna", address(0))).isEmpty();
+
+        clock.set(clock.instant().plus(Duration.ofHours(2)));
+        assertThat(waitAfter(LoginFailures.FREE - 1)).isZero();
+    }
+
+    @Test
+    void keepsABoundedNumber() throws UnknownHostException {
+        waitAfter(LoginFailures.FREE);
+        for (int i = 0; i < 2 * LoginFailures.MAX_KNOWN; i++) {
+            failures.attempt("key", address(i));
+        }
         assertThat(failures.attempt("anna", HERE)).isEmpty();
+    }
+
+    private static Origin address(int number) throws UnknownHostException {
+        return new Origin(InetAddress.getByAddress(new byte[] {10, 0, (byte) (number >> 8), (byte) number}), false);
     }
 }
