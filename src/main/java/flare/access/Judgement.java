@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The one place where it is decided. Root may. Else a Deny that applies, of a user's policies or of the bucket's, decides;
@@ -74,6 +75,12 @@ public final class Judgement {
     /** Returns true if one of the caller's own policies allows the action on some resource, under some condition. */
     public static boolean isEverAllowed(Caller.User user, String action) {
         return user.policies().stream().anyMatch(policy -> policy.hasAllowFor(action));
+    }
+
+    /** Returns an example of each {@code s3:prefix} that the user's own policies name for the question's action and resource. */
+    public static Stream<String> namedPrefixes(Caller.User user, Question question) {
+        ConditionKey prefix = new ConditionKey("s3:prefix");
+        return user.policies().stream().flatMap(policy -> policy.examples(question, prefix));
     }
 
     /** Of a bucket, or of what is in it whatever that is. */

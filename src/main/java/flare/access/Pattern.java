@@ -120,6 +120,16 @@ final class Pattern {
                 .map(tokens -> new String(tokens, 0, tokens.length));
     }
 
+    /** Returns a shortest matching text, or empty if a variable has no value. */
+    Optional<String> example(Facts facts) {
+        return resolved(facts)
+                .map(tokens -> IntStream.of(tokens)
+                        .filter(c -> c != ANY)
+                        .map(c -> c == ONE ? 'x' : c)
+                        .toArray())
+                .map(text -> new String(text, 0, text.length));
+    }
+
     /** Whether each variable stands for something. */
     boolean isResolved(Facts facts) {
         return parts.size() == 1 || resolved(facts).isPresent();

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A parsed IAM policy. Anything that could restrict access and is not understood is rejected when the policy is stored.
@@ -69,6 +70,10 @@ public final class Policy {
             }
         }
         return effect;
+    }
+
+    Stream<String> examples(Question question, ConditionKey key) {
+        return statements.stream().flatMap(statement -> statement.examples(question, key));
     }
 
     boolean hasAllowFor(String action) {

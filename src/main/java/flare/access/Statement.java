@@ -4,6 +4,7 @@ import flare.model.BucketName;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * One sentence of a policy. Who, what and on what are each said or said of all but these.
@@ -57,6 +58,18 @@ record Statement(
                 && conditions.stream().allMatch(condition -> condition.holds(question.facts(), allows))
                 && (!allows || (isResolved(question.facts()) && isForCaller(question)));
         return !applies ? Effect.NOTHING : allows ? Effect.ALLOW : Effect.DENY;
+    }
+
+    /** Returns an example of each value that the conditions compare the key with, if the action and the resource match. */
+    Stream<String> examples(Question question, ConditionKey key) {
+        if (!isMeant(question) || !resources.match(question.resource(), question.facts())) {
+            return Stream.empty();
+        }
+        return conditions.stream()
+                .filter(condition ->
+                        condition.key().equals(key) && condition.comparison().isOfText())
+                .flatMap(condition -> condition.values().stream())
+                .flatMap(expected -> expected.pattern().example(question.facts()).stream());
     }
 
     private boolean isMeant(Question question) {

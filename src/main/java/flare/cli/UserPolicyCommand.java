@@ -4,6 +4,7 @@ import flare.admin.json.UserStatus;
 import flare.cli.AdminConnection.Order;
 import flare.model.IoReason;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +71,9 @@ final class UserPolicyCommand implements Runnable {
             if (json.length == 0) {
                 throw new ParameterException(spec.commandLine(), "--file " + file + " is empty: no policy");
             }
-            return json;
+            return DocumentFile.decode(json).getBytes(StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--file " + file + ": " + e.getMessage(), e);
         } catch (IOException e) {
             throw new ParameterException(spec.commandLine(), "--file " + file + " can't be read: " + IoReason.of(e));
         }

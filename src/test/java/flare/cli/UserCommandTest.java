@@ -141,6 +141,19 @@ class UserCommandTest {
     }
 
     @Test
+    void sendsAPolicyFileAsUtf8() throws IOException {
+        Path file = Files.writeString(directory.resolve("policy"), "\uFEFF{\"Id\":\"é\"}", StandardCharsets.UTF_16LE);
+        assertThat(run("user", "policy", "put", "anna", "p", "--file", file.toString()))
+                .isZero();
+        assertThat(asked).singleElement().asString().endsWith(" {\"Id\":\"é\"}");
+
+        Files.writeString(file, "{\"Id\":\"é\"}", StandardCharsets.ISO_8859_1);
+        assertThat(run("user", "policy", "put", "anna", "p", "--file", file.toString()))
+                .isNotZero();
+        assertThat(err.toString()).contains("Save the file as UTF-8");
+    }
+
+    @Test
     void ordersByMethodAndPath() throws IOException {
         Path file = Files.writeString(directory.resolve("policy"), "{}");
         assertThat(run("user", "disable", "anna")).isZero();

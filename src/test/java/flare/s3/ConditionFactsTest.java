@@ -125,18 +125,33 @@ class ConditionFactsTest {
         deny("s3:*", "'StringEquals': {'s3:VersionId': 'null'}");
 
         assertThat(users.alice.get(bucket + "/null-version?versionId=" + zeros)).isEqualTo(403);
-        String delete = "<Delete><Object><Key>null-version</Key><VersionId>" + zeros + "</VersionId></Object></Delete>";
+        assertThat(deleteObjects(users.alice, "<Key>null-version</Key><VersionId>" + zeros + "</VersionId>"))
+                .contains("<Code>AccessDenied</Code>");
+        assertThat(users.alice.get(bucket + "/null-version")).isEqualTo(200);
+    }
+
+    @Test
+    void theEtagOfEachKeyInDeleteObjectsIsItsIfMatch() throws IOException {
+        String etag = users.alice.ask("PUT", bucket + "/conditional", "x").header("etag");
+        assertThat(users.alice.put(bucket + "/unconditional")).isEqualTo(200);
+        allowCarol("s3:DeleteObject", "'StringEquals': {'s3:if-match': '" + etag.replace("\"", "") + "'}");
+
+        assertThat(deleteObjects(
+                        users.carol, "<Key>conditional</Key><ETag>" + etag + "</ETag>", "<Key>unconditional</Key>"))
+                .contains("<Deleted><Key>conditional</Key>", "<Key>unconditional</Key><Code>AccessDenied</Code>");
+    }
+
+    /** @param objects the content of each Object element */
+    private String deleteObjects(Who who, String... objects) throws IOException {
+        String delete = "<Delete><Object>" + String.join("</Object><Object>", objects) + "</Object></Delete>";
         CRC32 crc = new CRC32();
         crc.update(SignedClient.bytes(delete));
         String checksum = Base64.getEncoder()
                 .encodeToString(ByteBuffer.allocate(Integer.BYTES)
                         .putInt((int) crc.getValue())
                         .array());
-        assertThat(users.alice
-                        .ask("POST", bucket + "?delete", delete, "x-amz-checksum-crc32", checksum)
-                        .body())
-                .contains("<Code>AccessDenied</Code>");
-        assertThat(users.alice.get(bucket + "/null-version")).isEqualTo(200);
+        return who.ask("POST", bucket + "?delete", delete, "x-amz-checksum-crc32", checksum)
+                .body();
     }
 
     @Test

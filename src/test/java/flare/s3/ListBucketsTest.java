@@ -62,6 +62,24 @@ class ListBucketsTest {
     }
 
     @Test
+    void aPolicyForOnePrefixShowsThatBucket() throws IOException {
+        String onPrefix = "{'Effect': '%s', 'Action': 's3:ListBucket', 'Resource': 'arn:aws:s3:::%s',"
+                + " 'Condition': {'%s': {'s3:prefix': '%s'}}}";
+        String home = onPrefix.formatted("Allow", "team-*", "StringLike", "home/${aws:username}/?*");
+        assertThat(teamBuckets(user(
+                        'd',
+                        home,
+                        statement("Deny", "s3:ListBucket", "team-bob"),
+                        onPrefix.formatted("Deny", "team-root", "StringLike", "home/*"))))
+                .containsExactly("team-alice");
+        assertThat(teamBuckets(user(
+                        'e',
+                        statement("Allow", "s3:ListBucket", "team-bob"),
+                        onPrefix.formatted("Deny", "*", "StringNotEquals", "shared/"))))
+                .containsExactly("team-bob");
+    }
+
+    @Test
     void anExplicitDenyRejectsTheRequestOrHidesTheBucket() throws IOException {
         String all = statement("Allow", "s3:*", "*");
         Who denied = user('6', all, statement("Deny", "s3:ListAllMyBuckets", "*"));

@@ -197,10 +197,13 @@ final class BucketRights {
                 .orElse(facts);
     }
 
-    private CompletionStage<Void> permitDelete(String key, Optional<String> version) {
+    private CompletionStage<Void> permitDelete(String key, Optional<String> version, Optional<String> etag) {
         String action = version.isPresent() ? "s3:DeleteObjectVersion" : "s3:DeleteObject";
         VersionRef object = new VersionRef(BucketRef.of(bucket), ObjectKey.of(key), version.map(VersionId::parse));
-        return permit(action, object, ofVersion(object.version()));
+        return permit(
+                action,
+                object,
+                ofVersion(object.version()).more().put("s3:if-match", etag).build());
     }
 
     /** What comes with an object that is being written. */

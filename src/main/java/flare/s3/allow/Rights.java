@@ -65,10 +65,14 @@ public record Rights(
     /** Asks for a key that a document names. */
     @FunctionalInterface
     public interface Keys {
-        Keys ANY = (key, version) -> CompletableFuture.completedFuture(null);
+        Keys ANY = (key, version, etag) -> CompletableFuture.completedFuture(null);
 
-        /** Fails with ACCESS_DENIED. */
-        CompletionStage<Void> allowDelete(String key, Optional<String> version);
+        /**
+         * Fails with ACCESS_DENIED.
+         *
+         * @param etag the precondition of this key, which policies see as {@code s3:if-match}
+         */
+        CompletionStage<Void> allowDelete(String key, Optional<String> version, Optional<String> etag);
     }
 
     /** Whether who asks has another right to an object of the bucket. */

@@ -28,6 +28,8 @@ public final class VisibleBuckets {
 
     private static final String LIST_BUCKET = "s3:ListBucket";
     private static final int SCAN_PAGE_BUCKETS = 1000;
+    /** Bounds the policy evaluations for one bucket. */
+    private static final int MAX_PREFIXES = 32;
 
     private final Predicate<BucketInfo> visible;
 
@@ -51,7 +53,7 @@ public final class VisibleBuckets {
         }
         return Optional.of(
                 new VisibleBuckets(bucket -> (allowed && bucket.owner().equals(user.id()))
-                        || mayListTopLevel(listAll, bucket, account.apply(bucket.owner()))));
+                        || mayList(user, listAll, bucket, account.apply(bucket.owner()))));
     }
 
     /** Returns up to {@code limit} visible buckets. The page's {@code next} never names a hidden bucket. */
@@ -74,17 +76,27 @@ public final class VisibleBuckets {
         });
     }
 
-    /** A policy may allow only recursive listings, or only listings by folder. */
-    private static boolean mayListTopLevel(Question listAll, BucketInfo bucket, String account) {
-        Facts recursive = listAll.facts()
+    /** Tries the top level and the prefixes that the policies name. */
+    private static boolean mayList(Caller.User user, Question listAll, BucketInfo bucket, String account) {
+        Facts facts = listAll.facts()
                 .more()
                 .put("s3:ResourceAccount", account)
                 .put("aws:ResourceAccount", account)
-                .put("s3:prefix", "")
                 .build();
+        Question listing =
+                listAll.with(LIST_BUCKET, Question.bucket(bucket.name().value()), facts);
+        return mayListPrefix(listing, "")
+                || Judgement.namedPrefixes(user, listing)
+                        .distinct()
+                        .limit(MAX_PREFIXES)
+                        .anyMatch(prefix -> mayListPrefix(listing, prefix));
+    }
+
+    /** A policy may allow only recursive listings, or only listings by folder. */
+    private static boolean mayListPrefix(Question listing, String prefix) {
+        Facts recursive = listing.facts().more().put("s3:prefix", prefix).build();
         Facts byFolder = recursive.more().put("s3:delimiter", "/").build();
-        String resource = Question.bucket(bucket.name().value());
-        return Judgement.of(listAll.with(LIST_BUCKET, resource, recursive)) == Verdict.ALLOWED
-                || Judgement.of(listAll.with(LIST_BUCKET, resource, byFolder)) == Verdict.ALLOWED;
+        return Judgement.of(listing.with(LIST_BUCKET, listing.resource(), recursive)) == Verdict.ALLOWED
+                || Judgement.of(listing.with(LIST_BUCKET, listing.resource(), byFolder)) == Verdict.ALLOWED;
     }
 }

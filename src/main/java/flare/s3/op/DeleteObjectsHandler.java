@@ -108,7 +108,7 @@ public final class DeleteObjectsHandler {
                     bucket, ObjectKey.of(asked.key()), asked.version().map(VersionId::parse));
             return request.rights()
                     .keys()
-                    .allowDelete(asked.key(), asked.version())
+                    .allowDelete(asked.key(), asked.version(), asked.etag())
                     .thenCompose(allowed ->
                             objects.delete(object, condition, ObjectLockHandler.bypasses(request, asked.key())))
                     .thenApply(deletion -> new Result(asked, Optional.of(deletion), Optional.empty()))

@@ -1,7 +1,5 @@
 package flare.s3.op;
 
-import org.apache.pekko.http.scaladsl.model.ContentType;
-import org.apache.pekko.http.scaladsl.model.IllegalHeaderException;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.io.ByteArrayOutputStream;
@@ -14,6 +12,8 @@ import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.ContentDisposition;
+import org.apache.pekko.http.scaladsl.model.ContentType;
+import org.apache.pekko.http.scaladsl.model.IllegalHeaderException;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -27,6 +27,9 @@ final class FormParser {
 
     /** Limit on the preamble and the headers of all parts together. */
     static final int MAX_HEADER_BYTES = 64 * 1024;
+
+    /** Limit for one part. It bounds the cost of joining folded lines. */
+    static final int MAX_HEADER_LINES = 64;
 
     private static final byte[] CRLF = {'\r', '\n'};
     private static final byte[] LF = {'\n'};
@@ -53,6 +56,7 @@ final class FormParser {
     private final List<String> headerLines = new ArrayList<>();
     private State state = State.PREAMBLE;
     private int headerBytes;
+    private int partHeaderLines;
     /** The delimiters that can come next. The first delimiter decides whether the others use CRLF or, as in hand-made forms, LF. */
     private List<Delimiter> delimiters;
     /** The end of the input so far, if it may be the start of a delimiter. The initial LF lets a body start with a boundary. */
@@ -172,6 +176,9 @@ final class FormParser {
         if (text.isEmpty() || text.equals("\r")) {
             return false;
         }
+        if (++partHeaderLines > MAX_HEADER_LINES) {
+            throw malformed("a part of the form has more than " + MAX_HEADER_LINES + " header lines");
+        }
         boolean folded = !headerLines.isEmpty() && (text.startsWith(" ") || text.startsWith("\t"));
         if (!folded && text.indexOf(':') < 0) {
             throw malformed("a part of the form has a header line without a colon."
@@ -194,6 +201,7 @@ final class FormParser {
                 .orElse(ContentTypes.TEXT_PLAIN_UTF8.toString());
         events.add(new Event.PartStart(name, disposition.getOrDefault("filename", ""), contentType));
         headerLines.clear();
+        partHeaderLines = 0;
         state = State.BODY;
     }
 

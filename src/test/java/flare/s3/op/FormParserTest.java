@@ -103,6 +103,14 @@ class FormParserTest {
     }
 
     @Test
+    void limitsTheHeaderLinesOfEachPart() {
+        String longest = "--edge\r\n" + A + "\r\n ".repeat(FormParser.MAX_HEADER_LINES - 1);
+        assertThat(parts((longest + "\r\n\r\nx\r\n").repeat(2) + "--edge--"))
+                .isEqualTo(("a||" + TEXT + "[x]").repeat(2));
+        assertThatThrownBy(() -> parts(longest + "\r\n \r\n\r\nx\r\n--edge--")).hasMessageContaining("header lines");
+    }
+
+    @Test
     void namesTheCauseOfAMalformedPart() {
         assertThatThrownBy(() -> parts("--edge\r\n" + A + "\r\nx\r\n--edge--")).hasMessageContaining("without a colon");
         assertThatThrownBy(() -> parts("--edge\r\n\r\nx\r\n--edge--")).hasMessageContaining("Content-Disposition");
