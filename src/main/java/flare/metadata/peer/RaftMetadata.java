@@ -234,7 +234,8 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     /** S3 clients see this error, so it names no path. */
     private static FlareException readOnly() {
         return Unavailable.because("The server is read-only because its metadata directory was deleted, moved or"
-                + " replaced. An administrator can run 'flare status' for the remedy.").shownToClients();
+                        + " replaced. An administrator can run 'flare status' for the remedy.")
+                .shownToClients();
     }
 
     @Override

@@ -349,7 +349,9 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         public boolean allowsSnapshot() throws IOException {
             // Ratis also stops by itself, when it cannot rename a deleted segment.
             return directoryWatch.isEmpty()
-                    || directoryWatch.get().allowsSnapshot(() -> closing || !division.info().isAlive());
+                    || directoryWatch
+                            .get()
+                            .allowsSnapshot(() -> closing || !division.info().isAlive());
         }
 
         @Override
