@@ -171,7 +171,7 @@ class UserRequestsTest {
     @Test
     void withoutALeaderUsersWaitAndRootDoesNot() throws IOException {
         metadata.refuse(true);
-        refused(asAnna("GET", "/"), 503, "ServiceUnavailable", "no leader");
+        refused(asAnna("GET", "/"), 503, "ServiceUnavailable", "cannot reach its data or metadata");
         assertThat(asRoot("GET", "/").status()).isEqualTo(200);
     }
 
