@@ -3,6 +3,7 @@ package flare.access;
 import flare.access.Pattern.Wildcards;
 import flare.model.AddressBlock;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -98,6 +99,19 @@ record Condition(
                         + "' matches no user of Flare: write " + CallerFacts.USER_ARN_PREFIX + "NAME");
             }
         }
+    }
+
+    /** Returns the first value that no request can have, such as a lock mode in lower case. */
+    Optional<String> impossibleValue() {
+        List<String> possible = key.possibleValues();
+        if (possible.isEmpty() || !comparison.isOfText()) {
+            return Optional.empty();
+        }
+        return values.stream()
+                .filter(expected -> !expected.pattern().uses(variable -> true))
+                .filter(expected -> possible.stream().noneMatch(value -> comparison.holds(expected, value, Facts.NONE)))
+                .map(Comparison.Expected::text)
+                .findFirst();
     }
 
     private boolean isOneOf(String actual, Facts facts) {

@@ -1,6 +1,8 @@
 package flare.access;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -63,6 +65,24 @@ record ConditionKey(String text) {
             "aws:viaawsservice",
             "aws:resourceaccount");
 
+    /** Keys for which S3 defines a closed set of values. */
+    private static final Map<String, List<String>> VALUES = Map.of(
+            "s3:object-lock-mode", List.of("GOVERNANCE", "COMPLIANCE"),
+            "s3:object-lock-legal-hold", List.of("ON", "OFF"),
+            "s3:x-amz-metadata-directive", List.of("COPY", "REPLACE"),
+            "s3:x-amz-server-side-encryption", List.of("AES256", "aws:kms", "aws:kms:dsse"),
+            "s3:x-amz-server-side-encryption-customer-algorithm", List.of("AES256"),
+            "s3:x-amz-acl",
+                    List.of(
+                            "private",
+                            "public-read",
+                            "public-read-write",
+                            "authenticated-read",
+                            "aws-exec-read",
+                            "bucket-owner-read",
+                            "bucket-owner-full-control",
+                            "log-delivery-write"));
+
     static Optional<ConditionKey> known(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         for (String tags : Set.of(EXISTING_TAG, REQUEST_TAG)) {
@@ -83,6 +103,11 @@ record ConditionKey(String text) {
         return text.startsWith("s3:x-amz-")
                 || text.startsWith("s3:object-lock-")
                 || text.startsWith("s3:requestobjecttag");
+    }
+
+    /** Returns all values that the key can have, or an empty list if they cannot be enumerated. */
+    List<String> possibleValues() {
+        return VALUES.getOrDefault(text, List.of());
     }
 
     /** Returns true if the key's value is a {@link GrantList}. */

@@ -56,7 +56,7 @@ public final class Policy {
         }
     }
 
-    /** Returns one message for each action or resource that the policy allows without effect. */
+    /** Returns one message for each action, resource or condition value that has no effect. */
     public List<String> warnings() {
         return warnings;
     }

@@ -18,6 +18,10 @@ import java.util.Set;
 final class PolicyParser {
 
     private static final String RESOURCE_PREFIX = "arn:aws:s3:::";
+    /** Valid characters of a bucket name, up to the end of the name, a wildcard or a variable. */
+    private static final java.util.regex.Pattern BUCKET_START =
+            java.util.regex.Pattern.compile(RESOURCE_PREFIX + "(?:[a-z0-9.-]++(?:/|\\z)|[a-z0-9.-]*+(?:[*?]|\\$\\{))");
+
     private static final String VERSION_WITH_VARIABLES = "2012-10-17";
     private static final String OLD_VERSION = "2008-10-17";
     /** MinIO and RustFS export the Id as ID. */
@@ -159,6 +163,12 @@ final class PolicyParser {
         for (String resource : PolicyJson.texts(statement.get(field), field)) {
             if (resource.equals("*") || resource.startsWith(RESOURCE_PREFIX)) {
                 patterns.add(resource(field, resource));
+                if (!resource.equals("*") && !BUCKET_START.matcher(resource).lookingAt()) {
+                    reportNeverMatching(
+                            field + " '" + resource + "' matches no bucket: a bucket's name consists of"
+                                    + " a-z, 0-9, '.' and '-', and follows " + RESOURCE_PREFIX + " directly",
+                            allows == negated);
+                }
             } else if (allows && !negated && bucket.isEmpty() && resource.startsWith("arn:")) {
                 warnings.add("the resource '" + resource + "' does not begin with " + RESOURCE_PREFIX
                         + ", so allowing it grants nothing");
@@ -204,6 +214,12 @@ final class PolicyParser {
                 if (allows == condition.negated()) {
                     condition.requireMatchablePrincipals();
                 }
+                condition
+                        .impossibleValue()
+                        .ifPresent(value -> reportNeverMatching(
+                                key.getKey() + " is never '" + value + "': its values are "
+                                        + String.join(", ", condition.key().possibleValues()),
+                                allows == condition.negated()));
                 conditions.add(condition);
             }
         }
@@ -221,6 +237,17 @@ final class PolicyParser {
             expected.add(comparison.expected(isGrantList ? GrantList.normalize(value) : value, withVariables));
         }
         return new Condition(comparison, operator.negated(), operator.quantifier(), operator.ifExists(), key, expected);
+    }
+
+    /** @param restricts true if a match would take a permission away, so that the mistake would leave it in place */
+    private void reportNeverMatching(String message, boolean restricts) {
+        if (input == Input.STORED) {
+            return;
+        }
+        if (restricts) {
+            throw new MalformedPolicyException(message);
+        }
+        warnings.add(message);
     }
 
     /** In the old version a variable is literal text, so a Deny with one would deny nothing. */

@@ -61,6 +61,57 @@ class PolicyInputTest {
         assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.NOTHING);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Photos/*", " photos/*", "/photos/*", "s3://photos/*", "<bucket-name>/*", "my_photos*"})
+    void anImpossibleBucketNameIsRejectedWhereItWouldRestrict(String name) {
+        String arn = "Resource': 'arn:aws:s3:::" + name + "'}";
+        byte[] deny = document("{'Effect': 'Deny', 'Action': 's3:DeleteObject', '" + arn);
+
+        rejected(deny, "matches no bucket");
+        rejected(document("{'Effect': 'Allow', 'Action': 's3:*', 'Not" + arn), "matches no bucket");
+        assertThat(Policy.ofUserToPut(document("{'Effect': 'Allow', 'Action': 's3:GetObject', '" + arn))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains(name);
+        assertThat(effect(Policy.ofUser(deny), "s3:DeleteObject")).isEqualTo(Effect.NOTHING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"photos", "photos/My Files/*", "*.JPG", "home-${aws:username}/*", "${aws:username}", "ph?tos/*"})
+    void possibleBucketNamesAreAccepted(String name) {
+        assertThat(Policy.ofUserToPut(document(
+                                "{'Effect': 'Deny', 'Action': 's3:*', 'Resource': 'arn:aws:s3:::" + name + "'}"))
+                        .warnings())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "s3:object-lock-mode, compliance, COMPLIANCE",
+        "s3:object-lock-legal-hold, on, ON",
+        "s3:x-amz-server-side-encryption, aes256, AES256",
+        "s3:x-amz-acl, Public-Read, public-read"
+    })
+    void anImpossibleConditionValueIsRejectedWhereItWouldRestrict(String key, String value, String right) {
+        String statement =
+                "{'Effect': '%s', 'Action': 's3:PutObject', 'Resource': '*', 'Condition': {'%s': {'%s': '%s'}}}";
+        byte[] deny = document(statement.formatted("Deny", "StringEquals", key, value));
+
+        rejected(deny, right);
+        rejected(document(statement.formatted("Allow", "StringNotEquals", key, value)), right);
+        assertThat(Policy.ofUserToPut(document(statement.formatted("Allow", "StringEquals", key, value)))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .contains(right);
+        assertThat(Policy.ofUserToPut(document(statement.formatted("Deny", "StringEqualsIgnoreCase", key, value)))
+                        .warnings())
+                .isEmpty();
+        assertThat(effect(Policy.ofUser(deny), "s3:PutObject")).isEqualTo(Effect.NOTHING);
+    }
+
     @Test
     void notActionMayExcludeOtherServices() {
         Policy policy = Policy.ofUserToPut(
