@@ -161,7 +161,7 @@ final class ApiRole {
         UserService users = new MetadataUserService(metadata, settings.object().commitTimeout());
         RequestTelemetry telemetry = telemetry();
         Optional<RootAccount> root = Secrets.root(settings.s3());
-        settings.s3().rootSecretKeyFile().ifPresent(Secrets::warnOfByteOrderMark);
+        settings.s3().rootSecretKeyFile().ifPresent(Secrets::warnOfUnexpectedContent);
         ObjectPort port = new ObjectPort(
                 new Services(objects, new MetadataBucketService(environment), objects.multipart(), users),
                 settings,

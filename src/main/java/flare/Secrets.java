@@ -128,11 +128,19 @@ final class Secrets {
         }
     }
 
-    /** Older versions treated the mark as part of the root secret, so a client may have been configured with it. */
-    static void warnOfByteOrderMark(Path rootSecretFile) {
+    /**
+     * Warns about a byte order mark, which older versions treated as part of the root secret, and about further lines, which are
+     * part of it. A client may have been configured with either.
+     */
+    static void warnOfUnexpectedContent(Path rootSecretFile) {
         try {
-            if (Files.isRegularFile(rootSecretFile)
-                    && SecretFile.readWithMarks(rootSecretFile).contains(SecretFile.BYTE_ORDER_MARK)) {
+            String text = Files.isRegularFile(rootSecretFile) ? SecretFile.readWithMarks(rootSecretFile) : "";
+            if (SecretFile.clean(text).lines().count() > 1) {
+                LOG.warn(
+                        "{} has several lines, and together they are the secret key. Remove all but the key.",
+                        rootSecretFile);
+            }
+            if (text.contains(SecretFile.BYTE_ORDER_MARK)) {
                 LOG.warn(
                         "{} has a byte order mark, which is not part of the secret key. Clients must sign without it.",
                         rootSecretFile);

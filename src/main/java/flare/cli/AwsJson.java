@@ -32,6 +32,9 @@ final class AwsJson {
             "AbortIncompleteMultipartUpload",
             "CORSRule");
 
+    private static final Set<String> LISTS =
+            Set.of("Rules", "Tags", "CORSRules", "AllowedOrigins", "AllowedMethods", "AllowedHeaders", "ExposeHeaders");
+
     /** Lists that may be empty, as parent and element. */
     private static final Set<String> OPTIONAL_LISTS = Set.of(
             "And.Tag",
@@ -53,7 +56,7 @@ final class AwsJson {
      * @param root the name of the XML root element
      */
     static String toXml(String root, String json) {
-        ObjectNode document = parse(json);
+        ObjectNode document = parse(root, json);
         document.remove(MINIMUM_SIZE_HEADER);
         AwsJson converter = new AwsJson();
         converter.writeObject(root, document, "");
@@ -68,9 +71,13 @@ final class AwsJson {
                 .replace("\r", "&#13;");
     }
 
-    private static ObjectNode parse(String json) {
+    private static ObjectNode parse(String root, String json) {
         try (JsonParser parser = JSON.createParser(json)) {
             JsonNode value = JSON.readTree(parser);
+            if (root.equals("CORSConfiguration") && value != null && value.isArray()) {
+                // The AWS console shows only the list of rules.
+                value = JSON.createObjectNode().set("CORSRules", value);
+            }
             if (!(value instanceof ObjectNode document)) {
                 throw new IllegalArgumentException("it holds no JSON object");
             }
@@ -103,6 +110,9 @@ final class AwsJson {
             throw new IllegalArgumentException(path + " is not a known field");
         }
         if (!value.isArray()) {
+            if (LISTS.contains(field)) {
+                throw new IllegalArgumentException(path + " must be a list in square brackets, but is " + value);
+            }
             writeValue(field, value, path);
             return;
         }

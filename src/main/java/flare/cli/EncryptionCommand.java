@@ -102,6 +102,12 @@ final class EncryptionCommand implements Runnable {
             out.println("Mount the key's disk, put the file back, or run 'flare encryption restore-key'.");
             return;
         }
+        if (!status.missing().isEmpty()) {
+            out.println("The key " + String.join(", ", status.missing()) + " is neither in memory nor in "
+                    + status.file() + ", so 'flare encryption restore-key' cannot restore it.");
+            out.println("Mount the key's disk, or put your copy of the file back.");
+            return;
+        }
         out.println("What opens them is in the file " + status.file() + " of this process.");
         out.println("Without any copy of that file encrypted objects are lost: keep one in a safe place.");
     }

@@ -44,6 +44,7 @@ class AwsJsonTest {
                 "'Filter': {'Prefix': [['logs/']]} | Rules[0].Filter.Prefix[0] must be a string",
                 "'Filter': {'Prefix': 1.10} | Rules[0].Filter.Prefix must be a string",
                 "'Filter': {'Prefix': []} | Rules[0].Filter.Prefix must not be an empty list",
+                "'Filter': {'And': {'Tags': 'a=1'}} | Rules[0].Filter.And.Tags must be a list",
                 "'Filter': {'Tags': []} | Rules[0].Filter.Tags must not be an empty list",
                 "'Filter': {'Prefix': 'logs/'}, 'Filter': {} | Duplicate field 'Filter'",
                 "'Filter': {'?x?': 'logs/'} | Rules[0].Filter.?x? is not a known field"
@@ -52,6 +53,13 @@ class AwsJsonTest {
         assertThatThrownBy(() -> lifecycle("{'Rules': [{" + fields + "}]}"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);
+    }
+
+    @Test
+    void acceptsCorsRulesAsTheAwsConsoleShowsThem() {
+        assertThat(AwsJson.toXml("CORSConfiguration", "[{\"AllowedOrigins\": [\"*\"]}]"))
+                .isEqualTo(
+                        "<CORSConfiguration><CORSRule><AllowedOrigin>*</AllowedOrigin></CORSRule></CORSConfiguration>");
     }
 
     @Test

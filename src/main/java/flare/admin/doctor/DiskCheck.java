@@ -67,8 +67,10 @@ public final class DiskCheck implements Check {
                         SYNC,
                         subject(place),
                         "can't be written: " + e,
-                        "see to the disk and to the rights of the directory; a data node whose disk failed is replaced"
-                                + " after 'flare node lost'"));
+                        Files.notExists(place.directory())
+                                ? "the directory is missing: mount its disk or move it back"
+                                : "check the disk and the directory's permissions; a data node whose disk failed is replaced"
+                                        + " after 'flare node lost'"));
             }
         }
         return findings;

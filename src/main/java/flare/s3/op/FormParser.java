@@ -9,6 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.ContentDisposition;
@@ -30,6 +32,9 @@ final class FormParser {
 
     /** Limit for one part. It bounds the cost of joining folded lines. */
     static final int MAX_HEADER_LINES = 64;
+
+    /** Browsers send the backslashes of a Windows path unescaped. Other clients escape only a backslash and a quote. */
+    private static final Pattern BACKSLASH = Pattern.compile("\\\\[\\\\\"]?");
 
     private static final byte[] CRLF = {'\r', '\n'};
     private static final byte[] LF = {'\n'};
@@ -214,8 +219,11 @@ final class FormParser {
     }
 
     private static Map<String, String> dispositionParameters(String value) {
+        String escaped = BACKSLASH
+                .matcher(value)
+                .replaceAll(found -> Matcher.quoteReplacement(found.group().length() == 1 ? "\\\\" : found.group()));
         try {
-            return HttpHeader.parse("Content-Disposition", value) instanceof ContentDisposition disposition
+            return HttpHeader.parse("Content-Disposition", escaped) instanceof ContentDisposition disposition
                     ? disposition.getParams()
                     : Map.of();
         } catch (IllegalHeaderException invalid) {

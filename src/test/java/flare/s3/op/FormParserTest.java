@@ -110,6 +110,13 @@ class FormParserTest {
         assertThatThrownBy(() -> parts(longest + "\r\n \r\n\r\nx\r\n--edge--")).hasMessageContaining("header lines");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"C:\\Users\\a\\\"cat.txt", "C:\\\\Users\\\\a\\\"cat.txt"})
+    void keepsTheBackslashesOfAWindowsPath(String filename) {
+        assertThat(parts("--edge\r\n" + A + "; filename=\"" + filename + "\"\r\n\r\nx\r\n--edge--"))
+                .isEqualTo("a|C:\\Users\\a\"cat.txt|" + TEXT + "[x]");
+    }
+
     @Test
     void namesTheCauseOfAMalformedPart() {
         assertThatThrownBy(() -> parts("--edge\r\n" + A + "\r\nx\r\n--edge--")).hasMessageContaining("without a colon");
