@@ -191,6 +191,9 @@ def copy(c: Context, guide: Guide) -> None:
     with c.step("prepare the buckets, twice", needed=True):
         for _ in range(2):
             equal(re.findall("(?:SKIPPED|NOT COPIED).*", guide.run("Prepare the buckets")), ["SKIPPED: Flare already has a bucket shared"])
+    with c.step("step 4 does nothing before the copy", needed=True):
+        true("Complete step 3 first" in guide.run("Set default retention and lifecycle rules"), "step 4 gave no warning")
+        true(not stat(c, "new/backups")["ObjectLock"].get("mode"), "the default retention was set before the copy")
     with c.step("copy, with an expired retention", needed=True):
         true("backups/expired" in guide.run("Copy the objects", fails=True), "the copy does not name the expired object")
         guide.run("Expired retention")
@@ -242,8 +245,9 @@ def verify_check(c: Context, guide: Guide) -> None:
 
 
 def verify_users(c: Context, guide: Guide) -> None:
-    with c.step("users keep their secrets and permissions"):
-        equal(re.findall("NOT COPIED.*", guide.run("Copy the users")), ["NOT COPIED: access key reports-key"])
+    with c.step("users keep their secrets and permissions, also when copied twice"):
+        for _ in range(2):
+            equal(re.findall("NOT COPIED.*", guide.run("Copy the users")), ["NOT COPIED: access key reports-key"])
         guide.run("Keys with their own policy")
         for key, method, path, wanted in (
             ("anna", "PUT", "photos/new", 200),
