@@ -2,6 +2,7 @@ package flare;
 
 import flare.admin.ApiProcess;
 import flare.admin.BucketDocuments;
+import flare.admin.DiskLossRisk;
 import flare.admin.KeyAdministration;
 import flare.admin.PeerCalls;
 import flare.admin.UserAdministration;
@@ -121,7 +122,11 @@ final class ApiRole {
             List<String> warnings =
                     Await.started("status", admin.status(), START_LIMIT).warnings();
             if (warnings != null) {
-                warnings.forEach(LOG::warn);
+                // One disk is the default setup, also in tests and for the warm-up's scratch store. The status reports
+                // it.
+                warnings.stream()
+                        .filter(warning -> !DiskLossRisk.isSubjectOf(warning))
+                        .forEach(LOG::warn);
             }
         }
 

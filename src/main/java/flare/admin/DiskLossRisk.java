@@ -5,12 +5,17 @@ import java.util.List;
 import java.util.Optional;
 
 /** Detects that the failure of a single disk would lose data. Several healthy data nodes can look redundant when they are not. */
-final class DiskLossRisk {
+public final class DiskLossRisk {
 
     private static final String ADVICE =
             " Back up the objects to another place, or use several machines (docs/cluster.md).";
 
     private DiskLossRisk() {}
+
+    /** Returns true if the status warning is about this risk. */
+    public static boolean isSubjectOf(String warning) {
+        return warning.endsWith(ADVICE);
+    }
 
     /** Returns the warning, or nothing if there are several copies and they are not known to share one disk. */
     static Optional<String> warning(int wantedCopies, List<NodeStatus> nodes) {
