@@ -127,9 +127,10 @@ async function goesOn(page, mebibytes) {
     const uploads = await (await page.request.get(`${server.admin}/admin/uploads?bucket=${bucket}`)).json();
     stored = uploads.uploads[0]?.parts ?? 0;
   }
-  await page.unroute(third);
   page.once('dialog', (dialog) => dialog.accept());
   await page.reload();
+  // Only after the reload: removing the route releases the request that it holds.
+  await page.unroute(third);
   await page.getByText('1 upload interrupted').waitFor();
   /** @type {string[]} */
   const sent = [];
