@@ -122,8 +122,7 @@ final class ApiRole {
             List<String> warnings =
                     Await.started("status", admin.status(), START_LIMIT).warnings();
             if (warnings != null) {
-                // One disk is the default setup, also in tests and for the warm-up's scratch store. The status reports
-                // it.
+                // A single disk is the default setup, so only the status reports that risk.
                 warnings.stream()
                         .filter(warning -> !DiskLossRisk.isSubjectOf(warning))
                         .forEach(LOG::warn);

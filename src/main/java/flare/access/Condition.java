@@ -46,8 +46,8 @@ record Condition(
     /** @param allows the effect of the statement: true for Allow */
     boolean holds(Facts facts, boolean allows) {
         List<String> actual = facts.all(key);
-        // A Deny with StringEquals and an Allow with StringNotEquals forbid a grantee, also when it is listed with
-        // others.
+        // A Deny with StringEquals and an Allow with StringNotEquals both forbid a grantee.
+        // They also apply when the request lists that grantee together with others.
         if (key.isGrantList() && comparison.isOfText() && allows == negated && listsGrantee(actual, facts)) {
             return !negated;
         }
@@ -89,8 +89,8 @@ record Condition(
             return;
         }
         for (Comparison.Expected expected : values) {
-            // A wildcard for the account could also stand for the "user/" that follows, so the last part is checked by
-            // itself.
+            // Check the resource part of the ARN separately: a wildcard in the account part
+            // could otherwise match the "user/" prefix too.
             String[] parts = expected.text().split(":", Comparison.ARN_COLONS + 1);
             boolean namesUser = parts.length <= Comparison.ARN_COLONS
                     || Pattern.of(parts[Comparison.ARN_COLONS], Wildcards.YES).canBegin("user/");

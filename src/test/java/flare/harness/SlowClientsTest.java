@@ -96,8 +96,8 @@ class SlowClientsTest {
 
     private Seen attack(String what, Crowd.Manner manner) throws Exception {
         try (ServerProcess server = new ServerProcess("slow", directory.resolve("data")).jvm("-Xmx" + HEAP_MIB + "m")) {
-            // With the default rate, the readers that remain once memory is free again would have ten minutes of
-            // credit.
+            // A higher minimum rate shortens the test. At the default rate, readers that survive
+            // the memory pressure would have ten minutes of credit.
             server.set("flare.session.min-read-rate", "32KiB").start().awaitReady();
             ObjectClient client = new ObjectClient(() -> server.object("/"));
             assertThat(client.put("others", new byte[64 * 1024])).isEqualTo(200);

@@ -97,9 +97,9 @@ final class LogClock {
                 .sorted()
                 .toArray();
         if (2 * known.length <= members.size()) {
-            // Apply ignores an earlier stamp, so the time still stands. But a log that is ahead must not vouch for
-            // itself:
-            // that would end locks early, and undo a reset that is not applied yet.
+            // Apply ignores an earlier timestamp, so the log's time does not move backwards.
+            // A log time that is ahead of the clock must not be used here: it would end locks early,
+            // and undo a reset that has not been applied yet.
             return logMillis == 0 ? clock.millis() : Math.min(logMillis, clock.millis());
         }
         return now + known[(known.length - 1) / 2];

@@ -45,7 +45,7 @@ public final class DownloadRoom {
             taken.addAndGet(-share);
             throw new FlareException(
                             Fault.SLOW_DOWN,
-                            "the downloads under way may need " + taken.get() + " of the " + bytes
+                            "the active downloads may need " + taken.get() + " of the " + bytes
                                     + " bytes that download-memory allows, which leaves no room for " + LIKE_IT
                                     + " like this one")
                     .shownToClients();

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file with the keys that decrypt the cluster's master keys, one per line in hexadecimal digits; the last one is for new master
- * keys. Thread-safe.
+ * The file with the keys that decrypt the cluster's master keys. Each line holds one key in hexadecimal, and the last key
+ * encrypts new master keys. Thread-safe.
  *
  * <p>A key that this process has seen stays in memory, and every write of the file includes it. A file that has disappeared is only
  * recreated by {@link #restore}: its directory may be an empty mount point.

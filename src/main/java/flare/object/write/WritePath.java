@@ -224,7 +224,7 @@ public final class WritePath {
                 throw new FlareException(
                                 Fault.SLOW_DOWN,
                                 "there are " + maxUploads
-                                        + " uploads under way already, the most that max-uploads allows")
+                                        + " uploads in flight already, the most that max-uploads allows")
                         .shownToClients();
             }
             room.take(share);

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  */
 final class MinioListing {
 
-    /** Metadata names become element names. Names with other characters are omitted. */
+    /** Metadata names that are valid in an XML element name. The listing omits all other metadata. */
     private static final Pattern XML_NAME = Pattern.compile("[-._a-z0-9]*");
 
     private static final Pattern WORD_START = Pattern.compile("(?<=^|-)[a-z]");
