@@ -14,9 +14,9 @@ import flare.http.server.HttpServer;
 import flare.http.server.OptionalTls;
 import flare.http.tls.ServedCertificate;
 import flare.http.token.ClusterSecret;
-import flare.s3.ObjectPortSettings;
-import flare.telemetry.FigureHistory;
+import flare.s3.S3EndpointSettings;
 import flare.telemetry.Metrics;
+import flare.telemetry.MetricsHistory;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
@@ -67,19 +67,19 @@ final class AdminServer {
     }
 
     /** @param certificate with it the port speaks HTTPS as well */
-    URI open(AdminOperations operations, Doctor doctor, OwnDisks disks, Optional<ServedCertificate> certificate) {
+    URI open(AdminOperations operations, Doctor doctor, LocalDisks disks, Optional<ServedCertificate> certificate) {
         // One for good: a metric is what it was registered as first.
         scrape = new Scrape(metrics, settings.admin().bucketMetrics(), disks::status);
         serve(operations, doctor);
         String bind = settings.node().bind();
-        HttpServer bound = OwnPort.ADMIN.bound(
+        HttpServer bound = ListenPort.ADMIN.bound(
                 settings.admin().port(),
                 HttpServer.bind(
                         system,
                         new HttpServer.Listening(
                                 new InetSocketAddress(bind, settings.admin().port()),
                                 new HttpServer.Limits(CONNECTIONS, IDLE_TIMEOUT, SILENCE),
-                                ObjectPortSettings.asSent(ServerSettings.create(system.classicSystem()))
+                                S3EndpointSettings.asSent(ServerSettings.create(system.classicSystem()))
                                         .withParsingErrorHandler(UnreadableRequests.class.getName()),
                                 certificate.map(OptionalTls::new)),
                         this::answer),
@@ -88,7 +88,7 @@ final class AdminServer {
         history = system.scheduler()
                 .scheduleWithFixedDelay(
                         Duration.ZERO,
-                        FigureHistory.PACE,
+                        MetricsHistory.PACE,
                         () -> metrics.history().take(Instant.now()),
                         system.dispatchers().lookup(DispatcherSelector.blocking()));
         return URI.create("http://" + Hosts.reachable(bind) + ":" + bound.port());
@@ -107,7 +107,7 @@ final class AdminServer {
     }
 
     /** From now on the port has the console, too, unless that is switched off. */
-    void serveConsole(ApiRole.Started api, Supplier<UUID> cluster, ClusterSecret secret, Closing closing) {
+    void serveConsole(ApiRole.Started api, Supplier<UUID> cluster, ClusterSecret secret, ShutdownStack closing) {
         PeerCalls peers = new PeerCalls(secret, cluster, api.peer());
         others = peers;
         if (settings.console().enabled()) {

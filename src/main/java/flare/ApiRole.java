@@ -6,8 +6,8 @@ import flare.admin.DiskLossRisk;
 import flare.admin.KeyAdministration;
 import flare.admin.PeerCalls;
 import flare.admin.UserAdministration;
+import flare.admin.doctor.CheckedDirectory;
 import flare.admin.doctor.Doctor;
-import flare.admin.doctor.Place;
 import flare.admin.json.NodeHealth;
 import flare.config.Settings;
 import flare.data.wire.ConnectedDataNodes;
@@ -16,7 +16,7 @@ import flare.http.server.HttpServer;
 import flare.http.tls.ServedCertificate;
 import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
-import flare.model.HeapRoom;
+import flare.model.HeapBudget;
 import flare.object.EncryptionKeys;
 import flare.object.EncryptionSource;
 import flare.object.UserService;
@@ -27,10 +27,10 @@ import flare.object.service.ObjectLocator;
 import flare.object.service.StreamingObjectService;
 import flare.repair.Repair;
 import flare.s3.Logins;
-import flare.s3.ObjectPort;
-import flare.s3.ObjectPortSettings;
 import flare.s3.OwnRequests;
 import flare.s3.RequestTelemetry;
+import flare.s3.S3Endpoint;
+import flare.s3.S3EndpointSettings;
 import flare.s3.sign.RootAccount;
 import flare.s3.wire.Services;
 import flare.telemetry.AccessLog;
@@ -76,10 +76,10 @@ final class ApiRole {
     private final Metrics metrics;
     private final Https https;
     private final NodesTls nodesTls;
-    private final Closing closing;
+    private final ShutdownStack closing;
     private final OpenedMetadata opened;
 
-    ApiRole(ActorSystem<?> system, Settings settings, Metrics metrics, NodesTls nodesTls, Closing closing) {
+    ApiRole(ActorSystem<?> system, Settings settings, Metrics metrics, NodesTls nodesTls, ShutdownStack closing) {
         this.nodesTls = nodesTls;
         this.system = system;
         this.settings = settings;
@@ -97,7 +97,7 @@ final class ApiRole {
     record Started(
             String peer,
             int objectPort,
-            ObjectPort objects,
+            S3Endpoint objects,
             Optional<RootAccount> root,
             Optional<Logins> logins,
             ApiProcess admin,
@@ -158,7 +158,7 @@ final class ApiRole {
         });
         nodes.refresh();
 
-        HeapRoom heap = new HeapRoom(settings.object().roomForClients());
+        HeapBudget heap = new HeapBudget(settings.object().roomForClients());
         ObjectEnvironment environment = environment(local, secret, cluster, nodes, heap);
         StreamingObjectService objects = new StreamingObjectService(environment);
         followKeys(objects.keys());
@@ -166,7 +166,7 @@ final class ApiRole {
         RequestTelemetry telemetry = telemetry();
         Optional<RootAccount> root = Secrets.root(settings.s3());
         settings.s3().rootSecretKeyFile().ifPresent(Secrets::warnOfUnexpectedContent);
-        ObjectPort port = new ObjectPort(
+        S3Endpoint port = new S3Endpoint(
                 new Services(objects, new MetadataBucketService(environment), objects.multipart(), users),
                 settings,
                 root,
@@ -182,14 +182,14 @@ final class ApiRole {
                 new KeyAdministration(objects.keys(), secret.secret()),
                 objects.locator());
         admin.alsoReport(local.disks()::packsNotReady);
-        Doctor doctor = Examination.ofCluster(
+        Doctor doctor = DoctorFactory.ofCluster(
                 system,
                 settings,
                 secret,
                 nodesTls,
                 local,
                 admin,
-                new Examination.Reach(
+                new DoctorFactory.Reach(
                         metadata, opened.raft().renamesDurable(), nodes.map(), nodes.connected(), objects.keys()));
         return new Started(
                 metadata.status().peer(),
@@ -206,7 +206,7 @@ final class ApiRole {
         List<URI> ownNodes =
                 Hosts.isAny(settings.node().bind()) ? local.urlsAt(opened.raft().host()) : local.urls();
         Repair repair = new Repair(
-                new Repair.Reach(
+                new Repair.Dependencies(
                         opened.metadata(), nodes.connected(), nodes.placement(), nodes.map(), opened.founded()),
                 new Repair.NodeSources(
                         () -> Stream.concat(ownNodes.stream(), settings.node().dataNodes().stream())
@@ -223,7 +223,7 @@ final class ApiRole {
     }
 
     private ObjectEnvironment environment(
-            DataRole local, Secrets.Loaded secret, ClusterIdentity cluster, KnownNodes nodes, HeapRoom heap) {
+            DataRole local, Secrets.Loaded secret, ClusterIdentity cluster, KnownNodes nodes, HeapBudget heap) {
         Metadata metadata = opened.metadata();
         return new ObjectEnvironment(
                 metadata,
@@ -239,7 +239,7 @@ final class ApiRole {
                 new EncryptionSource(
                         settings.encryption().keyFileIn(settings.node().dataDir()),
                         settings.encryption().markerIn(settings.node().dataDir()),
-                        local.places().stream().map(Place::directory).toList(),
+                        local.places().stream().map(CheckedDirectory::directory).toList(),
                         KeyAdministration.others(
                                 metadata,
                                 new PeerCalls(
@@ -293,8 +293,8 @@ final class ApiRole {
         return new RequestTelemetry(new RequestIds(), Clock.systemUTC(), finished);
     }
 
-    private int bind(ObjectPort port, RequestTelemetry telemetry, HeapRoom heap) {
-        HttpServer server = OwnPort.OBJECTS.bound(
+    private int bind(S3Endpoint port, RequestTelemetry telemetry, HeapBudget heap) {
+        HttpServer server = ListenPort.OBJECTS.bound(
                 settings.http().port(),
                 HttpServer.bind(
                         system,
@@ -305,7 +305,7 @@ final class ApiRole {
                                                 settings.http().maxConnections(),
                                                 settings.http().idleTimeout())
                                         .within(heap),
-                                ObjectPortSettings.of(ServerSettings.create(system.classicSystem()), telemetry),
+                                S3EndpointSettings.of(ServerSettings.create(system.classicSystem()), telemetry),
                                 https.certificate()),
                         port),
                 START_LIMIT);

@@ -44,7 +44,7 @@ final class Await {
      * Has it start on a thread of its own, where no interrupt reaches the libraries, of which some would lose what they have
      * begun. An interrupt of this thread closes what was started instead, which ends the start, and so does a failure meanwhile.
      */
-    static <T> T interruptible(Supplier<T> start, Closing closing, CompletableFuture<Throwable> failure) {
+    static <T> T interruptible(Supplier<T> start, ShutdownStack closing, CompletableFuture<Throwable> failure) {
         CompletableFuture<T> started =
                 CompletableFuture.supplyAsync(start, running -> new Thread(running, "flare-start").start());
         try {
@@ -67,7 +67,7 @@ final class Await {
         }
     }
 
-    private static void callOff(CompletableFuture<?> started, Closing closing) {
+    private static void callOff(CompletableFuture<?> started, ShutdownStack closing) {
         closing.close();
         started.handle((result, failure) -> true).join();
     }

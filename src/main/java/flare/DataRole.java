@@ -1,6 +1,6 @@
 package flare;
 
-import flare.admin.doctor.Place;
+import flare.admin.doctor.CheckedDirectory;
 import flare.config.Settings;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
@@ -38,10 +38,10 @@ final class DataRole {
     private static final Duration BIND_LIMIT = Duration.ofSeconds(20);
 
     private final Map<UUID, LocalDataNode> nodes = new LinkedHashMap<>();
-    private final OwnDisks disks = new OwnDisks();
+    private final LocalDisks disks = new LocalDisks();
     private final List<HttpServer> ports = new CopyOnWriteArrayList<>();
     private final List<URI> urls = new ArrayList<>();
-    private final List<Place> places = new ArrayList<>();
+    private final List<CheckedDirectory> places = new ArrayList<>();
     private final Map<Path, UUID> identities = new LinkedHashMap<>();
 
     private DataRole() {}
@@ -57,7 +57,7 @@ final class DataRole {
             ClusterIdentity cluster,
             DataNodeClients peers,
             NodesTls tls,
-            Closing closing) {
+            ShutdownStack closing) {
         DataRole role = new DataRole();
         List<LocalDataNode> opened = new ArrayList<>();
         for (Path directory : directories(settings)) {
@@ -67,7 +67,7 @@ final class DataRole {
             role.nodes.put(node.uuid(), node);
             role.disks.add(node);
             role.identities.put(StoreIdentity.file(directory), node.uuid());
-            role.places.add(new Place(
+            role.places.add(new CheckedDirectory(
                     "data node " + node.uuid(),
                     directory,
                     "flare.data.reserve",
@@ -88,8 +88,8 @@ final class DataRole {
                     },
                     settings.data(),
                     new SteadyClock());
-            HttpServer bound =
-                    OwnPort.DATA.bound(port, server.bind(settings.node().bind(), port, tls.certificate()), BIND_LIMIT);
+            HttpServer bound = ListenPort.DATA.bound(
+                    port, server.bind(settings.node().bind(), port, tls.certificate()), BIND_LIMIT);
             role.ports.add(bound);
             role.urls.add(URI.create(settings.nodesTls().scheme() + "://"
                     + Hosts.reachable(settings.node().bind()) + ":" + bound.port()));
@@ -150,7 +150,7 @@ final class DataRole {
                 .toList();
     }
 
-    List<Place> places() {
+    List<CheckedDirectory> places() {
         return List.copyOf(places);
     }
 
@@ -159,7 +159,7 @@ final class DataRole {
         return Collections.unmodifiableMap(identities);
     }
 
-    OwnDisks disks() {
+    LocalDisks disks() {
         return disks;
     }
 

@@ -44,7 +44,7 @@ public final class Flare implements AutoCloseable {
      * another node. So does an interrupt, which stays set. Whatever is thrown, all that was started is closed.
      */
     public static Flare start(Settings settings) {
-        Closing closing = new Closing();
+        ShutdownStack closing = new ShutdownStack();
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
         Consumer<Throwable> onFailure = cause -> {
             LOG.error("Flare can't go on; close it and start it again", cause);

@@ -21,7 +21,7 @@ final class Https {
         this.certificate = certificate;
     }
 
-    static Https start(ActorSystem<?> system, Settings settings, Metrics metrics, Closing closing) {
+    static Https start(ActorSystem<?> system, Settings settings, Metrics metrics, ShutdownStack closing) {
         TlsSettings tls = settings.http().tls();
         Https https = new Https(load(tls));
         https.certificate.ifPresent(served -> {

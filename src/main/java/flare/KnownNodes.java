@@ -1,12 +1,12 @@
 package flare;
 
 import flare.admin.json.NodeHealth;
+import flare.cluster.DiskSpace;
 import flare.cluster.NodeMap;
 import flare.cluster.NodeMapActor;
 import flare.cluster.NodeView;
 import flare.cluster.Probe;
 import flare.cluster.Prober;
-import flare.cluster.Room;
 import flare.config.Settings;
 import flare.data.DataNode;
 import flare.data.wire.ConnectedDataNodes;
@@ -15,8 +15,8 @@ import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
 import flare.model.NodeId;
 import flare.placement.ActorPlacement;
-import flare.placement.NodePace;
 import flare.placement.PlacementActor;
+import flare.placement.SlowNodeTracker;
 import flare.repair.nodes.NodeMapFeed;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -33,8 +33,8 @@ final class KnownNodes {
     private final ActorSystem<?> system;
     private final ConnectedDataNodes connected;
     private final NodeMap map = new NodeMap();
-    private final NodePace reads = new NodePace("reads", System::nanoTime);
-    private final NodePace writes = new NodePace("writes", System::nanoTime);
+    private final SlowNodeTracker reads = new SlowNodeTracker("reads", System::nanoTime);
+    private final SlowNodeTracker writes = new SlowNodeTracker("writes", System::nanoTime);
     private volatile ClusterSettings choices;
     private final ActorPlacement placement;
     private final ActorRef<NodeMapActor.Command> probing;
@@ -94,11 +94,11 @@ final class KnownNodes {
         return placement;
     }
 
-    NodePace reads() {
+    SlowNodeTracker reads() {
         return reads;
     }
 
-    NodePace writes() {
+    SlowNodeTracker writes() {
         return writes;
     }
 
@@ -135,20 +135,20 @@ final class KnownNodes {
             case FULL -> Probe.Disk.FULL;
             case FAILED -> Probe.Disk.FAILED;
         };
-        Room room = new Room(
+        DiskSpace room = new DiskSpace(
                 health.freeBytes(), health.totalBytes(), health.reserveBytes(), health.trashBytes(), health.volume());
         return new Probe(health.uuid(), health.incarnation(), room, disk);
     }
 
-    private static String lags(NodeId node, NodePace... paces) {
+    private static String lags(NodeId node, SlowNodeTracker... paces) {
         return Stream.of(paces)
                 .filter(pace -> pace.lags(node))
-                .map(NodePace::transfers)
+                .map(SlowNodeTracker::transfers)
                 .collect(Collectors.joining(" and "));
     }
 
     private static NodeHealth health(NodeView view, String lags) {
-        Room room = view.room();
+        DiskSpace room = view.room();
         return new NodeHealth(
                 view.node().id(),
                 view.usable(),

@@ -31,14 +31,14 @@ final class Node implements AutoCloseable {
 
     private static final Duration SYSTEM_STOP_LIMIT = Duration.ofSeconds(10);
 
-    private final Closing closing;
+    private final ShutdownStack closing;
     private final Optional<URI> objectPort;
     private final URI adminPort;
     private final List<URI> dataPorts;
     private final RequiredFilesCheck requiredFiles;
 
     private Node(
-            Closing closing,
+            ShutdownStack closing,
             Optional<URI> objectPort,
             URI adminPort,
             List<URI> dataPorts,
@@ -54,12 +54,13 @@ final class Node implements AutoCloseable {
      * @param closing empty; closed from another thread it ends the start, which may wait for other processes for hours
      * @param onFailure told when this process can't go on: nothing that it knows can be trusted from then on
      */
-    static Node start(Settings settings, Closing closing, Consumer<Throwable> onFailure) {
+    static Node start(Settings settings, ShutdownStack closing, Consumer<Throwable> onFailure) {
         return start(settings, closing, onFailure, metrics -> {});
     }
 
     /** @param warmUp of an API node, called once all is there; it is not ready before this returns */
-    static Node start(Settings settings, Closing closing, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
+    static Node start(
+            Settings settings, ShutdownStack closing, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
         try {
             return wire(settings, closing, onFailure, warmUp);
         } catch (RuntimeException | Error e) {
@@ -69,7 +70,7 @@ final class Node implements AutoCloseable {
     }
 
     private static Node wire(
-            Settings settings, Closing closing, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
+            Settings settings, ShutdownStack closing, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
         DataDirectory.create(settings.node().dataDir());
         Secrets.Loaded secret = Secrets.load(settings);
         Metrics metrics = new Metrics();
@@ -99,7 +100,7 @@ final class Node implements AutoCloseable {
         RequiredFiles.add(files, settings, secret, data);
         if (!settings.node().isApi()) {
             AdminOperations operations = LocalProcess.ofChunks(data.disks()::obstacles);
-            Doctor doctor = Examination.ofProcess(system, settings, secret, tls, data, operations)
+            Doctor doctor = DoctorFactory.ofProcess(system, settings, secret, tls, data, operations)
                     .with(files);
             URI adminPort = admin.open(operations, doctor, data.disks(), Optional.empty());
             closing.add("readiness", admin::stopping);
@@ -110,7 +111,7 @@ final class Node implements AutoCloseable {
         AdminOperations starting = LocalProcess.starting(() -> warming.get() ? "warms up" : api.step());
         URI adminPort = admin.open(
                 starting,
-                Examination.ofProcess(system, settings, secret, tls, data, starting),
+                DoctorFactory.ofProcess(system, settings, secret, tls, data, starting),
                 data.disks(),
                 api.certificate());
         ApiRole.Started started = api.start(data, secret, cluster, clients, onFailure);
@@ -129,7 +130,7 @@ final class Node implements AutoCloseable {
      * A fatal error in an actor ends the whole system. Told at the begin of that: the actor that failed never stops, and the system
      * waits for it.
      */
-    private static void tellOfItsEnd(ActorSystem<Void> system, Closing closing, Consumer<Throwable> onFailure) {
+    private static void tellOfItsEnd(ActorSystem<Void> system, ShutdownStack closing, Consumer<Throwable> onFailure) {
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "tell of a fatal error", () -> {
                     if (!closing.hasBegun()) {

@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 /** The certificate for connections between nodes, if there is one: loaded at the start, then kept up to date. */
 record NodesTls(Optional<NodeCertificate> certificate) {
 
-    static NodesTls start(ActorSystem<?> system, Settings settings, Metrics metrics, Closing closing) {
+    static NodesTls start(ActorSystem<?> system, Settings settings, Metrics metrics, ShutdownStack closing) {
         NodeTlsSettings set = settings.nodesTls();
         NodesTls tls = new NodesTls(load(set));
         tls.certificate.ifPresent(used -> {

@@ -38,7 +38,7 @@ final class OpenedMetadata {
     private final Settings settings;
     private final Metrics metrics;
     private final NodesTls nodesTls;
-    private final Closing closing;
+    private final ShutdownStack closing;
     private volatile String step = "opens its metadata";
     private @Nullable RaftMetadata raft;
     private @Nullable Metadata metadata;
@@ -46,7 +46,8 @@ final class OpenedMetadata {
     private boolean founded;
 
     /** Opens nothing yet. */
-    OpenedMetadata(ActorSystem<?> system, Settings settings, Metrics metrics, NodesTls nodesTls, Closing closing) {
+    OpenedMetadata(
+            ActorSystem<?> system, Settings settings, Metrics metrics, NodesTls nodesTls, ShutdownStack closing) {
         this.system = system;
         this.settings = settings;
         this.metrics = metrics;
@@ -117,9 +118,9 @@ final class OpenedMetadata {
             step = "opens its metadata; at a first start that takes all of flare.raft.peers, "
                     + settings.raft().peers() + ", and the log says who is missing";
         }
-        OwnPort.RAFT.requireFree(raftBind(), settings.raft().port());
+        ListenPort.RAFT.requireFree(raftBind(), settings.raft().port());
         // Bound last, but told before the metadata's start fills the log.
-        OwnPort.OBJECTS.requireFree(settings.node().bind(), settings.http().port());
+        ListenPort.OBJECTS.requireFree(settings.node().bind(), settings.http().port());
         try {
             RaftMetadata opened = RaftMetadata.start(
                     system,

@@ -50,7 +50,7 @@ final class RequiredFiles {
 
     private RequiredFiles() {}
 
-    static RequiredFilesCheck start(ActorSystem<?> system, Metrics metrics, Closing closing) {
+    static RequiredFilesCheck start(ActorSystem<?> system, Metrics metrics, ShutdownStack closing) {
         ExecutionContextExecutor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         RequiredFilesCheck files = new RequiredFilesCheck(blocking);
         Cancellable checks = system.scheduler().scheduleWithFixedDelay(PERIOD, PERIOD, files::check, blocking);

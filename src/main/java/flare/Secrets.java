@@ -44,7 +44,7 @@ final class Secrets {
     record Loaded(ClusterSecret secret, Optional<ClusterSecretFile> file) {
 
         /** Has the secret follow its file from now on. */
-        void follow(ActorSystem<?> system, Duration interval, Metrics metrics, Closing closing) {
+        void follow(ActorSystem<?> system, Duration interval, Metrics metrics, ShutdownStack closing) {
             file.ifPresent(watched -> {
                 Cancellable looks = system.scheduler()
                         .scheduleWithFixedDelay(

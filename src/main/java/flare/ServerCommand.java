@@ -53,7 +53,7 @@ final class ServerCommand implements Callable<Integer> {
             Settings settings = Settings.load();
             Logging.configure(settings.log());
             warnings.forEach(LOG::warn);
-            Closing closing = new Closing();
+            ShutdownStack closing = new ShutdownStack();
             CountDownLatch stopped = new CountDownLatch(1);
             Thread stop = new Thread(() -> stop(closing, stopped, err), "shutdown");
             // Before the start, which may wait for other processes for hours.
@@ -98,7 +98,7 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    private static void stop(Closing closing, CountDownLatch stopped, PrintWriter err) {
+    private static void stop(ShutdownStack closing, CountDownLatch stopped, PrintWriter err) {
         err.println("flare: stopping, transfers under way may end");
         err.flush();
         closing.close();

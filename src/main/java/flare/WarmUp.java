@@ -7,8 +7,8 @@ import flare.model.FlareException;
 import flare.object.Encryption;
 import flare.telemetry.Metrics;
 import flare.telemetry.Unlogged;
-import flare.warm.Progress;
 import flare.warm.Traffic;
+import flare.warm.WarmUpProgress;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import java.io.IOException;
@@ -55,7 +55,7 @@ final class WarmUp {
     private final Settings settings;
     private final Metrics metrics;
     private final ScratchStore store;
-    private final Closing scratch = new Closing();
+    private final ShutdownStack scratch = new ShutdownStack();
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final long giveUpNanos = System.nanoTime() + PATIENCE.toNanos();
     private double requestsSeen;
@@ -68,7 +68,7 @@ final class WarmUp {
     }
 
     /** Of a server that has its data directory to itself. Returns at once unless it is to be warm before it is ready. */
-    static void begin(Settings settings, Metrics metrics, Closing closing) {
+    static void begin(Settings settings, Metrics metrics, ShutdownStack closing) {
         WarmUp warmUp = new WarmUp(settings, metrics);
         Thread thread = new Thread(warmUp::run, "flare-warm-up");
         thread.setDaemon(true);
@@ -161,7 +161,7 @@ final class WarmUp {
     private void exercise(Traffic traffic) throws IOException, InterruptedException {
         CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
         boolean tells = compiler != null && compiler.isCompilationTimeMonitoringSupported();
-        Progress progress = new Progress(settings.warmUp().limit());
+        WarmUpProgress progress = new WarmUpProgress(settings.warmUp().limit());
         while (!progress.isDone() && stopping.getCount() > 0 && (isBeforeReady() || wasIdle(SLICE) || awaitTurn())) {
             if (!hasRoom()) {
                 return;

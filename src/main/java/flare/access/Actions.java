@@ -169,16 +169,16 @@ final class Actions {
 
     static boolean isOfOtherService(String action) {
         return isWellFormed(action)
-                && OTHER_SERVICES.contains(Pattern.lowerCase(action.substring(0, action.indexOf(':'))));
+                && OTHER_SERVICES.contains(WildcardPattern.lowerCase(action.substring(0, action.indexOf(':'))));
     }
 
     static boolean isUnsupported(String action) {
-        return UNSUPPORTED.contains(Pattern.lowerCase(action));
+        return UNSUPPORTED.contains(WildcardPattern.lowerCase(action));
     }
 
-    /** Whether the pattern, in lower case, is written for {@link Judgement#ADMINISTER}: one for everything else is not. */
-    static boolean isAdministering(Pattern pattern) {
-        return means(pattern, Judgement.ADMINISTER) && !means(pattern, SERVICE);
+    /** Whether the pattern, in lower case, is written for {@link PolicyEvaluator#ADMINISTER}: one for everything else is not. */
+    static boolean isAdministering(WildcardPattern pattern) {
+        return means(pattern, PolicyEvaluator.ADMINISTER) && !means(pattern, SERVICE);
     }
 
     /** Whether it shows or changes a bucket's policy: whoever may do that gives every right to anybody. */
@@ -195,25 +195,25 @@ final class Actions {
     }
 
     static boolean isKnown(String action) {
-        return KNOWN.contains(action) || action.equals(Judgement.ADMINISTER);
+        return KNOWN.contains(action) || action.equals(PolicyEvaluator.ADMINISTER);
     }
 
     /** Whether there is one that it means. */
-    static boolean isOneOf(Pattern pattern) {
+    static boolean isOneOf(WildcardPattern pattern) {
         return KNOWN.stream().anyMatch(action -> means(pattern, action));
     }
 
     /** Whether it means one that is asked for with an object. */
-    static boolean isOfObjects(Pattern pattern) {
+    static boolean isOfObjects(WildcardPattern pattern) {
         return OF_OBJECTS.stream().anyMatch(action -> means(pattern, action));
     }
 
     /** Whether it means one that is asked for with a bucket. */
-    static boolean isOfBuckets(Pattern pattern) {
+    static boolean isOfBuckets(WildcardPattern pattern) {
         return KNOWN.stream().anyMatch(action -> !OF_OBJECTS.contains(action) && means(pattern, action));
     }
 
-    private static boolean means(Pattern pattern, String action) {
-        return pattern.matches(Pattern.lowerCase(action), Facts.NONE);
+    private static boolean means(WildcardPattern pattern, String action) {
+        return pattern.matches(WildcardPattern.lowerCase(action), RequestContext.NONE);
     }
 }

@@ -13,8 +13,8 @@ public final class CallerFacts {
     private CallerFacts() {}
 
     /** @param user empty for an anonymous request, and for root, whom no policy is asked about */
-    public static Facts.Builder of(Optional<UserInfo> user, Origin origin, Instant now) {
-        Facts.Builder facts = Facts.builder()
+    public static RequestContext.Builder of(Optional<UserInfo> user, Origin origin, Instant now) {
+        RequestContext.Builder facts = RequestContext.builder()
                 .put("aws:SourceIp", address(origin))
                 .put("aws:SecureTransport", Boolean.toString(origin.secure()))
                 .put("s3:TlsVersion", Optional.ofNullable(origin.tlsVersion()))

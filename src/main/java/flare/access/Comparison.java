@@ -1,6 +1,6 @@
 package flare.access;
 
-import flare.access.Pattern.Wildcards;
+import flare.access.WildcardPattern.Wildcards;
 import flare.model.AddressBlock;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -37,7 +37,7 @@ enum Comparison {
     private static final java.util.regex.Pattern NUMBER = java.util.regex.Pattern.compile("[+-]?[0-9]++(\\.[0-9]++)?");
 
     /** A value of the policy, checked when it was read. */
-    record Expected(Pattern pattern, String text, Optional<AddressBlock> block) {
+    record Expected(WildcardPattern pattern, String text, Optional<AddressBlock> block) {
 
         boolean isTrue() {
             return Boolean.parseBoolean(text);
@@ -51,8 +51,9 @@ enum Comparison {
     /** Throws {@link MalformedPolicyException} for a value that this can't compare with. */
     Expected expected(String value, boolean withVariables) {
         Wildcards wildcards = this == STRING_LIKE || this == ARN_LIKE ? Wildcards.YES : Wildcards.NO;
-        Pattern pattern =
-                isOfText() && withVariables ? Pattern.withVariables(value, wildcards) : Pattern.of(value, wildcards);
+        WildcardPattern pattern = isOfText() && withVariables
+                ? WildcardPattern.withVariables(value, wildcards)
+                : WildcardPattern.of(value, wildcards);
         Optional<AddressBlock> block = Optional.empty();
         switch (this) {
             case STRING_EQUALS, STRING_EQUALS_IGNORE_CASE, STRING_LIKE -> {}
@@ -81,7 +82,7 @@ enum Comparison {
         }
     }
 
-    boolean holds(Expected expected, String actual, Facts facts) {
+    boolean holds(Expected expected, String actual, RequestContext facts) {
         return switch (this) {
             case STRING_EQUALS, STRING_LIKE, ARN_LIKE -> expected.pattern().matches(actual, facts);
             case STRING_EQUALS_IGNORE_CASE ->

@@ -1,6 +1,6 @@
 package flare.access;
 
-import flare.access.Pattern.Wildcards;
+import flare.access.WildcardPattern.Wildcards;
 import flare.model.AddressBlock;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +44,7 @@ record Condition(
     }
 
     /** @param allows the effect of the statement: true for Allow */
-    boolean holds(Facts facts, boolean allows) {
+    boolean holds(RequestContext facts, boolean allows) {
         List<String> actual = facts.all(key);
         // A Deny with StringEquals and an Allow with StringNotEquals both forbid a grantee.
         // They also apply when the request lists that grantee together with others.
@@ -64,14 +64,14 @@ record Condition(
         };
     }
 
-    private boolean listsGrantee(List<String> lists, Facts facts) {
+    private boolean listsGrantee(List<String> lists, RequestContext facts) {
         return lists.stream()
                 .flatMap(list -> GrantList.grantees(list).stream())
                 .anyMatch(grantee -> isOneOf(grantee, facts));
     }
 
     /** False for "none of ${key}" where the key is not there. */
-    boolean isResolved(Facts facts) {
+    boolean isResolved(RequestContext facts) {
         return !negated
                 || !comparison.isOfText()
                 || values.stream().allMatch(expected -> expected.pattern().isResolved(facts));
@@ -93,7 +93,8 @@ record Condition(
             // could otherwise match the "user/" prefix too.
             String[] parts = expected.text().split(":", Comparison.ARN_COLONS + 1);
             boolean namesUser = parts.length <= Comparison.ARN_COLONS
-                    || Pattern.of(parts[Comparison.ARN_COLONS], Wildcards.YES).canBegin("user/");
+                    || WildcardPattern.of(parts[Comparison.ARN_COLONS], Wildcards.YES)
+                            .canBegin("user/");
             if (!namesUser || !expected.pattern().canBegin(CallerFacts.USER_ARN_PREFIX)) {
                 throw new MalformedPolicyException("aws:PrincipalArn '" + expected.text()
                         + "' matches no user of Flare: write " + CallerFacts.USER_ARN_PREFIX + "NAME");
@@ -109,12 +110,13 @@ record Condition(
         }
         return values.stream()
                 .filter(expected -> !expected.pattern().uses(variable -> true))
-                .filter(expected -> possible.stream().noneMatch(value -> comparison.holds(expected, value, Facts.NONE)))
+                .filter(expected ->
+                        possible.stream().noneMatch(value -> comparison.holds(expected, value, RequestContext.NONE)))
                 .map(Comparison.Expected::text)
                 .findFirst();
     }
 
-    private boolean isOneOf(String actual, Facts facts) {
+    private boolean isOneOf(String actual, RequestContext facts) {
         return values.stream().anyMatch(expected -> comparison.holds(expected, actual, facts));
     }
 

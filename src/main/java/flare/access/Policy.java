@@ -61,7 +61,7 @@ public final class Policy {
         return warnings;
     }
 
-    Effect of(Question question) {
+    Effect of(AccessRequest question) {
         Effect effect = Effect.NOTHING;
         for (Statement statement : statements) {
             effect = effect.and(statement.of(question));
@@ -72,14 +72,14 @@ public final class Policy {
         return effect;
     }
 
-    Stream<String> examples(Question question, ConditionKey key) {
+    Stream<String> examples(AccessRequest question, ConditionKey key) {
         return statements.stream().flatMap(statement -> statement.examples(question, key));
     }
 
     boolean hasAllowFor(String action) {
         return statements.stream()
-                .anyMatch(statement ->
-                        statement.allows() && statement.actions().match(Pattern.lowerCase(action), Facts.NONE));
+                .anyMatch(statement -> statement.allows()
+                        && statement.actions().match(WildcardPattern.lowerCase(action), RequestContext.NONE));
     }
 
     /** Whether an answer may need the tags of the object. */

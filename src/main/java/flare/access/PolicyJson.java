@@ -108,9 +108,9 @@ final class PolicyJson {
     }
 
     private static String bounded(String text) {
-        if (text.length() > Pattern.MAX_LENGTH) {
+        if (text.length() > WildcardPattern.MAX_LENGTH) {
             throw new MalformedPolicyException("a text of " + text.length() + " characters is longer than "
-                    + Pattern.MAX_LENGTH + ": '" + text.substring(0, 32) + "…'");
+                    + WildcardPattern.MAX_LENGTH + ": '" + text.substring(0, 32) + "…'");
         }
         return text;
     }

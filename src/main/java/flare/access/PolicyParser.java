@@ -1,8 +1,8 @@
 package flare.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import flare.access.Pattern.Wildcards;
 import flare.access.Statement.Patterns;
+import flare.access.WildcardPattern.Wildcards;
 import flare.model.BucketName;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -131,11 +131,12 @@ final class PolicyParser {
     private Patterns actions(JsonNode statement, boolean allows) {
         String field = either(statement, "Action", "NotAction");
         boolean negated = field.equals("NotAction");
-        List<Pattern> patterns = new ArrayList<>();
+        List<WildcardPattern> patterns = new ArrayList<>();
         List<String> rejected = new ArrayList<>();
         for (String action : PolicyJson.texts(statement.get(field), field)) {
-            Pattern pattern = Pattern.of(action, Wildcards.YES).lowerCase();
-            boolean isOfS3 = action.equals("*") || Pattern.lowerCase(action).startsWith(Actions.SERVICE);
+            WildcardPattern pattern = WildcardPattern.of(action, Wildcards.YES).lowerCase();
+            boolean isOfS3 =
+                    action.equals("*") || WildcardPattern.lowerCase(action).startsWith(Actions.SERVICE);
             if ((isOfS3 && Actions.isOneOf(pattern)) || (bucket.isEmpty() && Actions.isAdministering(pattern))) {
                 patterns.add(pattern);
             } else if (negated ? !Actions.isOfOtherService(action) : !(allows && mayBeIgnored(action))) {
@@ -159,7 +160,7 @@ final class PolicyParser {
     private Patterns resources(JsonNode statement, boolean allows) {
         String field = either(statement, "Resource", "NotResource");
         boolean negated = field.equals("NotResource");
-        List<Pattern> patterns = new ArrayList<>();
+        List<WildcardPattern> patterns = new ArrayList<>();
         for (String resource : PolicyJson.texts(statement.get(field), field)) {
             if (resource.equals("*") || resource.startsWith(RESOURCE_PREFIX)) {
                 patterns.add(resource(field, resource));
@@ -180,19 +181,20 @@ final class PolicyParser {
         return new Patterns(patterns, negated);
     }
 
-    private Pattern resource(String field, String resource) {
+    private WildcardPattern resource(String field, String resource) {
         requireVersionForVariables(resource);
-        Pattern pattern =
-                withVariables ? Pattern.withVariables(resource, Wildcards.YES) : Pattern.of(resource, Wildcards.YES);
+        WildcardPattern pattern = withVariables
+                ? WildcardPattern.withVariables(resource, Wildcards.YES)
+                : WildcardPattern.of(resource, Wildcards.YES);
         if (bucket.isPresent() && !isAbout(bucket.get(), pattern)) {
             throw new MalformedPolicyException(field + " '" + resource + "' is not in the bucket " + bucket.get());
         }
         return pattern;
     }
 
-    private static boolean isAbout(BucketName bucket, Pattern resource) {
-        String itself = Question.bucket(bucket.value());
-        return resource.canBegin(itself + "/") || resource.matches(itself, Facts.NONE);
+    private static boolean isAbout(BucketName bucket, WildcardPattern resource) {
+        String itself = AccessRequest.bucket(bucket.value());
+        return resource.canBegin(itself + "/") || resource.matches(itself, RequestContext.NONE);
     }
 
     private List<Condition> conditions(JsonNode statement, boolean allows) {
@@ -259,11 +261,11 @@ final class PolicyParser {
     }
 
     /** S3 rejects such a bucket policy. IAM accepts such a user policy, and many published ones have a harmless Allow of this kind. */
-    private void reportIdleAction(Pattern action, boolean allows) {
+    private void reportIdleAction(WildcardPattern action, boolean allows) {
         String name = bucket.map(BucketName::value).orElse("BUCKET");
         String message = "Action does not apply to any resource(s) in statement: '" + action
-                + "'. Actions on objects need " + Question.object(name, "*") + ", those on the bucket "
-                + Question.bucket(name);
+                + "'. Actions on objects need " + AccessRequest.object(name, "*") + ", those on the bucket "
+                + AccessRequest.bucket(name);
         if (!allows || bucket.isPresent()) {
             throw new MalformedPolicyException(message);
         }

@@ -19,14 +19,14 @@ record Statement(
         List<Condition> conditions) {
 
     /** @param negated all but these */
-    record Patterns(List<Pattern> patterns, boolean negated) {
+    record Patterns(List<WildcardPattern> patterns, boolean negated) {
 
         Patterns {
             patterns = List.copyOf(patterns);
         }
 
-        boolean match(String text, Facts facts) {
-            for (Pattern pattern : patterns) {
+        boolean match(String text, RequestContext facts) {
+            for (WildcardPattern pattern : patterns) {
                 if (pattern.matches(text, facts)) {
                     return !negated;
                 }
@@ -42,7 +42,7 @@ record Statement(
             return patterns.stream().anyMatch(pattern -> pattern.uses(keys));
         }
 
-        boolean areResolved(Facts facts) {
+        boolean areResolved(RequestContext facts) {
             return patterns.stream().allMatch(pattern -> pattern.isResolved(facts));
         }
     }
@@ -51,7 +51,7 @@ record Statement(
         conditions = List.copyOf(conditions);
     }
 
-    Effect of(Question question) {
+    Effect of(AccessRequest question) {
         boolean applies = isMeant(question)
                 && resources.match(question.resource(), question.facts())
                 && (principals.isEmpty() || principals.get().match(question.caller()))
@@ -61,7 +61,7 @@ record Statement(
     }
 
     /** Returns an example of each value that the conditions compare the key with, if the action and the resource match. */
-    Stream<String> examples(Question question, ConditionKey key) {
+    Stream<String> examples(AccessRequest question, ConditionKey key) {
         if (!isMeant(question) || !resources.match(question.resource(), question.facts())) {
             return Stream.empty();
         }
@@ -72,21 +72,21 @@ record Statement(
                 .flatMap(expected -> expected.pattern().example(question.facts()).stream());
     }
 
-    private boolean isMeant(Question question) {
+    private boolean isMeant(AccessRequest question) {
         boolean names = !actions.negated() && actions.patterns().stream().anyMatch(Actions::isAdministering);
-        return actions.match(Pattern.lowerCase(question.action()), question.facts())
-                && (!allows || !question.action().equals(Judgement.ADMINISTER) || names);
+        return actions.match(WildcardPattern.lowerCase(question.action()), question.facts())
+                && (!allows || !question.action().equals(PolicyEvaluator.ADMINISTER) || names);
     }
 
     /** A bucket that is open to all would be taken over by whoever finds it, if its policy were among what is open. */
-    private boolean isForCaller(Question question) {
+    private boolean isForCaller(AccessRequest question) {
         return !Actions.isOnPolicy(question.action())
                 || principals.isEmpty()
                 || principals.get().means(question.caller());
     }
 
     /** "All but ${key}" is nobody's right where the key is not there: it would be a right to all. */
-    private boolean isResolved(Facts facts) {
+    private boolean isResolved(RequestContext facts) {
         return (!resources.negated() || resources.areResolved(facts))
                 && conditions.stream().allMatch(condition -> condition.isResolved(facts));
     }
@@ -96,11 +96,11 @@ record Statement(
      *
      * @param bucket empty for a user's policy, whose resources may name any bucket
      */
-    Optional<Pattern> idleAction(Optional<BucketName> bucket) {
+    Optional<WildcardPattern> idleAction(Optional<BucketName> bucket) {
         if (actions.negated() || resources.negated() || resources.matchNothing()) {
             return Optional.empty();
         }
-        Optional<String> arn = bucket.map(name -> Question.bucket(name.value()));
+        Optional<String> arn = bucket.map(name -> AccessRequest.bucket(name.value()));
         boolean namesBucket = resources.patterns().stream()
                 .anyMatch(resource -> arn.map(resource::canBe).orElse(!resource.alwaysContains('/')));
         boolean namesObjects = resources.patterns().stream()

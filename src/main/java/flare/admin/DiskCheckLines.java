@@ -3,7 +3,7 @@ package flare.admin;
 import flare.admin.json.DiskComparison;
 import flare.metadata.Referent;
 import flare.model.FlareException;
-import flare.repair.check.DiskCheck;
+import flare.repair.check.DiskFsck;
 import flare.repair.check.DiskReport;
 import java.util.Iterator;
 import java.util.List;
@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /** A comparison of the records with the disks as lines to be read: each is worked for when it is asked for. */
 public final class DiskCheckLines implements Iterator<DiskComparison> {
 
-    private final DiskCheck check;
+    private final DiskFsck check;
     private boolean ended;
 
-    public DiskCheckLines(DiskCheck check) {
+    public DiskCheckLines(DiskFsck check) {
         this.check = check;
     }
 

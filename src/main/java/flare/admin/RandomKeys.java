@@ -1,7 +1,7 @@
 package flare.admin;
 
+import flare.model.AccessCredentials;
 import flare.model.CanonicalId;
-import flare.model.KeyPair;
 import java.security.SecureRandom;
 
 /** Makes ids and key pairs that nobody can guess, of letters and digits only: they are pasted everywhere. */
@@ -14,8 +14,8 @@ final class RandomKeys {
 
     private final SecureRandom random = new SecureRandom();
 
-    KeyPair pair() {
-        return new KeyPair(text(CAPITALS, ACCESS_KEY_LENGTH), text(LETTERS, SECRET_LENGTH));
+    AccessCredentials pair() {
+        return new AccessCredentials(text(CAPITALS, ACCESS_KEY_LENGTH), text(LETTERS, SECRET_LENGTH));
     }
 
     CanonicalId id() {

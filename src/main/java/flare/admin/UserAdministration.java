@@ -6,11 +6,11 @@ import flare.admin.json.NewUser;
 import flare.admin.json.UserList;
 import flare.admin.json.UserStatus;
 import flare.config.S3Settings;
+import flare.model.AccessCredentials;
 import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.KeyPair;
 import flare.model.PolicyName;
 import flare.model.UserInfo;
 import flare.model.UserName;
@@ -55,7 +55,7 @@ public final class UserAdministration {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT, "canonical id " + id + " is that of the root: choose another");
         }
-        KeyPair pair = pair(wanted.accessKey(), wanted.secretKey());
+        AccessCredentials pair = pair(wanted.accessKey(), wanted.secretKey());
         UserProfile profile = named(() -> new UserProfile(
                 id, name, Optional.ofNullable(wanted.displayName()), Optional.ofNullable(wanted.email())));
         return users.create(profile, Optional.of(pair)).thenApply(done -> issued(name, id, pair));
@@ -71,7 +71,7 @@ public final class UserAdministration {
     }
 
     public CompletionStage<IssuedKey> addKey(UserName name, NewKey wanted) {
-        KeyPair pair = pair(wanted.accessKey(), wanted.secretKey());
+        AccessCredentials pair = pair(wanted.accessKey(), wanted.secretKey());
         return user(name)
                 .thenCompose(user -> users.addKey(user.id(), pair).thenApply(done -> issued(name, user.id(), pair)));
     }
@@ -114,7 +114,7 @@ public final class UserAdministration {
                         () -> new FlareException(Fault.NO_SUCH_USER, "there is no user '" + name + "'")));
     }
 
-    private KeyPair pair(@Nullable String accessKey, @Nullable String secretKey) {
+    private AccessCredentials pair(@Nullable String accessKey, @Nullable String secretKey) {
         if (accessKey == null && secretKey == null) {
             return random.pair();
         }
@@ -131,10 +131,10 @@ public final class UserAdministration {
                     Fault.ACCESS_KEY_ALREADY_EXISTS,
                     "access key " + accessKey + " is that of the root: choose another");
         }
-        return named(() -> new KeyPair(accessKey, secretKey));
+        return named(() -> new AccessCredentials(accessKey, secretKey));
     }
 
-    private static IssuedKey issued(UserName name, CanonicalId id, KeyPair pair) {
+    private static IssuedKey issued(UserName name, CanonicalId id, AccessCredentials pair) {
         return new IssuedKey(name.value(), id.value(), pair.accessKey(), pair.secret());
     }
 

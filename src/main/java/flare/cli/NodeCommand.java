@@ -121,7 +121,7 @@ final class NodeCommand implements Runnable {
                     boolean wait) {
         if (wait) {
             server.quietly("POST", path(id, NodeState.DRAINING, force));
-            new Awaited(server, spec.commandLine().getErr())
+            new ProgressPoller(server, spec.commandLine().getErr())
                     .until(
                             "/admin/nodes",
                             NodeStatus[].class,

@@ -56,7 +56,7 @@ final class RebalanceCommand implements Runnable {
             return 0;
         }
         server.quietly("POST", PATH + "/start");
-        new Awaited(server, spec.commandLine().getErr())
+        new ProgressPoller(server, spec.commandLine().getErr())
                 .until(
                         PATH,
                         RebalanceStatus.class,

@@ -61,7 +61,7 @@ final class ScrubCommand implements Runnable {
             return 0;
         }
         server.quietly("POST", PATH + "/start");
-        new Awaited(server, spec.commandLine().getErr())
+        new ProgressPoller(server, spec.commandLine().getErr())
                 .until(
                         PATH,
                         ScrubStatus.class,

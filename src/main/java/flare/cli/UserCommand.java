@@ -61,7 +61,7 @@ final class UserCommand implements Runnable {
     void add(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = NAME) String name,
-            @Mixin OwnKeyPair pair,
+            @Mixin ClientCredentials pair,
             @Option(
                             names = "--id",
                             paramLabel = "HEX",

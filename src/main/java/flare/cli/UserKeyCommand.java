@@ -43,7 +43,7 @@ final class UserKeyCommand implements Runnable {
     void add(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
-            @Mixin OwnKeyPair pair) {
+            @Mixin ClientCredentials pair) {
         server.order(
                 "POST",
                 UserCommand.path(name) + "/keys",

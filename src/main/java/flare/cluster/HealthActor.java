@@ -44,8 +44,9 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
      * @param answers the node itself, however bad the answer; as lasting as its health
      * @param disk as last heard
      */
-    record Finding(Health health, boolean answers, Probe.Disk disk, String reason, Room room) {
-        static final Finding NONE = new Finding(Health.UNKNOWN, false, Probe.Disk.OK, "not probed yet", Room.UNKNOWN);
+    record Finding(Health health, boolean answers, Probe.Disk disk, String reason, DiskSpace room) {
+        static final Finding NONE =
+                new Finding(Health.UNKNOWN, false, Probe.Disk.OK, "not probed yet", DiskSpace.UNKNOWN);
     }
 
     private final TimerScheduler<Command> timers;

@@ -13,7 +13,7 @@ import flare.placement.Candidate;
  * @param reason why it is not usable, one sentence; empty when it is
  * @param room as last heard
  */
-public record NodeView(NodeInfo node, Health health, boolean answers, Probe.Disk disk, String reason, Room room) {
+public record NodeView(NodeInfo node, Health health, boolean answers, Probe.Disk disk, String reason, DiskSpace room) {
 
     public enum Health {
         /** Not answered yet. */

@@ -3,17 +3,17 @@ package flare.console;
 import flare.admin.json.Refusal;
 import flare.admin.port.ClusterAnswers;
 import flare.config.Settings;
+import flare.http.ClientAddressResolver;
 import flare.http.GuardHeaders;
-import flare.http.Origins;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.s3.BucketFeatures;
 import flare.s3.Login;
 import flare.s3.Logins;
-import flare.s3.ObjectPort;
 import flare.s3.ObjectWalk;
 import flare.s3.RefusedWalkException;
+import flare.s3.S3Endpoint;
 import flare.telemetry.BuildInfo;
 import flare.telemetry.RequestIds;
 import java.net.URI;
@@ -73,14 +73,14 @@ public final class Console {
      * @param boundPort of the object port
      */
     public record Server(
-            ObjectPort objects, ClusterAnswers admin, Optional<Logins> logins, Supplier<UUID> cluster, int boundPort) {}
+            S3Endpoint objects, ClusterAnswers admin, Optional<Logins> logins, Supplier<UUID> cluster, int boundPort) {}
 
     private final ActorSystem<?> system;
     private final Settings settings;
     private final Server server;
-    private final Origins origins;
+    private final ClientAddressResolver origins;
     private final PageFiles files;
-    private final Visitors visitors;
+    private final ConsoleAuth visitors;
     private final LoginRoute logins;
     private final ShareRoute shares;
     private final Transfers transfers = new Transfers();
@@ -89,10 +89,10 @@ public final class Console {
         this.system = system;
         this.settings = settings;
         this.server = server;
-        this.origins = new Origins(settings.http());
+        this.origins = new ClientAddressResolver(settings.http());
         this.files = new PageFiles(settings.console().dir());
         LoginCookie cookie = new LoginCookie(server.cluster());
-        this.visitors = new Visitors(server.logins(), cookie, InstantSource.system());
+        this.visitors = new ConsoleAuth(server.logins(), cookie, InstantSource.system());
         this.logins = new LoginRoute(server.logins(), cookie, InstantSource.system());
         this.shares = new ShareRoute(settings, server.boundPort(), InstantSource.system());
     }
@@ -107,7 +107,7 @@ public final class Console {
 
     /** The answer before there is a console: a browser asks again by itself. */
     public static HttpResponse starting() {
-        return Answers.sealed(Answers.refusal(503, "this server is starting: try again in a moment"))
+        return ConsoleResponses.sealed(ConsoleResponses.refusal(503, "this server is starting: try again in a moment"))
                 .addHeader(RawHeader.create("Retry-After", "2"))
                 .addHeader(RawHeader.create("Refresh", "2"));
     }
@@ -142,7 +142,7 @@ public final class Console {
             return CompletableFuture.completedStage(file);
         }
         request.requireOwnPage(visitors.needNoLogin());
-        return route.get().answer(request).thenApply(Answers::sealed);
+        return route.get().answer(request).thenApply(ConsoleResponses::sealed);
     }
 
     /** Answers a request of the console's own page. */
@@ -219,7 +219,7 @@ public final class Console {
 
     private HttpResponse me(ConsoleRequest request, Login login) {
         requireGet(request);
-        return Answers.json(
+        return ConsoleResponses.json(
                 200,
                 new Me(
                         visitors.needNoLogin() ? "open" : "key",
@@ -246,7 +246,7 @@ public final class Console {
         String path = target.substring((ConsoleRequest.PREFIX + S3).length() - 1);
         return transfers
                 .run(() -> server.objects().answer(request.http(), path, login))
-                .thenApply(response -> Answers.ofObjects(
+                .thenApply(response -> ConsoleResponses.ofObjects(
                         response,
                         request.method().equals("HEAD"),
                         request.target().rawPath()));
@@ -282,10 +282,12 @@ public final class Console {
     static HttpResponse failed(HttpRequest request, Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
         if (cause instanceof RefusedException refused) {
-            return Answers.sealed(Answers.refusal(refused.status(), String.valueOf(refused.getMessage())));
+            return ConsoleResponses.sealed(
+                    ConsoleResponses.refusal(refused.status(), String.valueOf(refused.getMessage())));
         }
         if (cause instanceof RefusedWalkException refused) {
-            return Answers.sealed(Answers.refusal(refused.status(), String.valueOf(refused.getMessage())));
+            return ConsoleResponses.sealed(
+                    ConsoleResponses.refusal(refused.status(), String.valueOf(refused.getMessage())));
         }
         FlareException known = cause instanceof FlareException flare
                 ? flare
@@ -301,6 +303,6 @@ public final class Console {
             }
             message += " (request " + id + ")";
         }
-        return Answers.sealed(Answers.refusal(Refusal.statusOf(known.fault()), message));
+        return ConsoleResponses.sealed(ConsoleResponses.refusal(Refusal.statusOf(known.fault()), message));
     }
 }

@@ -1,9 +1,9 @@
 package flare.console;
 
 import flare.admin.port.AdminAccess;
+import flare.http.ClientAddressResolver;
 import flare.http.GuardHeaders;
 import flare.http.Headers;
-import flare.http.Origins;
 import flare.http.RawTarget;
 import flare.http.server.HttpServer;
 import flare.model.Origin;
@@ -29,7 +29,7 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
 
     private static final Set<String> READING = Set.of("GET", "HEAD");
 
-    static ConsoleRequest of(HttpRequest http, Origins origins) {
+    static ConsoleRequest of(HttpRequest http, ClientAddressResolver origins) {
         Headers headers = Headers.of(http.getHeaders());
         RawTarget target =
                 RawTarget.parse(headers.first(GuardHeaders.RAW_TARGET).orElse("/"));

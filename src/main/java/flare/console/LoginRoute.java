@@ -63,9 +63,9 @@ final class LoginRoute {
         Optional<Duration> wait = failures.attempt(accessKey, request.origin());
         if (wait.isPresent()) {
             long seconds = wait.get().toSeconds() + 1;
-            return CompletableFuture.completedStage(
-                    Answers.refusal(429, "too many failed logins with this access key: try again in " + seconds + " s")
-                            .addHeader(RawHeader.create("Retry-After", Long.toString(seconds))));
+            return CompletableFuture.completedStage(ConsoleResponses.refusal(
+                            429, "too many failed logins with this access key: try again in " + seconds + " s")
+                    .addHeader(RawHeader.create("Retry-After", Long.toString(seconds))));
         }
         return logins.get()
                 .begin(accessKey, secretKey)

@@ -48,7 +48,7 @@ final class SearchRoute {
         }
         return new SearchRoute(walk, request.parameter("prefix"), contains)
                 .from(request.parameter("after"))
-                .thenApply(result -> Answers.json(200, result));
+                .thenApply(result -> ConsoleResponses.json(200, result));
     }
 
     private CompletionStage<Found> from(String after) {

@@ -61,7 +61,7 @@ final class ShareRoute {
                 settings.s3().region(),
                 clock.instant(),
                 Duration.ofSeconds(wanted.seconds()));
-        return Answers.json(200, Map.of("url", url));
+        return ConsoleResponses.json(200, Map.of("url", url));
     }
 
     /** The name that the console was opened by is as good for the other port. */

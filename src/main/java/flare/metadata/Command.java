@@ -1,5 +1,6 @@
 package flare.metadata;
 
+import flare.model.AccessCredentials;
 import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.BucketInfo.Document;
@@ -13,7 +14,6 @@ import flare.model.ChecksumAlgorithm;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
 import flare.model.Deletion;
-import flare.model.KeyPair;
 import flare.model.LifecycleRules;
 import flare.model.MasterKey;
 import flare.model.NodeId;
@@ -542,7 +542,7 @@ public sealed interface Command<R> {
      * USER_ALREADY_EXISTS if another has the id or the name, ACCESS_KEY_ALREADY_EXISTS if another has the key,
      * LIMIT_EXCEEDED past the number of users there may be.
      */
-    record CreateUser(UserProfile profile, Optional<KeyPair> key) implements Command<Done> {}
+    record CreateUser(UserProfile profile, Optional<AccessCredentials> key) implements Command<Done> {}
 
     /** With keys and policies. What is the user's stays and goes on carrying the id. NO_SUCH_USER. */
     record RemoveUser(CanonicalId user) implements Command<Done> {}
@@ -551,7 +551,7 @@ public sealed interface Command<R> {
     record EnableUser(CanonicalId user, boolean enabled) implements Command<Done> {}
 
     /** NO_SUCH_USER, ACCESS_KEY_ALREADY_EXISTS; LIMIT_EXCEEDED past {@link flare.model.UserInfo#MAX_KEYS}. */
-    record AddUserKey(CanonicalId user, KeyPair key) implements Command<Done> {}
+    record AddUserKey(CanonicalId user, AccessCredentials key) implements Command<Done> {}
 
     /** NO_SUCH_USER, NO_SUCH_ACCESS_KEY. */
     record RemoveUserKey(CanonicalId user, String accessKey) implements Command<Done> {}

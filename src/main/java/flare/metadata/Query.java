@@ -79,7 +79,7 @@ public sealed interface Query<R> {
      * Refuses an object that the bucket's quota surely has no room for: with QUOTA_EXCEEDED, before its bytes are sent. True for
      * others, of which the command decides.
      */
-    record RoomFor(BucketId bucket, ObjectKey key, long bytes) implements Query<Boolean> {}
+    record CheckQuota(BucketId bucket, ObjectKey key, long bytes) implements Query<Boolean> {}
 
     /** What whoever writes to a bucket must know of it; empty if there is none. */
     record FindTarget(BucketName name) implements Query<Optional<Target>> {}

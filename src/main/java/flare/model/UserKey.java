@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Objects;
 
 /** A key pair of a user. */
-public record UserKey(KeyPair pair, Instant created, boolean enabled) {
+public record UserKey(AccessCredentials pair, Instant created, boolean enabled) {
 
     public UserKey {
         Objects.requireNonNull(pair);

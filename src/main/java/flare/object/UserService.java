@@ -1,7 +1,7 @@
 package flare.object;
 
+import flare.model.AccessCredentials;
 import flare.model.CanonicalId;
-import flare.model.KeyPair;
 import flare.model.PolicyName;
 import flare.model.UserInfo;
 import flare.model.UserKey;
@@ -41,7 +41,7 @@ public interface UserService {
     CompletionStage<UserPage> list(String after, int limit);
 
     /** USER_ALREADY_EXISTS for the id and the name, ACCESS_KEY_ALREADY_EXISTS; LIMIT_EXCEEDED. */
-    CompletionStage<Void> create(UserProfile profile, Optional<KeyPair> key);
+    CompletionStage<Void> create(UserProfile profile, Optional<AccessCredentials> key);
 
     /** With keys and policies; what is the user's stays and goes on carrying the id. */
     CompletionStage<Void> remove(CanonicalId user);
@@ -50,7 +50,7 @@ public interface UserService {
     CompletionStage<Void> enable(CanonicalId user, boolean enabled);
 
     /** ACCESS_KEY_ALREADY_EXISTS, LIMIT_EXCEEDED. */
-    CompletionStage<Void> addKey(CanonicalId user, KeyPair key);
+    CompletionStage<Void> addKey(CanonicalId user, AccessCredentials key);
 
     /** NO_SUCH_ACCESS_KEY. */
     CompletionStage<Void> removeKey(CanonicalId user, String accessKey);

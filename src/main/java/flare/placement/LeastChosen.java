@@ -54,7 +54,7 @@ final class LeastChosen {
         return next;
     }
 
-    List<NodeId> replicas(Wanted wanted) {
+    List<NodeId> replicas(PlacementRequest wanted) {
         Set<NodeId> late = map.usable().stream()
                 .map(Candidate::node)
                 .filter(wanted.lastOfZone())
@@ -63,8 +63,8 @@ final class LeastChosen {
         double[] preference = map.usable().stream()
                 .mapToDouble(candidate -> -chosen.getOrDefault(candidate.node(), 0.0))
                 .toArray();
-        List<NodeId> nodes =
-                ZoneSpread.choose(map, preference, new Wanted(wanted.copies(), wanted.barred(), late::contains));
+        List<NodeId> nodes = ZoneSpread.choose(
+                map, preference, new PlacementRequest(wanted.copies(), wanted.barred(), late::contains));
         map.usable().stream()
                 .filter(candidate -> nodes.contains(candidate.node()))
                 .forEach(candidate -> chosen.merge(candidate.node(), 1 / candidate.weight(), Double::sum));

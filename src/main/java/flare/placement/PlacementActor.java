@@ -35,13 +35,13 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
     /** The answer to {@link Place}. */
     public record Placed(List<NodeId> nodes) {}
 
-    private final NodePace pace;
+    private final SlowNodeTracker pace;
     private PlacementMap map = new PlacementMap(List.of());
     private LeastChosen leastChosen = new LeastChosen(map);
     private Strategy strategy;
     private long turn;
 
-    private PlacementActor(ActorContext<Command> context, Strategy strategy, NodePace pace) {
+    private PlacementActor(ActorContext<Command> context, Strategy strategy, SlowNodeTracker pace) {
         super(context);
         this.pace = pace;
         this.strategy = strategy;
@@ -51,7 +51,7 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
      * @param strategy used until {@link StrategyChanged} says otherwise
      * @param pace of writes: nodes that lag get copies only where a zone, or the number of copies, needs them
      */
-    public static Behavior<Command> create(Strategy strategy, NodePace pace) {
+    public static Behavior<Command> create(Strategy strategy, SlowNodeTracker pace) {
         return Behaviors.setup(context -> new PlacementActor(context, strategy, pace));
     }
 
@@ -65,7 +65,7 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
     }
 
     private Behavior<Command> place(Place place) {
-        Wanted wanted = new Wanted(place.copies(), place.barred(), pace::passesOver);
+        PlacementRequest wanted = new PlacementRequest(place.copies(), place.barred(), pace::passesOver);
         List<NodeId> nodes = switch (strategy) {
             case ROUND_ROBIN ->
                 place.barred().isEmpty() && turnsAreEven()

@@ -118,7 +118,8 @@ public final class RebalancePlan {
     public NodeId spare(ChunkRecord chunk, List<NodeId> copies, int wanted) {
         Comparator<NodeId> mostSpare = switch (strategy) {
             case CONSISTENT_HASH -> {
-                List<NodeId> atHome = Rendezvous.replicas(chunk.id(), Wanted.of(wanted, ExcludedNodes.NONE), home);
+                List<NodeId> atHome =
+                        Rendezvous.replicas(chunk.id(), PlacementRequest.of(wanted, ExcludedNodes.NONE), home);
                 yield Comparator.comparing(atHome::contains);
             }
             case ROUND_ROBIN ->
@@ -137,8 +138,8 @@ public final class RebalancePlan {
     private Optional<Move> homewards(ChunkRecord chunk) {
         Set<NodeId> away = new HashSet<>(chunk.nodes());
         List<NodeId> missing = new ArrayList<>();
-        for (NodeId node :
-                Rendezvous.replicas(chunk.id(), Wanted.of(chunk.nodes().size(), ExcludedNodes.NONE), home)) {
+        for (NodeId node : Rendezvous.replicas(
+                chunk.id(), PlacementRequest.of(chunk.nodes().size(), ExcludedNodes.NONE), home)) {
             if (!away.remove(node) && isUsable(node)) {
                 missing.add(node);
             }

@@ -16,7 +16,7 @@ final class Rendezvous {
 
     private Rendezvous() {}
 
-    static List<NodeId> replicas(ChunkId chunk, Wanted wanted, PlacementMap map) {
+    static List<NodeId> replicas(ChunkId chunk, PlacementRequest wanted, PlacementMap map) {
         double[] preference = new double[map.usable().size()];
         for (int i = 0; i < preference.length; i++) {
             preference[i] = score(chunk, map.usable().get(i));

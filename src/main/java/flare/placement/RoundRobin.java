@@ -11,7 +11,7 @@ final class RoundRobin {
 
     private RoundRobin() {}
 
-    static List<NodeId> replicas(long turn, Wanted wanted, PlacementMap map) {
+    static List<NodeId> replicas(long turn, PlacementRequest wanted, PlacementMap map) {
         int size = map.usable().size();
         if (size == 0) {
             return List.of();

@@ -14,7 +14,7 @@ final class ZoneSpread {
     private ZoneSpread() {}
 
     /** @param preference of each of {@code map.usable()}, higher first */
-    static List<NodeId> choose(PlacementMap map, double[] preference, Wanted wanted) {
+    static List<NodeId> choose(PlacementMap map, double[] preference, PlacementRequest wanted) {
         List<Candidate> usable = map.usable();
         int[] zoneCounts = map.zoneCounts(wanted.barred().holders());
         boolean[] taken = new boolean[usable.size()];

@@ -15,19 +15,19 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.placement.Placement;
-import flare.repair.check.DiskCheck;
+import flare.repair.check.DiskFsck;
 import flare.repair.check.DiskRepair;
 import flare.repair.check.OrphanSweep;
 import flare.repair.check.ReclaimNow;
 import flare.repair.check.ReclaimReport;
 import flare.repair.check.ReclaimWorker;
+import flare.repair.check.RestartCheck;
 import flare.repair.check.Scrub;
-import flare.repair.check.StartCheck;
 import flare.repair.check.UnlocatedCopies;
-import flare.repair.copies.CopyJudge;
+import flare.repair.copies.BadCopyHandler;
 import flare.repair.copies.CopyVerifier;
 import flare.repair.heal.Copier;
-import flare.repair.heal.CopyTurn;
+import flare.repair.heal.CopyPlanningLock;
 import flare.repair.heal.HealTargets;
 import flare.repair.heal.HealWorker;
 import flare.repair.heal.PolicyWorker;
@@ -42,12 +42,12 @@ import flare.repair.upkeep.SessionExpiry;
 import flare.repair.upkeep.SpaceWorker;
 import flare.repair.upkeep.UpgradeWorker;
 import flare.repair.upkeep.UploadExpiry;
-import flare.repair.work.Ask;
+import flare.repair.work.BlockingMetadata;
 import flare.repair.work.Coordinator;
 import flare.repair.work.Progress;
 import flare.repair.work.ProgressBoard;
 import flare.repair.work.RepairOrders;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.Worker;
 import flare.repair.work.WorkerActor;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.URI;
@@ -88,7 +88,7 @@ public final class Repair {
      *
      * @param founded whether this process has just made the cluster: there is no older version to go back to
      */
-    public record Reach(
+    public record Dependencies(
             Metadata metadata, DataNodes dataNodes, Placement placement, NodeMap nodeMap, boolean founded) {}
 
     /**
@@ -109,20 +109,20 @@ public final class Repair {
     public record Choices(
             RepairSettings repair, SessionSettings session, ScrubSettings scrub, LifecycleSettings lifecycle) {}
 
-    private final Reach reach;
+    private final Dependencies reach;
     private final NodeSources sources;
     private final RepairSettings settings;
     private final SessionSettings sessions;
     private final Scrub scrub;
     private final Lifecycle lifecycle;
     private final ProgressBoard board;
-    private final Ask ask;
-    private final CopyTurn turn;
+    private final BlockingMetadata ask;
+    private final CopyPlanningLock turn;
     private final LongSupplier nanoTime = System::nanoTime;
     private volatile Set<NodeId> distrusted = Set.of();
     private @Nullable CompletionStage<ReclaimReport> reclaiming;
 
-    public Repair(Reach reach, NodeSources sources, Choices choices, MeterRegistry metrics) {
+    public Repair(Dependencies reach, NodeSources sources, Choices choices, MeterRegistry metrics) {
         this.reach = reach;
         this.sources = sources;
         this.settings = choices.repair();
@@ -131,8 +131,8 @@ public final class Repair {
                 new Scrub(reach.metadata(), reach.dataNodes(), reach.nodeMap(), choices.scrub(), settings, metrics);
         this.lifecycle = new Lifecycle(reach.metadata(), choices.lifecycle(), metrics);
         this.board = new ProgressBoard(metrics);
-        this.ask = new Ask(reach.metadata(), settings.callTimeout());
-        this.turn = new CopyTurn(settings);
+        this.ask = new BlockingMetadata(reach.metadata(), settings.callTimeout());
+        this.turn = new CopyPlanningLock(settings);
     }
 
     /** The actor to spawn, once, in each API process. */
@@ -173,14 +173,14 @@ public final class Repair {
      *
      * @param repairs whether copies that are missing are made again
      */
-    public DiskCheck diskCheck(boolean repairs) {
-        return new DiskCheck(
+    public DiskFsck diskCheck(boolean repairs) {
+        return new DiskFsck(
                 ask,
                 reach.dataNodes(),
                 anyVerifier(),
                 repairs
-                        ? Optional.of(
-                                new DiskRepair(ask, new CopyJudge(ask, anyVerifier()), settings, ReclaimNow::sleep))
+                        ? Optional.of(new DiskRepair(
+                                ask, new BadCopyHandler(ask, anyVerifier()), settings, ReclaimNow::sleep))
                         : Optional.empty(),
                 reach.metadata()::referents,
                 settings.batch());
@@ -235,7 +235,7 @@ public final class Repair {
         return started;
     }
 
-    private List<RepairWorker> workers(long term) {
+    private List<Worker> workers(long term) {
         Copier copier = copier(term);
         HealWorker heal = new HealWorker(ask, copier, sight(), settings, nanoTime);
         RebalanceWorker.Conditions balance = new RebalanceWorker.Conditions(this::isUsable, heal::takenFromLeavers);
@@ -262,35 +262,35 @@ public final class Repair {
                 new PolicyWorker(ask, settings.interval(), settings.batch(), term),
                 new SpaceWorker(ask, settings.batch(), term),
                 scrub.worker(ask, term),
-                new StartCheck(
+                new RestartCheck(
                         ask,
                         reach.dataNodes(),
-                        new CopyJudge(ask, anyVerifier()),
+                        new BadCopyHandler(ask, anyVerifier()),
                         settings.interval(),
                         settings.batch(),
                         term));
     }
 
-    private List<RepairWorker> always() {
+    private List<Worker> always() {
         return reach.founded() ? List.of(nodeSync(), upgrade(Duration.ZERO)) : List.of(nodeSync());
     }
 
-    private RepairWorker upgrade(Duration finishAfter) {
+    private Worker upgrade(Duration finishAfter) {
         return new UpgradeWorker(
                 ask, () -> reach.metadata().status().voters(), settings.interval(), finishAfter, nanoTime);
     }
 
     /** In every API process: each may have nodes of its own, and each must know which ones not to trust. */
-    private RepairWorker nodeSync() {
+    private Worker nodeSync() {
         return new NodeSync(
                 ask, sources.named(), sources.spoken(), sources.identify(), distrust(), settings.interval());
     }
 
-    private RepairWorker obeying(RepairWorker worker) {
+    private Worker obeying(Worker worker) {
         return RepairOrders.obeying(worker, ask, settings.interval());
     }
 
-    private RepairWorker deleting(RepairWorker worker) {
+    private Worker deleting(Worker worker) {
         return RepairOrders.deleting(worker, ask, settings.interval());
     }
 

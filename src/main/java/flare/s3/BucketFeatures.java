@@ -1,6 +1,6 @@
 package flare.s3;
 
-import flare.s3.op.UnsetSettings;
+import flare.s3.op.UnsupportedConfigHandlers;
 import flare.s3.route.BucketRoute;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ public final class BucketFeatures {
     /** By the route table: a setting that is learned there is known here. */
     public static List<String> known() {
         return Stream.of(BucketRoute.values())
-                .filter(route -> route.rule().method().equals("PUT") && !UnsetSettings.answers(route))
+                .filter(route -> route.rule().method().equals("PUT") && !UnsupportedConfigHandlers.answers(route))
                 .flatMap(route -> route.rule().selector().stream())
                 .filter(selector -> !selector.equals("requestPayment"))
                 .map(selector -> WORDS.getOrDefault(selector, selector))

@@ -2,12 +2,12 @@ package flare.s3;
 
 import flare.http.GuardHeaders;
 import flare.http.Headers;
-import flare.http.server.AnswerEnd;
 import flare.http.server.HttpServer;
+import flare.http.server.ResponseCompletion;
 import flare.model.Origin;
 import flare.s3.route.Operation;
-import flare.s3.wire.Asked;
 import flare.s3.wire.RequestBody;
+import flare.s3.wire.RequestInfo;
 import flare.s3.wire.Responses;
 import flare.telemetry.FinishedRequest;
 import java.time.Duration;
@@ -94,8 +94,8 @@ final class Exchange {
     }
 
     /** What is known of the request so far. */
-    Asked asked() {
-        return new Asked(
+    RequestInfo asked() {
+        return new RequestInfo(
                 id, telemetry.ids().host(), request.method().value(), target, headers, Optional.ofNullable(operation));
     }
 
@@ -114,7 +114,7 @@ final class Exchange {
     }
 
     /** Headers that every answer has. */
-    static List<HttpHeader> names(Asked asked) {
+    static List<HttpHeader> names(RequestInfo asked) {
         return List.of(RawHeader.create(ID_HEADER, asked.id()), RawHeader.create(HOST_HEADER, asked.host()));
     }
 
@@ -153,7 +153,7 @@ final class Exchange {
     }
 
     private Source<ByteString, ?> counted(HttpResponse response, Source<ByteString, ?> body) {
-        return body.via(new AnswerEnd(sent -> record(response.status().intValue(), code(response), sent)));
+        return body.via(new ResponseCompletion(sent -> record(response.status().intValue(), code(response), sent)));
     }
 
     private static String code(HttpResponse response) {

@@ -18,17 +18,17 @@ import flare.s3.op.CopyHandler;
 import flare.s3.op.Cors;
 import flare.s3.op.DeleteObjectsHandler;
 import flare.s3.op.FormHandler;
+import flare.s3.op.KeepAliveResponses;
 import flare.s3.op.LifecycleHandlers;
 import flare.s3.op.ListHandlers;
 import flare.s3.op.ListQuery;
-import flare.s3.op.LongAnswers;
 import flare.s3.op.MinioAdminApi;
 import flare.s3.op.MultipartHandlers;
 import flare.s3.op.NewBucketConfig;
 import flare.s3.op.ObjectHandlers;
 import flare.s3.op.ObjectLockHandler;
 import flare.s3.op.TaggingHandler;
-import flare.s3.op.UnsetSettings;
+import flare.s3.op.UnsupportedConfigHandlers;
 import flare.s3.route.BucketRoute;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
@@ -46,7 +46,7 @@ final class Handlers {
     private final ObjectHandlers objects;
     private final BucketHandlers buckets;
     private final BucketConfigHandlers configs;
-    private final UnsetSettings unset;
+    private final UnsupportedConfigHandlers unset;
     private final Cors cors;
     private final AttributesHandler attributes;
     private final ListHandlers lists;
@@ -64,7 +64,7 @@ final class Handlers {
 
     Handlers(
             Services services,
-            ObjectPort.Access access,
+            S3Endpoint.Access access,
             Settings settings,
             InstantSource clock,
             Materializer materializer) {
@@ -83,12 +83,12 @@ final class Handlers {
                 materializer);
         this.objects = new ObjectHandlers(objects, lifecycles, settings.object(), materializer);
         this.configs = new BucketConfigHandlers(services.buckets(), buckets, settings.http(), materializer);
-        this.unset = new UnsetSettings(buckets, settings.http(), materializer);
+        this.unset = new UnsupportedConfigHandlers(buckets, settings.http(), materializer);
         this.minioAdminApi = new MinioAdminApi(services.buckets());
         this.cors = new Cors(services.buckets());
         this.attributes = new AttributesHandler(objects, settings.http().maxListPage());
         this.lists = new ListHandlers(objects, owners, settings.http());
-        LongAnswers answers = new LongAnswers(settings.http().longAnswerAfter(), materializer);
+        KeepAliveResponses answers = new KeepAliveResponses(settings.http().longAnswerAfter(), materializer);
         this.copies = new CopyHandler(objects, buckets, lifecycles, settings.object(), answers);
         this.uploads =
                 new MultipartHandlers(services.uploads(), buckets, lifecycles, owners, settings, answers, materializer);

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Who uses the console or the admin port: in the place of a signature for {@link ObjectPort#answer}. */
+/** Who uses the console or the admin port: in the place of a signature for {@link S3Endpoint#answer}. */
 public final class Login {
 
     /** Of an open server, which knows no key pairs and lets everybody do everything. */

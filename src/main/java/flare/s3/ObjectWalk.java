@@ -40,13 +40,13 @@ public final class ObjectWalk {
     }
 
     private final ActorSystem<?> system;
-    private final ObjectPort port;
+    private final S3Endpoint port;
     private final HttpRequest client;
     private final Login login;
     private final BucketName bucket;
 
     /** @param asked the request that needs them */
-    public ObjectWalk(ActorSystem<?> system, ObjectPort port, HttpRequest asked, Login login, BucketName bucket) {
+    public ObjectWalk(ActorSystem<?> system, S3Endpoint port, HttpRequest asked, Login login, BucketName bucket) {
         this.system = system;
         this.port = port;
         this.login = login;

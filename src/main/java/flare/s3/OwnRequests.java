@@ -24,9 +24,9 @@ public final class OwnRequests {
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
     private final ActorSystem<?> system;
-    private final ObjectPort port;
+    private final S3Endpoint port;
 
-    public OwnRequests(ActorSystem<?> system, ObjectPort port) {
+    public OwnRequests(ActorSystem<?> system, S3Endpoint port) {
         this.system = system;
         this.port = port;
     }

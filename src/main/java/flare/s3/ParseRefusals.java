@@ -1,7 +1,7 @@
 package flare.s3;
 
 import flare.http.Headers;
-import flare.s3.wire.Asked;
+import flare.s3.wire.RequestInfo;
 import flare.s3.wire.Responses;
 import flare.telemetry.FinishedRequest;
 import java.time.Duration;
@@ -43,7 +43,7 @@ public final class ParseRefusals extends ParsingErrorHandler {
         RequestTelemetry telemetry = telemetry(settings);
         String id = telemetry.ids().next();
         String code = code(status.intValue());
-        Asked asked = new Asked(
+        RequestInfo asked = new RequestInfo(
                 id, telemetry.ids().host(), UNKNOWN, "", Headers.of(Map.<String, String>of()), Optional.empty());
         HttpResponse response = Responses.error(status.intValue(), code, info.summary(), Map.of(), asked);
         telemetry

@@ -8,7 +8,7 @@ import flare.model.FlareException;
 import flare.s3.route.BucketRoute;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
-import flare.s3.route.Route;
+import flare.s3.route.S3Route;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -20,7 +20,7 @@ final class RequestFraming {
     private RequestFraming() {}
 
     /** Whose body is what is stored: without a length it would be an empty object that nobody meant. */
-    private static final Set<Route> STORING =
+    private static final Set<S3Route> STORING =
             Set.of(ObjectRoute.PUT_OBJECT, ObjectRoute.UPLOAD_PART, BucketRoute.POST_OBJECT);
 
     private static final Set<String> WITH_BODY = Set.of("PUT", "POST");

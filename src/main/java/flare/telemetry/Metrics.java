@@ -25,7 +25,7 @@ public final class Metrics implements AutoCloseable {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics collections = new JvmGcMetrics();
-    private final FigureHistory history = new FigureHistory(registry);
+    private final MetricsHistory history = new MetricsHistory(registry);
 
     public Metrics() {
         new ClassLoaderMetrics().bindTo(registry);
@@ -57,7 +57,7 @@ public final class Metrics implements AutoCloseable {
     }
 
     /** What some of them were in the last day. */
-    public FigureHistory history() {
+    public MetricsHistory history() {
         return history;
     }
 

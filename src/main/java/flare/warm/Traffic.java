@@ -27,7 +27,7 @@ public final class Traffic {
     public Traffic(URI server, Optional<Signer> signer) throws IOException {
         this.server = server;
         Script script = new Script(server.getRawAuthority(), signer, Instant.now());
-        try (Caller caller = new Caller(server)) {
+        try (WarmUpClient caller = new WarmUpClient(server)) {
             caller.call(script.makeBucket());
         }
         for (int i = 0; i < CONNECTIONS; i++) {
@@ -70,7 +70,7 @@ public final class Traffic {
         }
 
         void send(long untilNanos) {
-            try (Caller caller = new Caller(server)) {
+            try (WarmUpClient caller = new WarmUpClient(server)) {
                 for (; System.nanoTime() - untilNanos < 0; step++) {
                     Request request = requests.get((int) (step % requests.size()));
                     if ((step / requests.size()) % request.every() == 0) {

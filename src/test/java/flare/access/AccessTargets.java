@@ -71,8 +71,8 @@ public final class AccessTargets {
     private static void judged(Policy policy, Caller caller) {
         policy.isPublic();
         policy.asksForTags();
-        for (Facts facts : List.of(
-                Facts.NONE,
+        for (RequestContext facts : List.of(
+                RequestContext.NONE,
                 Policies.facts(
                         "s3:prefix",
                         "a/alice",
@@ -92,9 +92,10 @@ public final class AccessTargets {
                         "A",
                         "aws:Referer",
                         "x"))) {
-            Question question = new Question(caller, "s3:GetObject", "arn:aws:s3:::photos/a/aaaaaaaaab", facts);
+            AccessRequest question =
+                    new AccessRequest(caller, "s3:GetObject", "arn:aws:s3:::photos/a/aaaaaaaaab", facts);
             policy.of(question);
-            Judgement.of(question, Policies.bucket(Policies.BOB, Optional.of(policy)), Optional.empty());
+            PolicyEvaluator.of(question, Policies.bucket(Policies.BOB, Optional.of(policy)), Optional.empty());
         }
     }
 

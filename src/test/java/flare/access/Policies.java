@@ -30,16 +30,16 @@ final class Policies {
         return new Caller.User(name.equals("alice") ? ALICE : BOB, name, List.of(policies));
     }
 
-    static Facts facts(String... keysAndValues) {
-        Facts.Builder facts = Facts.builder();
+    static RequestContext facts(String... keysAndValues) {
+        RequestContext.Builder facts = RequestContext.builder();
         for (int i = 0; i < keysAndValues.length; i += 2) {
             facts.put(keysAndValues[i], keysAndValues[i + 1]);
         }
         return facts.build();
     }
 
-    static Question get(Caller caller, String key, String... keysAndValues) {
-        return new Question(caller, "s3:GetObject", "arn:aws:s3:::photos/" + key, facts(keysAndValues));
+    static AccessRequest get(Caller caller, String key, String... keysAndValues) {
+        return new AccessRequest(caller, "s3:GetObject", "arn:aws:s3:::photos/" + key, facts(keysAndValues));
     }
 
     static BucketAccess bucket(String owner, Optional<Policy> policy) {

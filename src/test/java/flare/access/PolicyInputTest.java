@@ -26,7 +26,8 @@ class PolicyInputTest {
                         "Flare has no action 'admin:*', so allowing it grants nothing",
                         "Flare has no action 'kms:*', so allowing it grants nothing");
         assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
-        assertThat(policy.of(new Question(Caller.ANONYMOUS, Judgement.ADMINISTER, Question.EVERYTHING, Facts.NONE)))
+        assertThat(policy.of(new AccessRequest(
+                        Caller.ANONYMOUS, PolicyEvaluator.ADMINISTER, AccessRequest.EVERYTHING, RequestContext.NONE)))
                 .isEqualTo(Effect.NOTHING);
     }
 
@@ -141,7 +142,8 @@ class PolicyInputTest {
         assertThat(policy.warnings()).isEmpty();
         assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
         assertThat(effect(policy, "s3:PutObject")).isEqualTo(Effect.NOTHING);
-        assertThat(policy.of(new Question(Caller.ANONYMOUS, "s3:GetObject", "arn:aws:s3:::other/a", Facts.NONE)))
+        assertThat(policy.of(new AccessRequest(
+                        Caller.ANONYMOUS, "s3:GetObject", "arn:aws:s3:::other/a", RequestContext.NONE)))
                 .isEqualTo(Effect.NOTHING);
     }
 
@@ -242,7 +244,7 @@ class PolicyInputTest {
     }
 
     private static Effect effect(Policy policy, String action) {
-        return policy.of(new Question(Caller.ANONYMOUS, action, "arn:aws:s3:::photos/a", Facts.NONE));
+        return policy.of(new AccessRequest(Caller.ANONYMOUS, action, "arn:aws:s3:::photos/a", RequestContext.NONE));
     }
 
     private static void rejected(byte[] json, String... messageParts) {

@@ -79,7 +79,7 @@ class PolicyTest {
 
     @Test
     void tellsAnyValueFromAllValues() {
-        Facts facts = Facts.builder()
+        RequestContext facts = RequestContext.builder()
                 .put("s3:RequestObjectTagKeys", List.of("a", "b"))
                 .build();
         for (String[] row : new String[][] {
@@ -184,7 +184,7 @@ class PolicyTest {
         refused(Policies.json("{'Statement': {" + ALLOW_ALL + ", 'Sid': '" + "x".repeat(Policy.MAX_BYTES) + "'}}"));
         refused(Policies.json("[".repeat(5000)));
         refused(Policies.json("{'Statement': {'Effect': 'Allow', 'Principal': '*', 'Action': 's3:*', 'Resource':"
-                + " 'arn:aws:s3:::photos/" + "*".repeat(Pattern.MAX_LENGTH) + "'}}"));
+                + " 'arn:aws:s3:::photos/" + "*".repeat(WildcardPattern.MAX_LENGTH) + "'}}"));
     }
 
     private static void refused(byte[] policy) {
@@ -274,8 +274,8 @@ class PolicyTest {
             })
     void theRightToAdministrateIsGivenByItsNameOnly(String statement, Effect expected) {
         Policy policy = Policies.ofUser("{'Effect': " + statement + ", 'Resource': '*'}");
-        Question question =
-                new Question(Policies.user("alice"), Judgement.ADMINISTER, Question.EVERYTHING, Policies.facts());
+        AccessRequest question = new AccessRequest(
+                Policies.user("alice"), PolicyEvaluator.ADMINISTER, AccessRequest.EVERYTHING, Policies.facts());
 
         assertThat(policy.of(question)).isEqualTo(expected);
     }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Time is manual: a probe happens when the test moves the clock by one interval. */
 class NodeMapActorTest {
 
-    private static final Room ROOM = new Room(70, 100, 5, 1, "");
+    private static final DiskSpace ROOM = new DiskSpace(70, 100, 5, 1, "");
     private static final HealthSettings SETTINGS =
             new HealthSettings(Duration.ofSeconds(10), Duration.ofSeconds(4), 3, 2);
     private static final NodeInfo ONE = node(1, 5);

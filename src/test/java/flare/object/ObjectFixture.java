@@ -18,7 +18,7 @@ import flare.model.ByteSize;
 import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.HeapRoom;
+import flare.model.HeapBudget;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.model.ObjectAttributes;
@@ -30,8 +30,8 @@ import flare.object.ObjectService.PutRequest;
 import flare.object.base.ObjectEnvironment;
 import flare.object.service.StreamingObjectService;
 import flare.placement.ExcludedNodes;
-import flare.placement.NodePace;
 import flare.placement.Placement;
+import flare.placement.SlowNodeTracker;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -77,8 +77,8 @@ public final class ObjectFixture implements AutoCloseable {
     /** Those that count as being in this process. */
     final Set<NodeId> local = java.util.concurrent.ConcurrentHashMap.newKeySet();
 
-    final NodePace readPace = new NodePace("reads", System::nanoTime);
-    final NodePace writePace = new NodePace("writes", System::nanoTime);
+    final SlowNodeTracker readPace = new SlowNodeTracker("reads", System::nanoTime);
+    final SlowNodeTracker writePace = new SlowNodeTracker("writes", System::nanoTime);
     public final RecordingMetadata metadata;
     final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     public final ObjectService service;
@@ -153,7 +153,7 @@ public final class ObjectFixture implements AutoCloseable {
                 readPace,
                 writePace,
                 settings,
-                new HeapRoom(settings.roomForClients()),
+                new HeapBudget(settings.roomForClients()),
                 session,
                 () -> cluster,
                 new EncryptionSource(keyFile(), List.of(), EncryptionKeys.Others.NONE),

@@ -101,8 +101,8 @@ class RebalancePlanTest {
                 PlacementMap map = new PlacementMap(nodes);
                 assertThat(walked.chunks)
                         .allSatisfy(chunk -> assertThat(chunk.nodes())
-                                .containsExactlyInAnyOrderElementsOf(
-                                        Rendezvous.replicas(chunk.id(), Wanted.of(copies, ExcludedNodes.NONE), map)));
+                                .containsExactlyInAnyOrderElementsOf(Rendezvous.replicas(
+                                        chunk.id(), PlacementRequest.of(copies, ExcludedNodes.NONE), map)));
             }
         }
     }
@@ -249,8 +249,8 @@ class RebalancePlanTest {
         List<ChunkRecord> chunks = new ArrayList<>();
         for (int i = 0; i < CHUNKS; i++) {
             List<NodeId> on = strategy == Strategy.ROUND_ROBIN
-                    ? RoundRobin.replicas(i, Wanted.of(copies, ExcludedNodes.NONE), map)
-                    : Rendezvous.replicas(chunk(i), Wanted.of(copies, ExcludedNodes.NONE), map);
+                    ? RoundRobin.replicas(i, PlacementRequest.of(copies, ExcludedNodes.NONE), map)
+                    : Rendezvous.replicas(chunk(i), PlacementRequest.of(copies, ExcludedNodes.NONE), map);
             chunks.add(new ChunkRecord(chunk(i), MIB, 0, on));
         }
         return chunks;

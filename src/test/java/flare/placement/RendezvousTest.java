@@ -40,7 +40,7 @@ class RendezvousTest {
             ExcludedNodes barred = new ExcludedNodes(some(candidates, random), some(candidates, random));
             ChunkId chunk = chunk(random);
             int copies = 1 + random.nextInt(5);
-            assertThat(Rendezvous.replicas(chunk, Wanted.of(copies, barred), new PlacementMap(candidates)))
+            assertThat(Rendezvous.replicas(chunk, PlacementRequest.of(copies, barred), new PlacementMap(candidates)))
                     .as("seed %d round %d", SEED, round)
                     .isEqualTo(twin(chunk, copies, barred, candidates));
         }
@@ -103,7 +103,8 @@ class RendezvousTest {
     }
 
     private static List<NodeId> place(ChunkId chunk, int copies, List<Candidate> candidates) {
-        return Rendezvous.replicas(chunk, Wanted.of(copies, ExcludedNodes.NONE), new PlacementMap(candidates));
+        return Rendezvous.replicas(
+                chunk, PlacementRequest.of(copies, ExcludedNodes.NONE), new PlacementMap(candidates));
     }
 
     /** All usable nodes by falling score; per copy, the first one in a zone with the fewest copies. */

@@ -6,7 +6,7 @@ import flare.metadata.Command;
 import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.repair.work.Ask;
+import flare.repair.work.BlockingMetadata;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -19,13 +19,13 @@ import java.util.stream.Collectors;
 final class LateCommands {
 
     private final Random random;
-    private final Ask ask;
+    private final BlockingMetadata ask;
     /** Of bad copies, by readers that met them. */
     private final List<Command.DropCopy> reports = new ArrayList<>();
     /** Waited for in vain. */
     private final Deque<Command<?>> unanswered = new ArrayDeque<>();
 
-    LateCommands(Random random, Ask ask) {
+    LateCommands(Random random, BlockingMetadata ask) {
         this.random = random;
         this.ask = ask;
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.Worker;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,7 +19,7 @@ final class SimulatedCoordinators {
     private final World world;
     private final Supplier<SimulatedWorkers> elected;
     private final List<SimulatedWorkers> deposed = new ArrayList<>();
-    private final Set<RepairWorker> stepping = new HashSet<>();
+    private final Set<Worker> stepping = new HashSet<>();
     private SimulatedWorkers leading;
 
     /** @param elected makes the workers of a new term */
@@ -53,7 +53,7 @@ final class SimulatedCoordinators {
     void stepOne() {
         SimulatedWorkers workers =
                 deposed.isEmpty() || random.nextInt(4) > 0 ? leading : deposed.get(random.nextInt(deposed.size()));
-        RepairWorker worker = workers.all().get(random.nextInt(workers.all().size()));
+        Worker worker = workers.all().get(random.nextInt(workers.all().size()));
         if (workers.planCopies().anyMatch(worker::equals)
                 && workers.planCopies().anyMatch(stepping::contains)) {
             // Those that plan copies take turns.
@@ -62,7 +62,7 @@ final class SimulatedCoordinators {
         step(worker);
     }
 
-    void step(RepairWorker worker) {
+    void step(Worker worker) {
         if (!stepping.add(worker)) {
             // Steps of one worker never overlap.
             return;

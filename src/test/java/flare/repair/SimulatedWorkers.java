@@ -12,8 +12,8 @@ import flare.repair.heal.HealWorker;
 import flare.repair.heal.RebalanceWorker;
 import flare.repair.nodes.NodeWatch;
 import flare.repair.upkeep.SessionExpiry;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -47,18 +47,18 @@ final class SimulatedWorkers {
         rebalance = world.rebalance(through, () -> heal.tally().done());
         watch = world.watch(through, LOST_AFTER, RETURN_AFTER);
         expiry = new SessionExpiry(
-                new Ask(through, World.SETTINGS.callTimeout()),
+                new BlockingMetadata(through, World.SETTINGS.callTimeout()),
                 new SessionSettings(
                         Duration.ofSeconds(2), Duration.ofSeconds(30), Duration.ofHours(6), ByteSize.mebibytes(1)),
                 () -> world.nowNanos,
                 world.metadata.term());
     }
 
-    List<RepairWorker> all() {
+    List<Worker> all() {
         return List.of(reclaim, sweep, heal, rebalance, expiry);
     }
 
-    Stream<RepairWorker> planCopies() {
+    Stream<Worker> planCopies() {
         return Stream.of(heal, rebalance);
     }
 

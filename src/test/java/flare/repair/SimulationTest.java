@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Query;
 import flare.repair.check.ReclaimWorker;
-import flare.repair.work.Ask;
+import flare.repair.work.BlockingMetadata;
 import flare.testing.Results;
 import flare.testing.Seed;
 import java.util.stream.LongStream;
@@ -57,7 +57,7 @@ class SimulationTest {
                     seed,
                     (world, metadata) ->
                             new ReclaimWorker(
-                                    new Ask(metadata, World.SETTINGS.callTimeout()),
+                                    new BlockingMetadata(metadata, World.SETTINGS.callTimeout()),
                                     world.dataNodes(),
                                     World.SETTINGS,
                                     () -> 0,

@@ -18,23 +18,23 @@ import flare.model.ObjectAttributes;
 import flare.model.ObjectKey;
 import flare.model.WriteCondition;
 import flare.placement.Placement;
-import flare.repair.check.DiskCheck;
+import flare.repair.check.DiskFsck;
 import flare.repair.check.DiskRepair;
 import flare.repair.check.LostChunks;
 import flare.repair.check.OrphanSweep;
 import flare.repair.check.ReclaimWorker;
-import flare.repair.check.StartCheck;
+import flare.repair.check.RestartCheck;
 import flare.repair.check.UnlocatedCopies;
-import flare.repair.copies.CopyJudge;
+import flare.repair.copies.BadCopyHandler;
 import flare.repair.copies.CopyVerifier;
 import flare.repair.heal.Copier;
 import flare.repair.heal.HealTargets;
 import flare.repair.heal.HealWorker;
 import flare.repair.heal.RebalanceWorker;
 import flare.repair.nodes.NodeWatch;
-import flare.repair.work.Ask;
+import flare.repair.work.BlockingMetadata;
 import flare.repair.work.RepairOrders;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,7 +60,7 @@ public final class World {
 
     public final InMemoryMetadata metadata;
     public final List<MemoryNode> nodes = new ArrayList<>();
-    public final Ask ask;
+    public final BlockingMetadata ask;
     public long nowNanos;
     /** How far the leader's wall clock was set back. */
     public long setBackMillis;
@@ -80,7 +80,7 @@ public final class World {
         for (int i = 1; i <= nodeCount; i++) {
             nodes.add(new MemoryNode(i, byUuid, hooks));
         }
-        ask = new Ask(metadata, SETTINGS.callTimeout());
+        ask = new BlockingMetadata(metadata, SETTINGS.callTimeout());
     }
 
     private static RepairSettings settings(Duration lostAfter, Duration returnAfter) {
@@ -136,11 +136,15 @@ public final class World {
 
     public ReclaimWorker reclaim(Metadata through) {
         return new ReclaimWorker(
-                new Ask(through, SETTINGS.callTimeout()), dataNodes(), SETTINGS, () -> nowNanos, metadata.term());
+                new BlockingMetadata(through, SETTINGS.callTimeout()),
+                dataNodes(),
+                SETTINGS,
+                () -> nowNanos,
+                metadata.term());
     }
 
     public OrphanSweep sweep(Metadata through) {
-        Ask asked = new Ask(through, SETTINGS.callTimeout());
+        BlockingMetadata asked = new BlockingMetadata(through, SETTINGS.callTimeout());
         return new OrphanSweep(
                 asked,
                 dataNodes(),
@@ -152,35 +156,35 @@ public final class World {
 
     NodeWatch watch(Metadata through, Duration lostAfter, Duration returnAfter) {
         return new NodeWatch(
-                new Ask(through, SETTINGS.callTimeout()),
+                new BlockingMetadata(through, SETTINGS.callTimeout()),
                 new NodeWatch.NodeChecks(id -> node(id.value()).up, id -> false, id -> node(id.value()).up, id -> true),
                 settings(lostAfter, returnAfter),
                 () -> nowNanos,
                 metadata.term());
     }
 
-    public StartCheck startCheck(int batch) {
-        return new StartCheck(ask, dataNodes(), judge(), SETTINGS.interval(), batch, metadata.term());
+    public RestartCheck startCheck(int batch) {
+        return new RestartCheck(ask, dataNodes(), judge(), SETTINGS.interval(), batch, metadata.term());
     }
 
-    public CopyJudge judge() {
-        return new CopyJudge(ask, verifier());
+    public BadCopyHandler judge() {
+        return new BadCopyHandler(ask, verifier());
     }
 
     private CopyVerifier verifier() {
         return new CopyVerifier(dataNodes(), node -> true, 2, SETTINGS.callTimeout());
     }
 
-    public DiskCheck diskCheck(int batch) {
+    public DiskFsck diskCheck(int batch) {
         return diskCheck(Optional.empty(), batch);
     }
 
-    public DiskCheck repairingCheck(int batch) {
+    public DiskFsck repairingCheck(int batch) {
         return diskCheck(Optional.of(new DiskRepair(ask, judge(), SETTINGS, pause -> {})), batch);
     }
 
-    private DiskCheck diskCheck(Optional<DiskRepair> repair, int batch) {
-        return new DiskCheck(ask, dataNodes(), verifier(), repair, referents, batch);
+    private DiskFsck diskCheck(Optional<DiskRepair> repair, int batch) {
+        return new DiskFsck(ask, dataNodes(), verifier(), repair, referents, batch);
     }
 
     /** An operator's word that what a stopped sweep has found may go. */
@@ -189,7 +193,7 @@ public final class World {
     }
 
     public HealWorker heal(Metadata through, Placement placement) {
-        Ask asked = new Ask(through, SETTINGS.callTimeout());
+        BlockingMetadata asked = new BlockingMetadata(through, SETTINGS.callTimeout());
         return new HealWorker(asked, copier(asked, placement), sight(), SETTINGS, () -> nowNanos);
     }
 
@@ -209,11 +213,11 @@ public final class World {
         return new HealTargets.NodeChecks(id -> node(id.value()).up, id -> node(id.value()).up);
     }
 
-    private Copier copier(Ask asked, Placement placement) {
+    private Copier copier(BlockingMetadata asked, Placement placement) {
         return copier(asked, placement, SETTINGS);
     }
 
-    private Copier copier(Ask asked, Placement placement, RepairSettings settings) {
+    private Copier copier(BlockingMetadata asked, Placement placement, RepairSettings settings) {
         return new Copier(
                 asked,
                 dataNodes(),
@@ -229,7 +233,7 @@ public final class World {
 
     /** @param healed copies that healing has taken from nodes that leave */
     public RebalanceWorker rebalance(Metadata through, LongSupplier healed) {
-        Ask asked = new Ask(through, SETTINGS.callTimeout());
+        BlockingMetadata asked = new BlockingMetadata(through, SETTINGS.callTimeout());
         return new RebalanceWorker(
                 asked,
                 copier(asked, placement()),
@@ -240,10 +244,10 @@ public final class World {
     }
 
     /** Steps until the worker rests; fails if it never does. */
-    public static void untilIdle(RepairWorker worker) {
+    public static void untilIdle(Worker worker) {
         for (int i = 0; i < 10_000; i++) {
-            RepairWorker.Step step = worker.step();
-            if (step instanceof RepairWorker.Step.Idle || step instanceof RepairWorker.Step.Done) {
+            Worker.Step step = worker.step();
+            if (step instanceof Worker.Step.Idle || step instanceof Worker.Step.Done) {
                 return;
             }
         }

@@ -2,8 +2,8 @@ package flare.s3;
 
 import flare.s3.route.BucketRoute;
 import flare.s3.route.ObjectRoute;
-import flare.s3.route.Route;
 import flare.s3.route.Router;
+import flare.s3.route.S3Route;
 import flare.s3.route.ServiceRoute;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.ChunkedBodies;
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One cell of the auth matrix: a route, where the signature stands, what binds the body, and what is wrong with it. */
-record AuthCase(Route route, Carrier carrier, Payload payload, Verdict verdict) {
+record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict) {
 
     private static final String CONTENT = "content";
 
@@ -86,7 +86,7 @@ record AuthCase(Route route, Carrier carrier, Payload payload, Verdict verdict) 
             Optional.of(Payload.UNSIGNED_CHUNKS_WITH_TRAILER));
 
     /** Every case of a route: generated, so that a route can't be without. */
-    static List<AuthCase> of(Route route) {
+    static List<AuthCase> of(S3Route route) {
         List<AuthCase> cases = new ArrayList<>();
         for (Optional<Payload> mode : MODES) {
             Payload payload = mode.orElseGet(() -> Payload.of(SignedClient.bytes(plainBody(route))));
@@ -148,11 +148,11 @@ record AuthCase(Route route, Carrier carrier, Payload payload, Verdict verdict) 
     }
 
     /** Whether its handler reads what is sent; what nobody reads can be forged and does nothing. */
-    private static boolean takesBody(Route route) {
+    private static boolean takesBody(S3Route route) {
         return route == ObjectRoute.PUT_OBJECT || route == ObjectRoute.UPLOAD_PART;
     }
 
-    private static String plainBody(Route route) {
+    private static String plainBody(S3Route route) {
         if (route == BucketRoute.POST_OBJECT) {
             return form(Map.of("key", "posted"));
         }
@@ -175,7 +175,7 @@ record AuthCase(Route route, Carrier carrier, Payload payload, Verdict verdict) 
         };
     }
 
-    static String target(Route route, String uploadId) {
+    static String target(S3Route route, String uploadId) {
         String path = route instanceof ServiceRoute ? "/" : route instanceof BucketRoute ? "/object" : "/object/k";
         String selector = route.rule().selector().orElse("");
         return switch (selector) {

@@ -15,9 +15,9 @@ import flare.s3.AuthCase.Expected;
 import flare.s3.AuthCase.Sent;
 import flare.s3.AuthCase.Verdict;
 import flare.s3.route.Operation;
-import flare.s3.route.Route;
 import flare.s3.route.Router;
 import flare.s3.route.RouterTest;
+import flare.s3.route.S3Route;
 import flare.testing.Results;
 import java.io.IOException;
 import java.net.URI;
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 class AuthMatrixTest {
 
-    private static final List<Route> ROUTES = RouterTest.routes().toList();
+    private static final List<S3Route> ROUTES = RouterTest.routes().toList();
 
     /** Everything said while it is attached is searched; none of it is kept. */
     private static final class SecretsSought extends AppenderBase<ILoggingEvent> {
@@ -150,7 +150,7 @@ class AuthMatrixTest {
         private final SecretsSought log;
         private final SignedClient client;
         private final String uploadId;
-        private final Set<Route> met = new HashSet<>();
+        private final Set<S3Route> met = new HashSet<>();
         private final List<String> wrong = new ArrayList<>();
         private RawClient connection;
         private int cases;
@@ -169,7 +169,7 @@ class AuthMatrixTest {
 
         void run() throws IOException {
             String state = state();
-            for (Route route : ROUTES) {
+            for (S3Route route : ROUTES) {
                 for (AuthCase one : AuthCase.of(route)) {
                     if (one.expected().isPresent()) {
                         check(one);
@@ -179,7 +179,7 @@ class AuthMatrixTest {
             assertThat(wrong).as("wrong verdicts").isEmpty();
             assertThat(state()).as("what is stored, after all refusals").isEqualTo(state);
             int refused = cases;
-            for (Route route : ROUTES) {
+            for (S3Route route : ROUTES) {
                 for (AuthCase one : AuthCase.of(route)) {
                     if (one.expected().isEmpty()) {
                         check(one);
@@ -276,11 +276,11 @@ class AuthMatrixTest {
     void knowsEveryRowOfTheRouteTable() {
         // A browser asks before it has a signature; the answer comes from the bucket's configuration alone.
         Set<String> unsigned = Set.of("PreflightRoute");
-        List<Route> rows = new ArrayList<>();
-        for (Class<?> family : Route.class.getPermittedSubclasses()) {
+        List<S3Route> rows = new ArrayList<>();
+        for (Class<?> family : S3Route.class.getPermittedSubclasses()) {
             if (!unsigned.contains(family.getSimpleName())) {
                 for (Object row : family.getEnumConstants()) {
-                    rows.add((Route) row);
+                    rows.add((S3Route) row);
                 }
             }
         }
@@ -289,7 +289,7 @@ class AuthMatrixTest {
 
     @Test
     void hasCasesOfEveryKindForEveryRoute() {
-        for (Route route : ROUTES) {
+        for (S3Route route : ROUTES) {
             List<AuthCase> cases = AuthCase.of(route);
             for (Carrier carrier : List.of(Carrier.HEADER, Carrier.PRESIGNED)) {
                 for (Verdict verdict : Verdict.values()) {

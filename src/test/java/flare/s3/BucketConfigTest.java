@@ -174,7 +174,7 @@ class BucketConfigTest {
     @Test
     void elsewhereTheOwnBucketIsNotMadeAgain() throws IOException {
         try (TestPort elsewhere =
-                new TestPort(ObjectPort.Access.open(java.time.Clock.systemUTC()), "flare.s3.region = eu-west-1\n")) {
+                new TestPort(S3Endpoint.Access.open(java.time.Clock.systemUTC()), "flare.s3.region = eu-west-1\n")) {
             assertThat(elsewhere.send("PUT", "/again", "").statusCode()).isEqualTo(200);
             refused(elsewhere.send("PUT", "/again", ""), 409, "BucketAlreadyOwnedByYou");
         }

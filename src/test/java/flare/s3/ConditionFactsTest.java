@@ -230,7 +230,7 @@ class ConditionFactsTest {
                         "s3:*",
                         ", 'Condition': {'NumericLessThan': {'s3:TlsVersion': 1.3}}"));
         try (TestPort port = new TestPort(
-                        new ObjectPort.Access(new OpenAuthenticator(), new OpenForms(Clock.systemUTC()), false), tls);
+                        new S3Endpoint.Access(new OpenAuthenticator(), new OpenForms(Clock.systemUTC()), false), tls);
                 SSLSocket socket = (SSLSocket) TlsFiles.trusting("ec.crt")
                         .getSocketFactory()
                         .createSocket(InetAddress.getLoopbackAddress(), port.port())) {

@@ -9,7 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.PercentCode;
-import flare.s3.wire.Refusals;
+import flare.s3.wire.S3Errors;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -107,7 +107,7 @@ class DeleteObjectsTest {
     @ParameterizedTest
     @MethodSource
     void tellsAFailureInItsLogOnly(RuntimeException failure) throws IOException {
-        Logger log = (Logger) LoggerFactory.getLogger(Refusals.class);
+        Logger log = (Logger) LoggerFactory.getLogger(S3Errors.class);
         ListAppender<ILoggingEvent> logged = new ListAppender<>();
         logged.start();
         log.addAppender(logged);

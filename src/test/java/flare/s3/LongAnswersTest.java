@@ -10,8 +10,8 @@ import flare.model.FlareException;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.object.ObjectService;
-import flare.s3.op.LongAnswers;
-import flare.s3.wire.Asked;
+import flare.s3.op.KeepAliveResponses;
+import flare.s3.wire.RequestInfo;
 import flare.s3.wire.Responses;
 import flare.s3.wire.S3Request;
 import flare.s3.wire.S3Xml;
@@ -38,7 +38,7 @@ class LongAnswersTest {
 
     private static final ActorSystem system = ActorSystem.create("long-answers");
     private static final S3Request REQUEST = new S3Request(
-            new Asked(
+            new RequestInfo(
                     "id",
                     "host",
                     "POST",
@@ -52,7 +52,7 @@ class LongAnswersTest {
             Headers.of(Map.of()),
             Optional.empty());
 
-    private final LongAnswers answers = new LongAnswers(
+    private final KeepAliveResponses answers = new KeepAliveResponses(
             Duration.ofMillis(30), SystemMaterializer.get(system).materializer());
     private final CompletableFuture<HttpResponse> work = new CompletableFuture<>();
 
@@ -131,7 +131,7 @@ class LongAnswersTest {
     @Test
     void aCopyThatTakesLongKeepsItsConnection() throws Exception {
         try (TestPort port =
-                new TestPort(ObjectPort.Access.open(Clock.systemUTC()), "flare.http.long-answer-after = 50ms")) {
+                new TestPort(S3Endpoint.Access.open(Clock.systemUTC()), "flare.http.long-answer-after = 50ms")) {
             port.send("PUT", "/object/source", "bytes");
             ObjectInfo source = port.objects
                     .head(new BucketName("object"), ObjectKey.of("source"))

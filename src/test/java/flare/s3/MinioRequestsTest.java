@@ -57,7 +57,7 @@ class MinioRequestsTest {
     @Test
     void storesAnArchiveIfTheOperatorIgnoresTheHeader() throws IOException {
         try (TestPort port = new TestPort(
-                ObjectPort.Access.open(Clock.systemUTC()), "flare.s3.ignored-headers = [" + SNOWBALL + "]")) {
+                S3Endpoint.Access.open(Clock.systemUTC()), "flare.s3.ignored-headers = [" + SNOWBALL + "]")) {
             assertThat(port.send("PUT", "/object/a.tar", "tar", SNOWBALL, "true")
                             .statusCode())
                     .isEqualTo(200);

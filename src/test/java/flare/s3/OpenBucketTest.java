@@ -5,9 +5,9 @@ import static flare.s3.UsersPort.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.s3.route.BucketRoute;
-import flare.s3.route.Route;
 import flare.s3.route.Router;
 import flare.s3.route.RouterTest;
+import flare.s3.route.S3Route;
 import flare.s3.route.ServiceRoute;
 import java.io.IOException;
 import java.util.List;
@@ -58,11 +58,11 @@ class OpenBucketTest {
         users.close();
     }
 
-    static Stream<Route> routes() {
+    static Stream<S3Route> routes() {
         return RouterTest.routes();
     }
 
-    private static boolean isOfBucketItself(Route route) {
+    private static boolean isOfBucketItself(S3Route route) {
         boolean changes = List.of("PUT", "DELETE").contains(route.rule().method());
         return route instanceof ServiceRoute
                 || route == BucketRoute.GET_POLICY
@@ -71,7 +71,7 @@ class OpenBucketTest {
 
     @ParameterizedTest
     @MethodSource("routes")
-    void anUnsignedRequestReadsAndWritesObjectsAndChangesNoBucket(Route route) throws IOException {
+    void anUnsignedRequestReadsAndWritesObjectsAndChangesNoBucket(S3Route route) throws IOException {
         assertThat(unsigned(route, byPolicy)).isEqualTo(isOfBucketItself(route) ? 403 : 0);
         if (isOfBucketItself(route)) {
             assertThat(unsigned(route, byAcl)).as("by ACL").isEqualTo(403);
@@ -79,7 +79,7 @@ class OpenBucketTest {
     }
 
     /** Its status if it was refused for want of a right, else 0; and nothing of the bucket has changed. */
-    private static int unsigned(Route route, String bucket) throws IOException {
+    private static int unsigned(S3Route route, String bucket) throws IOException {
         String before = settings(bucket);
         String target =
                 AuthCase.target(route, "upload").replace("/object", bucket).replace("/k", "/key");

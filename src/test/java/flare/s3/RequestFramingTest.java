@@ -195,7 +195,7 @@ class RequestFramingTest {
         Authenticator nobody = (operation, head, body) -> {
             throw new FlareException(Fault.ACCESS_DENIED, "nobody may");
         };
-        try (TestPort closed = new TestPort(new ObjectPort.Access(nobody, new OpenForms(Clock.systemUTC()), true));
+        try (TestPort closed = new TestPort(new S3Endpoint.Access(nobody, new OpenForms(Clock.systemUTC()), true));
                 RawClient raw = closed.connect()) {
             raw.send(RawClient.head("PUT /object/k", "Content-Length: 5", "Expect: 100-continue"));
             assertThat(raw.response().status()).isEqualTo(403);
@@ -260,7 +260,7 @@ class RequestFramingTest {
     @Test
     void takesChunksOfAnySize() throws IOException {
         String body = "x".repeat((1 << 20) + 10);
-        try (TestPort roomy = new TestPort(ObjectPort.Access.open(Clock.systemUTC()), "flare.max-object-size = 2MiB");
+        try (TestPort roomy = new TestPort(S3Endpoint.Access.open(Clock.systemUTC()), "flare.max-object-size = 2MiB");
                 RawClient raw = roomy.connect()) {
             raw.send(RawClient.head("PUT /object/large-chunk", "Transfer-Encoding: chunked")
                     + Integer.toHexString(body.length()) + "\r\n" + body + "\r\n0\r\n\r\n");

@@ -12,7 +12,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.object.base.Failures;
 import flare.s3.wire.ErrorMapping;
-import flare.s3.wire.Refusals;
+import flare.s3.wire.S3Errors;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.Optional;
@@ -51,7 +51,7 @@ class ServerErrorsTest {
     @ParameterizedTest
     @MethodSource("failures")
     void logsTheDetailsWithTheRequestIdAndDoesNotSendThem(RuntimeException failure) throws IOException {
-        Logger log = (Logger) LoggerFactory.getLogger(Refusals.class);
+        Logger log = (Logger) LoggerFactory.getLogger(S3Errors.class);
         ListAppender<ILoggingEvent> logged = new ListAppender<>();
         logged.start();
         log.addAppender(logged);

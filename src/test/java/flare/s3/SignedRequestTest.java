@@ -3,9 +3,9 @@ package flare.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.s3.route.BucketRoute;
-import flare.s3.route.Route;
 import flare.s3.route.Router;
 import flare.s3.route.RouterTest;
+import flare.s3.route.S3Route;
 import flare.s3.route.ServiceRoute;
 import flare.s3.sign.RootAccount;
 import flare.sigv4.AccessKeyId;
@@ -41,7 +41,7 @@ class SignedRequestTest {
     private static final SecretKey SECRET = SecretKey.of("a secret of the root");
     private static final Signer SIGNER = new Signer(KEY, SECRET, REGION);
 
-    private static final TestPort port = new TestPort(ObjectPort.Access.signed(
+    private static final TestPort port = new TestPort(S3Endpoint.Access.signed(
             new Verifier(new Verifier.Rules(REGION, Duration.ofMinutes(15), true)),
             new RootAccount(KEY, SECRET),
             Clock.systemUTC()));
@@ -139,13 +139,13 @@ class SignedRequestTest {
         assertThat(port.objects.keys()).doesNotContain("k");
     }
 
-    static Stream<Route> routes() {
+    static Stream<S3Route> routes() {
         return RouterTest.routes();
     }
 
     @ParameterizedTest
     @MethodSource("routes")
-    void noRouteGoesWithoutASignature(Route route) throws IOException {
+    void noRouteGoesWithoutASignature(S3Route route) throws IOException {
         String query =
                 route.rule().selector().map(selector -> "?" + selector + "=2").orElse("");
         String path = route instanceof ServiceRoute ? "/" : route instanceof BucketRoute ? "/object" : "/object/k";

@@ -43,23 +43,23 @@ public final class TestPort implements AutoCloseable {
     final HttpServer server;
 
     public TestPort() {
-        this(ObjectPort.Access.open(Clock.systemUTC()));
+        this(S3Endpoint.Access.open(Clock.systemUTC()));
     }
 
-    TestPort(ObjectPort.Access access) {
+    TestPort(S3Endpoint.Access access) {
         this(access, "");
     }
 
     /** @param more settings */
-    TestPort(ObjectPort.Access access, String more) {
+    TestPort(S3Endpoint.Access access, String more) {
         this(access, more, new MetadataUserService(new InMemoryMetadata(), Duration.ofSeconds(5)));
     }
 
-    TestPort(ObjectPort.Access access, String more, UserService users) {
+    TestPort(S3Endpoint.Access access, String more, UserService users) {
         this.users = users;
         settings = Settings.load(SETTINGS + more);
         RequestTelemetry telemetry = new RequestTelemetry(new RequestIds(), Clock.systemUTC(), finished::add);
-        ObjectPort port = new ObjectPort(
+        S3Endpoint port = new S3Endpoint(
                 settings,
                 access,
                 given -> new Handlers(
@@ -77,7 +77,7 @@ public final class TestPort implements AutoCloseable {
                                 new HttpServer.Limits(
                                         settings.http().maxConnections(),
                                         settings.http().idleTimeout()),
-                                ObjectPortSettings.of(
+                                S3EndpointSettings.of(
                                         ServerSettings.create(kit.system().classicSystem()), telemetry),
                                 ServedCertificate.of(settings.http().tls(), Clock.systemUTC())),
                         port)

@@ -3,8 +3,8 @@ package flare.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.InMemoryMetadata;
+import flare.model.AccessCredentials;
 import flare.model.CanonicalId;
-import flare.model.KeyPair;
 import flare.model.UserName;
 import flare.model.UserProfile;
 import flare.object.UserService;
@@ -45,7 +45,7 @@ class UserRequestsTest {
 
     /** Where whoever is known may do everything, so that only who they are counts. */
     private static final TestPort port = new TestPort(
-            new ObjectPort.Access(
+            new S3Endpoint.Access(
                     new SignatureAuthenticator(VERIFIER, ACCOUNTS, Clock.systemUTC()),
                     new SignedForms(VERIFIER, ACCOUNTS, Clock.systemUTC()),
                     true),
@@ -71,8 +71,8 @@ class UserRequestsTest {
         return new UserProfile(id, new UserName(name), displayName, Optional.empty());
     }
 
-    private static KeyPair pair(String accessKey) {
-        return new KeyPair(accessKey, "a secret of " + accessKey);
+    private static AccessCredentials pair(String accessKey) {
+        return new AccessCredentials(accessKey, "a secret of " + accessKey);
     }
 
     private static void await(CompletionStage<Void> stage) {
@@ -142,7 +142,7 @@ class UserRequestsTest {
         assertThat(send(port, "SHARED", "a secret of SHARED", "GET", "/").body())
                 .contains(BOB.value());
         await(users.removeKey(BOB, "SHARED"));
-        await(users.addKey(ANNA, new KeyPair("SHARED", "a secret of its own")));
+        await(users.addKey(ANNA, new AccessCredentials("SHARED", "a secret of its own")));
         refused(send(port, "SHARED", "a secret of SHARED", "GET", "/"), 403, "SignatureDoesNotMatch", "SHARED");
         assertThat(send(port, "SHARED", "a secret of its own", "GET", "/").body())
                 .contains(ANNA.value());
@@ -188,7 +188,7 @@ class UserRequestsTest {
     @Test
     void aUserWithoutAPolicyMayDoNothing() throws IOException {
         try (TestPort strict =
-                new TestPort(ObjectPort.Access.signed(VERIFIER, ACCOUNTS, Clock.systemUTC()), "", users)) {
+                new TestPort(S3Endpoint.Access.signed(VERIFIER, ACCOUNTS, Clock.systemUTC()), "", users)) {
             for (String[] line : new String[][] {
                 {"GET", "/"},
                 {"PUT", "/mine"},

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.access.BuiltinPolicy;
 import flare.metadata.InMemoryMetadata;
+import flare.model.AccessCredentials;
 import flare.model.CanonicalId;
-import flare.model.KeyPair;
 import flare.model.PolicyName;
 import flare.model.UserName;
 import flare.model.UserProfile;
@@ -39,7 +39,7 @@ final class UsersPort implements AutoCloseable {
     UsersPort() {
         UserService users = new MetadataUserService(new InMemoryMetadata(), Duration.ofSeconds(5));
         port = new TestPort(
-                ObjectPort.Access.signed(
+                S3Endpoint.Access.signed(
                         new Verifier(new Verifier.Rules(SignedClient.REGION, Duration.ofMinutes(15), true)),
                         new UserAccounts(new RootAccount(SignedClient.KEY, SignedClient.SECRET), users),
                         Clock.systemUTC()),
@@ -61,7 +61,7 @@ final class UsersPort implements AutoCloseable {
         String secret = "a-secret-of-" + name;
         UserProfile profile = new UserProfile(id, new UserName(name), Optional.empty(), Optional.empty());
         port.users
-                .create(profile, Optional.of(new KeyPair(name, secret)))
+                .create(profile, Optional.of(new AccessCredentials(name, secret)))
                 .toCompletableFuture()
                 .join();
         policy.ifPresent(json -> give(id, json));

@@ -43,9 +43,9 @@ class VirtualHostTest {
 
     @BeforeAll
     static void start() throws IOException {
-        open = new TestPort(ObjectPort.Access.open(Clock.systemUTC()), DOMAINS);
+        open = new TestPort(S3Endpoint.Access.open(Clock.systemUTC()), DOMAINS);
         signed = new TestPort(
-                ObjectPort.Access.signed(
+                S3Endpoint.Access.signed(
                         new Verifier(new Verifier.Rules(REGION, Duration.ofMinutes(15), true)),
                         new RootAccount(KEY, SECRET),
                         Clock.systemUTC()),

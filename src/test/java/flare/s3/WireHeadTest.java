@@ -45,7 +45,7 @@ class WireHeadTest {
     @Test
     void keepsSignaturesTrue() throws Exception {
         try (TestPort port =
-                new TestPort(new ObjectPort.Access(this::authenticate, new OpenForms(Clock.systemUTC()), true))) {
+                new TestPort(new S3Endpoint.Access(this::authenticate, new OpenForms(Clock.systemUTC()), true))) {
             Map<String, Integer> sent = new HashMap<>();
             for (Signed signed : SignedRequests.requests()) {
                 String kind = signed.name().replaceAll("(get|put|head|GET|PUT) .*", "$1");

@@ -32,12 +32,12 @@ public final class DiskCheck implements Check {
 
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
 
-    private final List<Place> places;
+    private final List<CheckedDirectory> places;
     private final Executor executor;
     private final AtomicBoolean measuring = new AtomicBoolean();
 
     /** @param executor whose threads may block */
-    public DiskCheck(List<Place> places, Executor executor) {
+    public DiskCheck(List<CheckedDirectory> places, Executor executor) {
         this.places = List.copyOf(places);
         this.executor = executor;
     }
@@ -58,7 +58,7 @@ public final class DiskCheck implements Check {
 
     private List<Finding> measured() {
         List<Finding> findings = new ArrayList<>();
-        for (Place place : places) {
+        for (CheckedDirectory place : places) {
             try {
                 findings.add(syncs(place));
                 findings.add(space(place));
@@ -76,7 +76,7 @@ public final class DiskCheck implements Check {
         return findings;
     }
 
-    private static Finding syncs(Place place) throws IOException {
+    private static Finding syncs(CheckedDirectory place) throws IOException {
         return syncs(subject(place), SyncTimes.measure(place.directory()));
     }
 
@@ -102,12 +102,12 @@ public final class DiskCheck implements Check {
                 : Finding.fail(SYNC, subject, value, wayOut);
     }
 
-    private static Finding space(Place place) throws IOException {
+    private static Finding space(CheckedDirectory place) throws IOException {
         FileStore store = Files.getFileStore(place.directory());
         return space(place, store.getUsableSpace(), store.getTotalSpace());
     }
 
-    static Finding space(Place place, long freeBytes, long totalBytes) {
+    static Finding space(CheckedDirectory place, long freeBytes, long totalBytes) {
         double share = totalBytes == 0 ? 0 : (double) freeBytes / totalBytes;
         String value =
                 String.format(Locale.ROOT, "%.1f %% of %d GiB are free", share * 100, Math.round(totalBytes / 0x1p30));
@@ -129,7 +129,7 @@ public final class DiskCheck implements Check {
                                 + ": nothing new fits; add a" + " disk or a node, or delete and run 'flare reclaim'");
     }
 
-    private static String subject(Place place) {
+    private static String subject(CheckedDirectory place) {
         return place.name() + " in " + place.directory();
     }
 

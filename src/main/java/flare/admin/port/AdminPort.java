@@ -65,7 +65,7 @@ public final class AdminPort {
     private final AdminOperations operations;
     private final Supplier<CompletionStage<DoctorReport>> doctor;
     private final Scrape scrape;
-    private final LateAnswers lateAnswers;
+    private final SlowResponses lateAnswers;
     private final Map<String, Route> routes;
     private volatile boolean stopping;
 
@@ -80,7 +80,7 @@ public final class AdminPort {
         this.operations = operations;
         this.doctor = doctor;
         this.scrape = scrape;
-        this.lateAnswers = new LateAnswers(PATIENCE, system.classicSystem());
+        this.lateAnswers = new SlowResponses(PATIENCE, system.classicSystem());
         routes = Map.ofEntries(
                 Map.entry("/metrics", new Route(HttpMethods.GET, this::metrics)),
                 Map.entry("/admin/status", new Route(HttpMethods.GET, this::status)),

@@ -5,8 +5,8 @@ import flare.admin.json.AdminJson;
 import flare.admin.json.Status;
 import flare.admin.json.WorkerStatus;
 import flare.metadata.Command.OpenSession;
-import flare.telemetry.FigureHistory;
-import flare.telemetry.JoinedFigures;
+import flare.telemetry.MergedMetrics;
+import flare.telemetry.MetricsHistory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -123,8 +123,8 @@ public final class ClusterAnswers {
     }
 
     private static HttpResponse joined(byte[] own, List<byte[]> others) {
-        return json(AdminJson.bytes(JoinedFigures.of(Stream.concat(Stream.of(own), others.stream())
-                .map(json -> read(json, FigureHistory.Told.class))
+        return json(AdminJson.bytes(MergedMetrics.of(Stream.concat(Stream.of(own), others.stream())
+                .map(json -> read(json, MetricsHistory.Told.class))
                 .toList())));
     }
 

@@ -6,8 +6,8 @@ import flare.admin.json.Status;
 import flare.metadata.Query;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.telemetry.FigureHistory;
 import flare.telemetry.Metrics;
+import flare.telemetry.MetricsHistory;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class Scrape {
     }
 
     /** @param since a time such as 2026-01-31T12:00:00Z; empty: all that is known. Throws {@link FlareException} for what is none. */
-    FigureHistory.Told history(Optional<String> since) {
+    MetricsHistory.Told history(Optional<String> since) {
         try {
             return metrics.history().since(since.map(Instant::parse).orElse(Instant.MIN));
         } catch (DateTimeParseException e) {

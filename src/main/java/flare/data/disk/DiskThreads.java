@@ -26,7 +26,7 @@ public final class DiskThreads implements Executor, AutoCloseable {
 
     private final Pool pool;
     private final Pool beside;
-    private final Lane lane;
+    private final SerialExecutor lane;
 
     public DiskThreads(String name, int threads) {
         this(name, threads, System::nanoTime);
@@ -35,7 +35,7 @@ public final class DiskThreads implements Executor, AutoCloseable {
     public DiskThreads(String name, int threads, LongSupplier nanoTime) {
         pool = new Pool(name, threads, nanoTime);
         beside = new Pool(name + "-beside", 1, nanoTime);
-        lane = new Lane(pool);
+        lane = new SerialExecutor(pool);
     }
 
     private static final class Pool extends ThreadPoolExecutor {
@@ -88,7 +88,7 @@ public final class DiskThreads implements Executor, AutoCloseable {
         return call(work, lane);
     }
 
-    /** As {@link Lane#behindOrNow}. */
+    /** As {@link SerialExecutor#behindOrNow}. */
     public void behindLaneOrNow(Runnable work) {
         lane.behindOrNow(work);
     }

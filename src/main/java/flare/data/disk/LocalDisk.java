@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 /** The disk of this machine. */
 public final class LocalDisk implements Disk {
 
-    private final PastCache pastCache = new PastCache();
+    private final DirectIo pastCache = new DirectIo();
 
     @Override
     public void createDirectory(Path directory) throws IOException {
@@ -51,7 +51,7 @@ public final class LocalDisk implements Disk {
         DiskFile plain = create(file);
         return pastCache
                 .open(file)
-                .<DiskFile>map(direct -> new LargeFile(plain, direct, pastCache, System::nanoTime))
+                .<DiskFile>map(direct -> new DirectIoFile(plain, direct, pastCache, System::nanoTime))
                 .orElse(plain);
     }
 

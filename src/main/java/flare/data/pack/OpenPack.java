@@ -5,7 +5,7 @@ import static flare.telemetry.CrashPoint.CHUNK_WRITTEN;
 
 import flare.data.DataNodeException;
 import flare.data.disk.Disk;
-import flare.data.disk.LatchedDisk;
+import flare.data.disk.FailStopDisk;
 import flare.data.pack.PackRecord.Located;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,16 +20,16 @@ final class OpenPack {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenPack.class);
 
-    private final LatchedDisk disk;
+    private final FailStopDisk disk;
     private final PackFile format;
     private final Disk.DiskFile file;
     private final PackFolder folder;
-    private final Spare spare;
+    private final ReserveFile spare;
     private final ByteArrayOutputStream contents = new ByteArrayOutputStream();
     private int end = PackFile.HEADER_BYTES;
     private int synced;
 
-    private OpenPack(LatchedDisk disk, PackFolder folder, Spare spare, PackFile format, Disk.DiskFile file) {
+    private OpenPack(FailStopDisk disk, PackFolder folder, ReserveFile spare, PackFile format, Disk.DiskFile file) {
         this.disk = disk;
         this.folder = folder;
         this.spare = spare;
@@ -38,7 +38,7 @@ final class OpenPack {
     }
 
     /** A new pack, which is durable with its first group. */
-    static OpenPack create(LatchedDisk disk, PackFolder folder, Spare spare) throws IOException {
+    static OpenPack create(FailStopDisk disk, PackFolder folder, ReserveFile spare) throws IOException {
         long number = folder.next();
         PackFile format = folder.format(number);
         Disk.DiskFile file = disk.create(folder.path(number));
@@ -71,14 +71,14 @@ final class OpenPack {
      *
      * @param buffer to gather in, larger than a record's header
      */
-    List<Located> append(List<PackWriter.Order> group, ByteBuffer buffer) throws IOException {
+    List<Located> append(List<PackWriter.PendingAppend> group, ByteBuffer buffer) throws IOException {
         List<Located> written = new ArrayList<>(group.size());
         ByteArrayOutputStream listed = new ByteArrayOutputStream();
         int from = end;
         try {
             int at = end;
             buffer.clear();
-            for (PackWriter.Order order : group) {
+            for (PackWriter.PendingAppend order : group) {
                 PackRecord record = order.record().after(synced);
                 if (buffer.remaining() < PackFile.RECORD_HEADER_BYTES) {
                     drain(buffer);
@@ -86,7 +86,7 @@ final class OpenPack {
                 format.encode(record, at, buffer);
                 PackFile.list(at, buffer, listed);
                 gather(order.body(), buffer);
-                written.add(new Located(new Place(number(), at), record));
+                written.add(new Located(new PackLocation(number(), at), record));
                 at += record.bytes();
             }
             drain(buffer);

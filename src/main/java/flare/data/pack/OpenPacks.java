@@ -1,7 +1,7 @@
 package flare.data.pack;
 
 import flare.data.disk.Disk;
-import flare.data.disk.LatchedDisk;
+import flare.data.disk.FailStopDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -17,12 +17,12 @@ final class OpenPacks implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(OpenPacks.class);
     private static final int MAX_IDLE = 64;
 
-    private final LatchedDisk disk;
+    private final FailStopDisk disk;
     private final PackFolder folder;
     /** The one used last comes last. */
     private final Map<Long, Held> held = new LinkedHashMap<>(16, 0.75f, true);
 
-    OpenPacks(LatchedDisk disk, PackFolder folder) {
+    OpenPacks(FailStopDisk disk, PackFolder folder) {
         this.disk = disk;
         this.folder = folder;
     }

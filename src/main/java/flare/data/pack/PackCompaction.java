@@ -45,7 +45,7 @@ final class PackCompaction {
     private final PackSet packs;
     private final PackFolder folder;
     private final PackLimits limits;
-    private final Claims claims;
+    private final ChunkLocks claims;
     private final Executor threads;
     private final Packs.Store store;
     /** The packs that this run may free. */
@@ -54,7 +54,12 @@ final class PackCompaction {
     private final Set<Long> notYet = new HashSet<>();
 
     PackCompaction(
-            PackSet packs, PackFolder folder, PackLimits limits, Claims claims, Executor threads, Packs.Store store) {
+            PackSet packs,
+            PackFolder folder,
+            PackLimits limits,
+            ChunkLocks claims,
+            Executor threads,
+            Packs.Store store) {
         this.packs = packs;
         this.folder = folder;
         this.limits = limits;
@@ -264,7 +269,7 @@ final class PackCompaction {
     }
 
     /** What the record ends in another pack that exists: this must stay on record as long as that pack does. */
-    private Optional<Place> endOfAnother(Located located) {
+    private Optional<PackLocation> endOfAnother(Located located) {
         return located.record()
                 .ends()
                 .filter(place -> place.pack() != located.place().pack()

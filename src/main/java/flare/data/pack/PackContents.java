@@ -84,7 +84,7 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
                 int offset = (int) at;
                 Optional<PackRecord> record = format.decode(window.duplicate().position((int) (at - windowAt)), offset);
                 if (record.isPresent()) {
-                    found.add(new Located(new Place(format.number(), offset), record.get()));
+                    found.add(new Located(new PackLocation(format.number(), offset), record.get()));
                     tail = Math.max(tail, record.get().synced());
                     end = offset + record.get().bytes();
                 }

@@ -79,8 +79,8 @@ record PackFile(UUID cluster, UUID salt, long number) {
                 .putLong(record.chunk().blob().counter())
                 .putInt(record.chunk().ordinal());
         into.putInt(record.length()).putLong(record.generation());
-        into.putLong(record.ends().map(Place::pack).orElse(0L))
-                .putInt(record.ends().map(Place::offset).orElse(0));
+        into.putLong(record.ends().map(PackLocation::pack).orElse(0L))
+                .putInt(record.ends().map(PackLocation::offset).orElse(0));
         into.putInt(record.synced()).putInt(record.crc32c());
         into.putInt(crcAt(offset, into.duplicate().flip().position(from)));
     }
@@ -104,7 +104,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
         int ordinal = bytes.getInt();
         int length = bytes.getInt();
         long generation = bytes.getLong();
-        Place ends = new Place(bytes.getLong(), bytes.getInt());
+        PackLocation ends = new PackLocation(bytes.getLong(), bytes.getInt());
         int synced = bytes.getInt();
         try {
             return Optional.of(new PackRecord(
@@ -174,7 +174,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
         while (contents.hasRemaining()) {
             int offset = contents.getInt();
             Optional<PackRecord> record = decodeFrom(contents.slice(contents.position(), LISTED_BYTES), 0);
-            record.ifPresent(known -> records.add(new Located(new Place(number, offset), known)));
+            record.ifPresent(known -> records.add(new Located(new PackLocation(number, offset), known)));
             contents.position(contents.position() + LISTED_BYTES);
         }
         return Optional.of(records);

@@ -47,7 +47,7 @@ final class PackIndex implements AutoCloseable {
     }
 
     /** The copy of a chunk that counts. */
-    record Copy(long generation, Place place, int length) {
+    record Copy(long generation, PackLocation place, int length) {
 
         static Copy of(Located located) {
             return new Copy(
@@ -58,7 +58,7 @@ final class PackIndex implements AutoCloseable {
 
         private static Copy decode(byte[] value) {
             ByteBuffer bytes = ByteBuffer.wrap(value);
-            return new Copy(bytes.getLong(), new Place(bytes.getLong(), bytes.getInt()), bytes.getInt());
+            return new Copy(bytes.getLong(), new PackLocation(bytes.getLong(), bytes.getInt()), bytes.getInt());
         }
 
         private byte[] encode() {
@@ -149,7 +149,7 @@ final class PackIndex implements AutoCloseable {
         return value == null ? Optional.empty() : Optional.of(Copy.decode(value));
     }
 
-    boolean isEnded(Place place) throws IOException {
+    boolean isEnded(PackLocation place) throws IOException {
         return rows.get(key(place)) != null;
     }
 
@@ -209,7 +209,7 @@ final class PackIndex implements AutoCloseable {
     /** The pack is gone for good, and with it all that ended a place in it. Nothing names one any more, so nobody waits. */
     void forget(long pack) throws IOException {
         List<byte[]> ended = new ArrayList<>();
-        rows.scan(key(new Place(pack, 0)), key(new Place(pack + 1, 0)), (key, value) -> ended.add(key));
+        rows.scan(key(new PackLocation(pack, 0)), key(new PackLocation(pack + 1, 0)), (key, value) -> ended.add(key));
         SortedMap<byte[], byte @Nullable []> gone = new TreeMap<>(IndexRows.ORDER);
         for (byte[] key : ended) {
             gone.put(key, null);
@@ -278,7 +278,7 @@ final class PackIndex implements AutoCloseable {
         return new ChunkId(new BlobId(bytes.getLong(), bytes.getLong()), bytes.getInt());
     }
 
-    private static byte[] key(Place place) {
+    private static byte[] key(PackLocation place) {
         return ByteBuffer.allocate(PLACE_KEY_BYTES)
                 .put(ENDED)
                 .putLong(place.pack())
@@ -300,7 +300,7 @@ final class PackIndex implements AutoCloseable {
             if (located.record().ends().isEmpty()) {
                 return;
             }
-            Place ended = located.record().ends().get();
+            PackLocation ended = located.record().ends().get();
             changes.put(key(ended), new byte[0]);
             byte[] key = key(located.chunk());
             byte[] standing = get(key);

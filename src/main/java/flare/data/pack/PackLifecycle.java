@@ -2,7 +2,7 @@ package flare.data.pack;
 
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
-import flare.data.disk.LatchedDisk;
+import flare.data.disk.FailStopDisk;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -19,7 +19,7 @@ final class PackLifecycle {
 
     private static final Logger LOG = LoggerFactory.getLogger(PackLifecycle.class);
 
-    private final LatchedDisk disk;
+    private final FailStopDisk disk;
     private final Packs.Home home;
     private final Opener opener;
     private final Executor background;
@@ -41,7 +41,7 @@ final class PackLifecycle {
     private record Failure(PackSet set, boolean isCorrupt) {}
 
     /** @param background a single thread, which also makes all calls of {@link #start} */
-    PackLifecycle(LatchedDisk disk, Packs.Home home, Opener opener, Executor background) {
+    PackLifecycle(FailStopDisk disk, Packs.Home home, Opener opener, Executor background) {
         this.disk = disk;
         this.home = home;
         this.opener = opener;

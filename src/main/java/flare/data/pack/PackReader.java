@@ -35,7 +35,7 @@ final class PackReader {
     }
 
     /** The copy at a place, or what is wrong with it. */
-    static Found read(PackFile format, Disk.DiskFile file, Place place, int length) throws IOException {
+    static Found read(PackFile format, Disk.DiskFile file, PackLocation place, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(PackFile.copyBytes(length));
         if (!fill(file, place.offset(), bytes)) {
             return Found.damaged("it can't be read");

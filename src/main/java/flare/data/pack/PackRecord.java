@@ -14,7 +14,13 @@ import java.util.Optional;
  * @param crc32c of the data
  */
 record PackRecord(
-        ChunkId chunk, boolean isCopy, int length, long generation, Optional<Place> ends, int synced, int crc32c) {
+        ChunkId chunk,
+        boolean isCopy,
+        int length,
+        long generation,
+        Optional<PackLocation> ends,
+        int synced,
+        int crc32c) {
 
     PackRecord {
         if (length < 0 || length > PackFile.MAX_LENGTH || (!isCopy && (length > 0 || ends.isEmpty()))) {
@@ -22,7 +28,7 @@ record PackRecord(
         }
     }
 
-    static PackRecord end(ChunkId chunk, long freedIndex, Place place) {
+    static PackRecord end(ChunkId chunk, long freedIndex, PackLocation place) {
         return new PackRecord(chunk, false, 0, freedIndex, Optional.of(place), 0, 0);
     }
 
@@ -36,7 +42,7 @@ record PackRecord(
     }
 
     /** A record and where it lies. */
-    record Located(Place place, PackRecord record) {
+    record Located(PackLocation place, PackRecord record) {
 
         ChunkId chunk() {
             return record.chunk;

@@ -2,7 +2,7 @@ package flare.data.pack;
 
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
-import flare.data.disk.LatchedDisk;
+import flare.data.disk.FailStopDisk;
 import flare.data.pack.PackIndex.State;
 import flare.data.pack.PackRecord.Located;
 import java.io.IOException;
@@ -35,15 +35,15 @@ final class PackWriter {
     private static final int GROUP_RECORDS = 256;
     private static final int BUFFER_BYTES = 512 * 1024;
 
-    private final LatchedDisk disk;
+    private final FailStopDisk disk;
     private final PackFolder folder;
-    private final Spare spare;
+    private final ReserveFile spare;
     private final PackIndex index;
     private final PackLimits limits;
     private final Threads threads;
     private final Consumer<IOException> indexFailed;
 
-    private final Deque<Order> queue = new ArrayDeque<>();
+    private final Deque<PendingAppend> queue = new ArrayDeque<>();
     private final List<CompletableFuture<Void>> closings = new ArrayList<>();
     private boolean writing;
     /** Why nothing is taken any more. */
@@ -69,9 +69,9 @@ final class PackWriter {
 
     /** @param indexFailed told once the index can't be written: what is durable is then read from the packs again */
     PackWriter(
-            LatchedDisk disk,
+            FailStopDisk disk,
             PackFolder folder,
-            Spare spare,
+            ReserveFile spare,
             PackIndex index,
             PackLimits limits,
             Threads threads,
@@ -86,11 +86,11 @@ final class PackWriter {
     }
 
     /** @param body what follows the header */
-    record Order(PackRecord record, ByteBuffer body, CompletableFuture<Place> written) {}
+    record PendingAppend(PackRecord record, ByteBuffer body, CompletableFuture<PackLocation> written) {}
 
     /** Completes once the record is durable and counts. Until then it can't be given up. */
-    CompletionStage<Place> append(PackRecord record, ByteBuffer body) {
-        Order order = new Order(record, body, new CompletableFuture<>());
+    CompletionStage<PackLocation> append(PackRecord record, ByteBuffer body) {
+        PendingAppend order = new PendingAppend(record, body, new CompletableFuture<>());
         synchronized (queue) {
             if (ended != null) {
                 return CompletableFuture.failedStage(ended);
@@ -123,7 +123,7 @@ final class PackWriter {
     }
 
     private void writeGroup() {
-        List<Order> group = next();
+        List<PendingAppend> group = next();
         if (!group.isEmpty()) {
             write(group);
         }
@@ -162,12 +162,12 @@ final class PackWriter {
         }
     }
 
-    private List<Order> next() {
-        List<Order> group = new ArrayList<>();
+    private List<PendingAppend> next() {
+        List<PendingAppend> group = new ArrayList<>();
         long bytes = 0;
         synchronized (queue) {
             while (!queue.isEmpty() && group.size() < GROUP_RECORDS && bytes < GROUP_BYTES) {
-                Order order = queue.remove();
+                PendingAppend order = queue.remove();
                 group.add(order);
                 bytes += order.record.bytes();
             }
@@ -175,7 +175,7 @@ final class PackWriter {
         return group;
     }
 
-    private void write(List<Order> group) {
+    private void write(List<PendingAppend> group) {
         List<Located> written;
         OpenPack target;
         try {
@@ -219,7 +219,7 @@ final class PackWriter {
     }
 
     /** After any failure the pack takes nothing more. */
-    private List<Located> append(OpenPack target, List<Order> group) throws IOException {
+    private List<Located> append(OpenPack target, List<PendingAppend> group) throws IOException {
         if (buffer == null) {
             buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
         }
@@ -259,7 +259,7 @@ final class PackWriter {
         return busy;
     }
 
-    private static void fail(List<Order> group, DataNodeException cause) {
+    private static void fail(List<PendingAppend> group, DataNodeException cause) {
         group.forEach(order -> order.written.completeExceptionally(cause));
     }
 

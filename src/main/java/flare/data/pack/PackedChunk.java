@@ -66,7 +66,7 @@ public final class PackedChunk {
         return crcs;
     }
 
-    PackRecord record(Optional<Place> ends) {
+    PackRecord record(Optional<PackLocation> ends) {
         return new PackRecord(chunk, true, length, generation, ends, 0, crc32c);
     }
 

@@ -7,13 +7,13 @@ import org.apache.pekko.util.ByteString;
 /** A copy as it was read from its pack, whole and checked. */
 public final class PackedCopy {
 
-    private final Place place;
+    private final PackLocation place;
     private final PackRecord record;
     private final BlockCrcs crcs;
     private final byte[] bytes;
 
     /** @param bytes the whole record, header included */
-    PackedCopy(Place place, PackRecord record, BlockCrcs crcs, byte[] bytes) {
+    PackedCopy(PackLocation place, PackRecord record, BlockCrcs crcs, byte[] bytes) {
         this.place = place;
         this.record = record;
         this.crcs = crcs;
@@ -47,7 +47,7 @@ public final class PackedCopy {
         return ByteString.fromArrayUnsafe(bytes, PackFile.RECORD_HEADER_BYTES + from, to - from);
     }
 
-    Place place() {
+    PackLocation place() {
         return place;
     }
 

@@ -4,7 +4,7 @@ import flare.data.CorruptChunkException;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.DiskThreads;
-import flare.data.disk.LatchedDisk;
+import flare.data.disk.FailStopDisk;
 import flare.model.ChunkId;
 import flare.model.FlareException;
 import java.io.IOException;
@@ -46,11 +46,11 @@ public final class Packs implements AutoCloseable {
     /** Left free by compaction, which others need to end copies. */
     private static final int LEFT_FREE = 4;
 
-    private final LatchedDisk disk;
+    private final FailStopDisk disk;
     private final PackFolder folder;
     private final IndexRows.Source rows;
     private final PackLimits limits;
-    private final Claims claims;
+    private final ChunkLocks claims;
     private final DiskThreads threads;
     private final Store store;
     private final OpenPacks open;
@@ -58,7 +58,7 @@ public final class Packs implements AutoCloseable {
     private final DiskThreads own;
 
     private final CountDownLatch closing = new CountDownLatch(1);
-    private final Spare spare;
+    private final ReserveFile spare;
     /** The compaction under way. */
     private final AtomicReference<@Nullable Run> compaction = new AtomicReference<>();
 
@@ -67,7 +67,8 @@ public final class Packs implements AutoCloseable {
 
     private final PackLifecycle lifecycle;
 
-    private Packs(Home home, LatchedDisk disk, Claims claims, DiskThreads threads, Store store) throws IOException {
+    private Packs(Home home, FailStopDisk disk, ChunkLocks claims, DiskThreads threads, Store store)
+            throws IOException {
         this.disk = disk;
         this.claims = claims;
         this.threads = threads;
@@ -77,7 +78,7 @@ public final class Packs implements AutoCloseable {
         this.folder = new PackFolder(disk, home.directory, home.cluster, home.salt, home.numbersAbove);
         this.open = new OpenPacks(disk, folder);
         this.own = new DiskThreads("packs", 1);
-        this.spare = new Spare(disk, home.directory, home.limits.bytes() / PACKS_OF_A_SPARE);
+        this.spare = new ReserveFile(disk, home.directory, home.limits.bytes() / PACKS_OF_A_SPARE);
         this.lifecycle = new PackLifecycle(disk, home, this::openSet, own);
     }
 
@@ -109,7 +110,7 @@ public final class Packs implements AutoCloseable {
     }
 
     /** Opens the packs. If reading them takes long, it goes on behind the scenes. */
-    public static Packs open(Home home, LatchedDisk disk, Claims claims, DiskThreads threads, Store store)
+    public static Packs open(Home home, FailStopDisk disk, ChunkLocks claims, DiskThreads threads, Store store)
             throws IOException {
         Packs packs = new Packs(home, disk, claims, threads, store);
         CompletableFuture<Void> started = packs.own
@@ -140,27 +141,27 @@ public final class Packs implements AutoCloseable {
     }
 
     /** Where a copy stands that counts. */
-    public record Standing(ChunkId chunk, long generation, int length, Place place) {}
+    public record LiveRecord(ChunkId chunk, long generation, int length, PackLocation place) {}
 
     /** Whether it takes chunks now. Those that come meanwhile are to be kept elsewhere. */
     public boolean isReady() {
         return lifecycle.current() != null;
     }
 
-    public Optional<Standing> find(ChunkId chunk) {
+    public Optional<LiveRecord> find(ChunkId chunk) {
         return asking(index -> index.find(chunk))
-                .map(copy -> new Standing(chunk, copy.generation(), copy.length(), copy.place()));
+                .map(copy -> new LiveRecord(chunk, copy.generation(), copy.length(), copy.place()));
     }
 
     /** The copy of a chunk; empty if there is none. */
     public Optional<PackedCopy> read(ChunkId chunk) throws CorruptChunkException {
-        Optional<Place> tried = Optional.empty();
+        Optional<PackLocation> tried = Optional.empty();
         while (true) {
-            Optional<Standing> standing = find(chunk);
+            Optional<LiveRecord> standing = find(chunk);
             if (standing.isEmpty()) {
                 return Optional.empty();
             }
-            if (standing.map(Standing::place).equals(tried)) {
+            if (standing.map(LiveRecord::place).equals(tried)) {
                 store.refuseIfGone();
                 throw isWrong(standing.get(), "the pack is gone");
             }
@@ -168,13 +169,13 @@ public final class Packs implements AutoCloseable {
                 return Optional.of(read(standing.get()));
             } catch (NoSuchFileException e) {
                 // It was moved, and its pack has gone, since the index was asked.
-                tried = standing.map(Standing::place);
+                tried = standing.map(LiveRecord::place);
             }
         }
     }
 
     /** Throws {@link NoSuchFileException} if the copy was moved meanwhile; never under the chunk's claim. */
-    public PackedCopy read(Standing standing) throws NoSuchFileException, CorruptChunkException {
+    public PackedCopy read(LiveRecord standing) throws NoSuchFileException, CorruptChunkException {
         PackReader.Found found;
         try {
             found = open.reading(
@@ -201,7 +202,7 @@ public final class Packs implements AutoCloseable {
      * Data and table of a copy that is damaged, with zeros for what can't be read. The pack is then kept when all else has left
      * it: what the disk can't read today it may read with another cable.
      */
-    public ByteBuffer salvage(Standing standing) {
+    public ByteBuffer salvage(LiveRecord standing) {
         ByteBuffer record = ByteBuffer.allocate(PackFile.copyBytes(standing.length));
         try {
             boolean whole = open.reading(standing.place.pack(), file -> {
@@ -229,19 +230,19 @@ public final class Packs implements AutoCloseable {
     }
 
     /** Completes once the chunk is durable, and the copy that it replaces counts no more. */
-    public CompletionStage<Void> write(PackedChunk chunk, Optional<Standing> replaced) {
-        return append(chunk.record(replaced.map(Standing::place)), chunk.body(), replaced);
+    public CompletionStage<Void> write(PackedChunk chunk, Optional<LiveRecord> replaced) {
+        return append(chunk.record(replaced.map(LiveRecord::place)), chunk.body(), replaced);
     }
 
     /** Completes once it is durable that the copy counts no more. */
-    public CompletionStage<Void> end(Standing standing, long freedIndex) {
+    public CompletionStage<Void> end(LiveRecord standing, long freedIndex) {
         return append(
                 PackRecord.end(standing.chunk, freedIndex, standing.place),
                 ByteBuffer.allocate(0),
                 Optional.of(standing));
     }
 
-    private CompletionStage<Void> append(PackRecord record, ByteBuffer body, Optional<Standing> ended) {
+    private CompletionStage<Void> append(PackRecord record, ByteBuffer body, Optional<LiveRecord> ended) {
         PackSet now = lifecycle.current();
         if (now == null) {
             return CompletableFuture.failedStage(lifecycle.busy());
@@ -293,7 +294,7 @@ public final class Packs implements AutoCloseable {
     }
 
     /** The index contradicts the packs, so it is rebuilt from them. */
-    private DataNodeException isWrong(Standing standing, String why) {
+    private DataNodeException isWrong(LiveRecord standing, String why) {
         PackSet now = lifecycle.current();
         if (now != null) {
             lifecycle.failed(
@@ -313,7 +314,7 @@ public final class Packs implements AutoCloseable {
     }
 
     private PackSet openSet(Consumer<IOException> indexFailed) throws IOException {
-        PackIndex index = PackStart.open(disk, folder, rows, lifecycle::isClosing);
+        PackIndex index = PackRecovery.open(disk, folder, rows, lifecycle::isClosing);
         return new PackSet(
                 index,
                 open,

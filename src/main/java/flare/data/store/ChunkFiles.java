@@ -8,7 +8,7 @@ import flare.data.CorruptChunkException;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
-import flare.data.disk.LatchedDisk;
+import flare.data.disk.FailStopDisk;
 import flare.model.ChunkId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,13 +26,13 @@ final class ChunkFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(ChunkFiles.class);
 
-    private final LatchedDisk disk;
+    private final FailStopDisk disk;
     private final StoreLayout layout;
     private final StoreDirectory directory;
     private final Supplier<String> uniqueNames;
     private final AtomicLong setAside = new AtomicLong();
 
-    ChunkFiles(LatchedDisk disk, StoreLayout layout, StoreDirectory directory, Supplier<String> uniqueNames) {
+    ChunkFiles(FailStopDisk disk, StoreLayout layout, StoreDirectory directory, Supplier<String> uniqueNames) {
         this.disk = disk;
         this.layout = layout;
         this.directory = directory;
@@ -68,7 +68,7 @@ final class ChunkFiles {
     }
 
     /** Gives the synced file its name, durably, unless the same copy stands there already. */
-    void place(Path temporary, Arrival arrival) {
+    void place(Path temporary, IncomingCopy arrival) {
         ChunkId chunk = arrival.chunk();
         if (exists(chunk) && standsAlready(arrival)) {
             discard(temporary);
@@ -84,7 +84,7 @@ final class ChunkFiles {
      * Whether the file that stands there will do, and is durable; if not, it may be replaced, or is out of the way, or CONFLICT
      * is thrown.
      */
-    boolean standsAlready(Arrival arrival) {
+    boolean standsAlready(IncomingCopy arrival) {
         ChunkId chunk = arrival.chunk();
         try (ChunkReader standing = open(chunk)) {
             standing.verify();

@@ -9,7 +9,7 @@ import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
-import flare.data.disk.LatchedDisk;
+import flare.data.disk.FailStopDisk;
 import flare.data.pack.PackedChunk;
 import flare.data.store.ChunkFile.Footer;
 import flare.data.store.ChunkFile.Header;
@@ -48,7 +48,7 @@ final class ChunkWriter {
      */
     private static final Deque<ByteBuffer> IDLE_BUFFERS = new ConcurrentLinkedDeque<>();
 
-    private final LatchedDisk disk;
+    private final FailStopDisk disk;
     private final Supplier<Path> temporaries;
     private final Header header;
     private final WriteOrder order;
@@ -72,7 +72,7 @@ final class ChunkWriter {
     private boolean ended;
 
     /** @param temporaries gives a name for an unfinished file */
-    ChunkWriter(LatchedDisk disk, Supplier<Path> temporaries, Header header, WriteOrder order, Placing placing) {
+    ChunkWriter(FailStopDisk disk, Supplier<Path> temporaries, Header header, WriteOrder order, Placing placing) {
         this.disk = disk;
         this.temporaries = temporaries;
         this.header = header;
@@ -90,7 +90,7 @@ final class ChunkWriter {
         boolean isPastCache();
 
         /** Gives the synced file its name, durably, unless the same copy stands there already. */
-        CompletionStage<Void> place(Path temporary, Arrival arrival);
+        CompletionStage<Void> place(Path temporary, IncomingCopy arrival);
 
         /** The writer is through, whatever came of it. */
         void ended(long bytesWritten);
@@ -100,7 +100,7 @@ final class ChunkWriter {
     interface PackPlacing {
 
         /** Makes the chunk durable in a pack, unless the same copy stands there already. */
-        CompletionStage<Void> place(PackedChunk chunk, Arrival arrival);
+        CompletionStage<Void> place(PackedChunk chunk, IncomingCopy arrival);
     }
 
     synchronized void append(List<ByteString> pieces) {
@@ -146,7 +146,8 @@ final class ChunkWriter {
         refuseIfLonger(order.length() < 0 ? PackedChunk.MAX_LENGTH : order.length());
         CopyReceipt receipt = new CopyReceipt(length, chunk.crc32c());
         refuseUnlessAsOrdered(receipt);
-        return packs.place(chunk, new Arrival(header, receipt, chunk.crcs())).thenApply(durable -> receipt);
+        return packs.place(chunk, new IncomingCopy(header, receipt, chunk.crcs()))
+                .thenApply(durable -> receipt);
     }
 
     private CompletionStage<CopyReceipt> write(List<ByteString> pieces) throws IOException {
@@ -157,7 +158,7 @@ final class ChunkWriter {
             CopyReceipt receipt = finish(out, buffer);
             file = null;
             out.close();
-            return placing.place(Objects.requireNonNull(temporary), new Arrival(header, receipt, table()))
+            return placing.place(Objects.requireNonNull(temporary), new IncomingCopy(header, receipt, table()))
                     .thenApply(durable -> receipt);
         } finally {
             IDLE_BUFFERS.addFirst(buffer);

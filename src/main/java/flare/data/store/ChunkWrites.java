@@ -5,7 +5,7 @@ import flare.data.DataNode.CopyReceipt;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.DiskThreads;
-import flare.data.disk.LatchedDisk;
+import flare.data.disk.FailStopDisk;
 import flare.data.pack.PackedChunk;
 import flare.data.pack.Packs;
 import flare.data.store.ChunkFile.Header;
@@ -29,10 +29,10 @@ final class ChunkWrites {
     /** Smaller chunks gain little by it, and are the ones that are read soon after they were written. */
     private static final long PAST_CACHE_BYTES = 4 * 1024 * 1024;
 
-    private final LatchedDisk disk;
+    private final FailStopDisk disk;
     private final StoreDirectory directory;
     private final SpaceGauge space;
-    private final StandingCopies copies;
+    private final LiveCopies copies;
     private final DiskThreads threads;
     private final DataSettings settings;
     private final Function<ChunkId, Path> temporaries;
@@ -41,10 +41,10 @@ final class ChunkWrites {
 
     /** @param temporaries names for unfinished files, none given twice */
     ChunkWrites(
-            LatchedDisk disk,
+            FailStopDisk disk,
             StoreDirectory directory,
             SpaceGauge space,
-            StandingCopies copies,
+            LiveCopies copies,
             DiskThreads threads,
             DataSettings settings,
             Function<ChunkId, Path> temporaries) {
@@ -140,7 +140,7 @@ final class ChunkWrites {
         }
 
         @Override
-        public CompletionStage<Void> place(Path temporary, Arrival arrival) {
+        public CompletionStage<Void> place(Path temporary, IncomingCopy arrival) {
             return copies.place(temporary, arrival);
         }
 

@@ -10,7 +10,7 @@ import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
 import flare.data.disk.DiskThreads;
-import flare.data.disk.LatchedDisk;
+import flare.data.disk.FailStopDisk;
 import flare.data.disk.LocalDisk;
 import flare.data.disk.ReadFaults;
 import flare.data.pack.IndexRows;
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Chunks in files and packs, in one directory that is this process's alone. Admits what may be done, and has it done on the
- * disk's own threads; {@link StandingCopies} does it.
+ * disk's own threads; {@link LiveCopies} does it.
  */
 public final class FileChunkStore implements ChunkStore {
 
@@ -54,13 +54,13 @@ public final class FileChunkStore implements ChunkStore {
     /** The number of a pack begins with the incarnation: none is used twice, though the newest one may vanish. */
     private static final int PACKS_OF_A_LIFE_BITS = 32;
 
-    private final LatchedDisk disk;
+    private final FailStopDisk disk;
     private final StoreLayout layout;
     private final StoreDirectory directory;
     private final UUID process = UUID.randomUUID();
     private final Clock clock;
     private final ChunkFiles files;
-    private final StandingCopies copies;
+    private final LiveCopies copies;
     private final Packing packing;
     private final Trash trash;
     private final SpaceGauge space;
@@ -78,7 +78,7 @@ public final class FileChunkStore implements ChunkStore {
     private volatile boolean closed;
 
     private FileChunkStore(
-            LatchedDisk disk, StoreLayout layout, StoreDirectory directory, DataSettings settings, Platform platform)
+            FailStopDisk disk, StoreLayout layout, StoreDirectory directory, DataSettings settings, Platform platform)
             throws IOException {
         this.disk = disk;
         this.layout = layout;
@@ -92,7 +92,7 @@ public final class FileChunkStore implements ChunkStore {
         this.inventory = new Inventory(disk, layout, INVENTORY_WINDOW, files::sawSetAside);
         this.settings = settings;
         this.threads = new DiskThreads("disk-" + layout.root().getFileName(), settings.ioThreads());
-        this.copies = new StandingCopies(directory, files, new StandingCopies.Space(trash, space), threads);
+        this.copies = new LiveCopies(directory, files, new LiveCopies.Space(trash, space), threads);
         this.writes = new ChunkWrites(
                 disk,
                 directory,
@@ -133,7 +133,7 @@ public final class FileChunkStore implements ChunkStore {
     static FileChunkStore open(Platform platform, Path root, Expected expected, DataSettings settings) {
         StoreLayout layout = new StoreLayout(root);
         ReadFaults faults = new ReadFaults(settings.readErrorLimit(), settings.readErrorWindow(), System::nanoTime);
-        LatchedDisk disk = new LatchedDisk(platform.disk, root, faults);
+        FailStopDisk disk = new FailStopDisk(platform.disk, root, faults);
         StoreDirectory directory = StoreDirectory.open(disk, layout, expected);
         try {
             try {

@@ -3,7 +3,7 @@ package flare.data.store;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
-import flare.data.disk.LatchedDisk;
+import flare.data.disk.FailStopDisk;
 import flare.data.store.StoreIdentity.Expected;
 import flare.model.IoReason;
 import java.io.Closeable;
@@ -21,12 +21,12 @@ import java.util.stream.Stream;
  */
 final class StoreDirectory implements Closeable {
 
-    private final LatchedDisk disk;
+    private final FailStopDisk disk;
     private final StoreLayout layout;
     private final Closeable lock;
     private volatile StoreIdentity identity;
 
-    private StoreDirectory(LatchedDisk disk, StoreLayout layout, Closeable lock, StoreIdentity identity) {
+    private StoreDirectory(FailStopDisk disk, StoreLayout layout, Closeable lock, StoreIdentity identity) {
         this.disk = disk;
         this.layout = layout;
         this.lock = lock;
@@ -34,7 +34,7 @@ final class StoreDirectory implements Closeable {
     }
 
     /** Throws a refusal for a directory that is in use, another's, or damaged. */
-    static StoreDirectory open(LatchedDisk disk, StoreLayout layout, Expected expected) {
+    static StoreDirectory open(FailStopDisk disk, StoreLayout layout, Expected expected) {
         try {
             Closeable lock = lock(disk, layout);
             try {
@@ -56,7 +56,7 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    private static Closeable lock(LatchedDisk disk, StoreLayout layout) throws IOException {
+    private static Closeable lock(FailStopDisk disk, StoreLayout layout) throws IOException {
         createParents(disk, layout.root());
         disk.createDirectory(layout.root());
         try {
@@ -68,7 +68,7 @@ final class StoreDirectory implements Closeable {
     }
 
     /** A fresh node's directory may be named below others that are still to be made, each durable as the first copy is. */
-    private static void createParents(LatchedDisk disk, Path directory) {
+    private static void createParents(FailStopDisk disk, Path directory) {
         Path parent = directory.toAbsolutePath().getParent();
         if (parent == null || disk.exists(parent)) {
             return;
@@ -82,7 +82,7 @@ final class StoreDirectory implements Closeable {
     }
 
     /** The identity comes last: a directory without one was never used, or has lost it. */
-    private static void format(LatchedDisk disk, StoreLayout layout, Expected expected) throws IOException {
+    private static void format(FailStopDisk disk, StoreLayout layout, Expected expected) throws IOException {
         refuseIfUsed(disk, layout);
         for (Path directory : List.of(layout.chunks(), layout.temporary(), layout.trash())) {
             disk.createDirectory(directory);
@@ -99,7 +99,7 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    private static void refuseIfUsed(LatchedDisk disk, StoreLayout layout) throws IOException {
+    private static void refuseIfUsed(FailStopDisk disk, StoreLayout layout) throws IOException {
         List<String> used = new ArrayList<>();
         for (Path directory : Stream.concat(layout.fanOut().stream(), Stream.of(layout.packs()))
                 .toList()) {
@@ -113,12 +113,12 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    private static void removeTemporaries(LatchedDisk disk, StoreLayout layout) throws IOException {
+    private static void removeTemporaries(FailStopDisk disk, StoreLayout layout) throws IOException {
         empty(layout.temporary(), disk);
     }
 
     /** A node whose disk others have filled must start all the same: it has copies to be read, and others to be deleted. */
-    private static void writeMakingRoom(StoreIdentity identity, LatchedDisk disk, StoreLayout layout)
+    private static void writeMakingRoom(StoreIdentity identity, FailStopDisk disk, StoreLayout layout)
             throws IOException {
         try {
             identity.write(disk, layout);
@@ -131,7 +131,7 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    private static void empty(Path directory, LatchedDisk disk) throws IOException {
+    private static void empty(Path directory, FailStopDisk disk) throws IOException {
         List<String> names = new ArrayList<>();
         disk.list(directory, names::add);
         for (String name : names) {

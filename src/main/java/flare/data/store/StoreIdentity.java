@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
-import flare.data.disk.LatchedDisk;
+import flare.data.disk.FailStopDisk;
 import flare.model.IoReason;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +52,7 @@ public record StoreIdentity(UUID node, Optional<UUID> cluster, long incarnation,
     }
 
     /** Replaces the file by this, durably. */
-    void write(LatchedDisk disk, StoreLayout layout) throws IOException {
+    void write(FailStopDisk disk, StoreLayout layout) throws IOException {
         Path temporary = layout.temporary().resolve("identity");
         if (disk.exists(temporary)) {
             disk.delete(temporary);

@@ -2,7 +2,7 @@ package flare.data.store;
 
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
-import flare.data.disk.LatchedDisk;
+import flare.data.disk.FailStopDisk;
 import flare.data.pack.Packs;
 import flare.data.store.ChunkStore.TrashUsage;
 import flare.model.IoReason;
@@ -34,7 +34,7 @@ final class Trash {
     private static final Logger LOG = LoggerFactory.getLogger(Trash.class);
     private static final int TIME_DIGITS = 16;
 
-    private final LatchedDisk disk;
+    private final FailStopDisk disk;
     private final Path directory;
     private final Clock clock;
     private final Duration ttl;
@@ -48,7 +48,7 @@ final class Trash {
     /** That all be removed, and has not begun: it serves whoever asks meanwhile. */
     private final AtomicReference<@Nullable CompletableFuture<TrashUsage>> asked = new AtomicReference<>();
 
-    Trash(LatchedDisk disk, Path directory, Clock clock, Duration ttl, Supplier<String> uniqueNames)
+    Trash(FailStopDisk disk, Path directory, Clock clock, Duration ttl, Supplier<String> uniqueNames)
             throws IOException {
         this.disk = disk;
         this.directory = directory;

@@ -1,6 +1,6 @@
 package flare.http.server;
 
-import flare.model.HeapRoom;
+import flare.model.HeapBudget;
 import java.util.Optional;
 
 /** How many connections a port takes: as many as are allowed, and as the heap has room for beside the transfers. Thread-safe. */
@@ -22,11 +22,11 @@ final class Admission {
     static final int REFUSED_AT_ONCE = 64;
 
     private final int maxConnections;
-    private final HeapRoom heap;
+    private final HeapBudget heap;
     private final long idleBytes;
     private final long busyBytes;
 
-    Admission(int maxConnections, HeapRoom heap, boolean tls) {
+    Admission(int maxConnections, HeapBudget heap, boolean tls) {
         this.maxConnections = maxConnections;
         this.heap = heap;
         this.idleBytes = IDLE_BYTES + (tls ? TLS_BYTES : 0);

@@ -1,10 +1,10 @@
 package flare.http.server;
 
 import flare.http.socket.Listener;
-import flare.http.socket.OpenSocket;
+import flare.http.socket.SocketConnection;
 import flare.http.tls.PortTls;
 import flare.http.tls.TlsStage;
-import flare.model.HeapRoom;
+import flare.model.HeapBudget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -96,7 +96,7 @@ public final class HttpServer {
      * @param silence so long a connection may take to its first byte
      * @param heap that the connections take from; where it has too little left, a first request is refused too
      */
-    public record Limits(int maxConnections, Duration idleTimeout, Duration silence, HeapRoom heap) {
+    public record Limits(int maxConnections, Duration idleTimeout, Duration silence, HeapBudget heap) {
 
         public Limits {
             if (maxConnections < 1 || idleTimeout.isNegative() || idleTimeout.isZero()) {
@@ -106,7 +106,7 @@ public final class HttpServer {
         }
 
         public Limits(int maxConnections, Duration idleTimeout, Duration silence) {
-            this(maxConnections, idleTimeout, silence, HeapRoom.unbounded());
+            this(maxConnections, idleTimeout, silence, HeapBudget.unbounded());
         }
 
         /** For clients that may connect ahead of their first request, as browsers and Go's do. */
@@ -114,7 +114,7 @@ public final class HttpServer {
             this(maxConnections, idleTimeout, idleTimeout);
         }
 
-        public Limits within(HeapRoom room) {
+        public Limits within(HeapBudget room) {
             return new Limits(maxConnections, idleTimeout, silence, room);
         }
     }
@@ -235,7 +235,7 @@ public final class HttpServer {
             ActorSystem<?> system,
             Materializer materializer,
             Port port,
-            OpenSocket connection,
+            SocketConnection connection,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         OpenConnections.Connection opened = port.open().add(port.admission().another());
         RequestGuard guard = new RequestGuard(
@@ -259,10 +259,10 @@ public final class HttpServer {
     private static RunnableGraph<CompletionStage<Done>> served(
             Port port,
             RequestGuard guard,
-            OpenSocket connection,
+            SocketConnection connection,
             OpenConnections.Connection opened,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
-        Turns turns = new Turns();
+        RequestSequencer turns = new RequestSequencer();
         AtomicReference<Optional<SSLEngine>> engine = new AtomicReference<>(Optional.empty());
         RemoteAddress client = RemoteAddress.create(connection.remoteAddress());
         Flow<HttpRequest, HttpResponse, NotUsed> answers = Flow.of(HttpRequest.class)
@@ -291,7 +291,7 @@ public final class HttpServer {
     private static BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> layers(
             Port port,
             RequestGuard guard,
-            OpenSocket connection,
+            SocketConnection connection,
             OpenConnections.Connection opened,
             AtomicReference<Optional<SSLEngine>> engine) {
         Flow<ByteString, ByteString, NotUsed> inbound = Flow.of(ByteString.class)

@@ -1,6 +1,6 @@
 package flare.http.server;
 
-import flare.http.socket.OpenSocket;
+import flare.http.socket.SocketConnection;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -36,11 +36,11 @@ final class IdleTimeout extends GraphStage<BidiShape<ByteString, ByteString, Byt
             Inlet.create("IdleTimeout.fromSocket"),
             Outlet.create("IdleTimeout.toHttp"));
     private final Duration timeout;
-    private final OpenSocket socket;
+    private final SocketConnection socket;
     private final BooleanSupplier responseUnfinished;
 
     /** @param responseUnfinished if true at the timeout, the connection is reset, so that the response can't pass as complete */
-    IdleTimeout(Duration timeout, OpenSocket socket, BooleanSupplier responseUnfinished) {
+    IdleTimeout(Duration timeout, SocketConnection socket, BooleanSupplier responseUnfinished) {
         this.timeout = timeout;
         this.socket = socket;
         this.responseUnfinished = responseUnfinished;

@@ -40,9 +40,9 @@ public final class Listener {
     private final SelectionKey key;
     private final int port;
     private final Rules rules;
-    private final Consumer<OpenSocket> accepted;
+    private final Consumer<SocketConnection> accepted;
     private final ReadSizes sizes = new ReadSizes();
-    private final Set<OpenSocket> open = ConcurrentHashMap.newKeySet();
+    private final Set<SocketConnection> open = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Done> unbound = new CompletableFuture<>();
 
     private volatile boolean unbinding;
@@ -57,7 +57,7 @@ public final class Listener {
      */
     public record Rules(int backlog, IntPredicate accepts, Duration writeTimeout, Iterable<SocketOption> options) {}
 
-    private Listener(ServerSocketChannel channel, Selector selector, Rules rules, Consumer<OpenSocket> accepted)
+    private Listener(ServerSocketChannel channel, Selector selector, Rules rules, Consumer<SocketConnection> accepted)
             throws IOException {
         this.channel = channel;
         this.selector = selector;
@@ -68,7 +68,7 @@ public final class Listener {
     }
 
     /** @param accepted gets each connection, on the port's thread: it must not wait, and has the socket run or aborted */
-    public static Listener bind(InetSocketAddress address, Rules rules, Consumer<OpenSocket> accepted)
+    public static Listener bind(InetSocketAddress address, Rules rules, Consumer<SocketConnection> accepted)
             throws IOException {
         if (address.isUnresolved()) {
             throw new UnknownHostException("no address is known of " + address.getHostString());
@@ -143,7 +143,7 @@ public final class Listener {
     }
 
     private void ready(SelectionKey ready) {
-        if (ready.attachment() instanceof OpenSocket socket) {
+        if (ready.attachment() instanceof SocketConnection socket) {
             try {
                 socket.ready(ready.readyOps());
             } catch (CancelledKeyException e) {
@@ -178,11 +178,11 @@ public final class Listener {
     }
 
     private void take(SocketChannel connection) throws IOException {
-        OpenSocket socket;
+        SocketConnection socket;
         try {
             connection.configureBlocking(false);
             rules.options.forEach(option -> option.afterConnect(connection.socket()));
-            socket = new OpenSocket(
+            socket = new SocketConnection(
                     connection, connection.register(selector, 0), rules.writeTimeout, sizes.another(), this::closed);
         } catch (IOException | RuntimeException e) {
             LOG.debug("a connection to port {} ended before it was taken", port, e);
@@ -199,7 +199,7 @@ public final class Listener {
     }
 
     /** The descriptor is given back, and the client told, when the selector has let go of it. */
-    private void closed(OpenSocket socket) {
+    private void closed(SocketConnection socket) {
         open.remove(socket);
         selector.wakeup();
     }

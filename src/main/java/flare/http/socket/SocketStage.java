@@ -1,7 +1,7 @@
 package flare.http.socket;
 
-import flare.http.socket.OpenSocket.Event;
-import flare.http.socket.OpenSocket.Signal;
+import flare.http.socket.SocketConnection.Event;
+import flare.http.socket.SocketConnection.Signal;
 import java.io.IOException;
 import java.time.Duration;
 import org.apache.pekko.stream.Attributes;
@@ -39,11 +39,11 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final Inlet<ByteString> in = Inlet.create("SocketStage.in");
     private final Outlet<ByteString> out = Outlet.create("SocketStage.out");
     private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
-    private final OpenSocket socket;
+    private final SocketConnection socket;
     private final Duration writeTimeout;
 
     /** @param writeTimeout the connection is reset when the client accepts none of the pending bytes for this long */
-    SocketStage(OpenSocket socket, Duration writeTimeout) {
+    SocketStage(SocketConnection socket, Duration writeTimeout) {
         this.writeTimeout = writeTimeout;
         this.socket = socket;
     }
@@ -114,7 +114,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         }
 
         private void on(Event event) {
-            if (event instanceof OpenSocket.Came came) {
+            if (event instanceof SocketConnection.Came came) {
                 asked = false;
                 if (isClosed(out)) {
                     // Nobody wants it. To read on shows when the connection breaks, and lets the client come to its
@@ -123,7 +123,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
                 } else {
                     push(out, came.bytes());
                 }
-            } else if (event instanceof OpenSocket.Broke broke) {
+            } else if (event instanceof SocketConnection.Broke broke) {
                 broke(broke.cause());
             } else if (event == Signal.WRITABLE) {
                 // A retry may have written the bytes in the meantime.

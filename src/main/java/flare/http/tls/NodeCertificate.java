@@ -108,7 +108,7 @@ public final class NodeCertificate implements PortTls {
 
     /** Always that of the files. */
     public X509ExtendedTrustManager trust() {
-        return new AnyHost(() -> current.trust(), why -> refused("the metadata log's peers", why));
+        return new CaOnlyTrustManager(() -> current.trust(), why -> refused("the metadata log's peers", why));
     }
 
     public State state() {

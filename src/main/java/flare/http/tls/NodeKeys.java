@@ -72,7 +72,8 @@ record NodeKeys(
             checkIssued(files, chain, trust);
             X509ExtendedKeyManager keys = keys(files, chain, key);
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[] {keys}, new TrustManager[] {new AnyHost(() -> trust, why -> {})}, null);
+            context.init(
+                    new KeyManager[] {keys}, new TrustManager[] {new CaOnlyTrustManager(() -> trust, why -> {})}, null);
             return new NodeKeys(chain.get(0), ServerCertificate.notAfter(chain), keys, trust, context);
         } catch (GeneralSecurityException | IOException e) {
             throw new CertificateRefusedException(files.chain(), "it can't be used: " + e.getMessage(), e);

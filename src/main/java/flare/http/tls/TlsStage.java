@@ -347,8 +347,8 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             }
             withoutTls.get().run();
             cancelTimer(HANDSHAKE_LIMIT);
-            new Carrier(this, plainIn, cipherOut).begin(ByteString.emptyByteString());
-            new Carrier(this, cipherIn, plainOut).begin(first);
+            new PassThrough(this, plainIn, cipherOut).begin(ByteString.emptyByteString());
+            new PassThrough(this, cipherIn, plainOut).begin(first);
         }
 
         private final class FromSocket extends AbstractInHandler {

@@ -9,7 +9,7 @@ import flare.metadata.rows.EntryBatch;
 import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.rows.RowScan;
-import flare.metadata.state.Applying;
+import flare.metadata.state.ApplyContext;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.metadata.state.RocksState;
 import flare.metadata.state.SessionCommands;
@@ -48,7 +48,7 @@ public final class Restore {
         return new Done(to, restore.epoch, restore.sessions);
     }
 
-    private void apply(Applying entry) {
+    private void apply(ApplyContext entry) {
         EntryBatch batch = entry.batch();
         byte @Nullable [] row = batch.get(Family.META, Keys.CLUSTER);
         if (row == null) {

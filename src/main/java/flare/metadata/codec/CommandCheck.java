@@ -4,11 +4,11 @@ import flare.config.ObjectSettings;
 import flare.metadata.Command;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
+import flare.model.CiphertextSize;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
-import flare.model.SealedSize;
 import flare.model.WriteCondition;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -90,7 +90,7 @@ public final class CommandCheck {
     static void content(Command.NewContent content, long size) {
         if (content instanceof Command.NewContent.Sealed sealed) {
             require(size > 0, "size of encrypted bytes", size);
-            content(sealed.stored(), SealedSize.of(size), SealedSize.of(ObjectSettings.MAX_INLINE.bytes()));
+            content(sealed.stored(), CiphertextSize.of(size), CiphertextSize.of(ObjectSettings.MAX_INLINE.bytes()));
         } else {
             content(content, size, ObjectSettings.MAX_INLINE.bytes());
         }

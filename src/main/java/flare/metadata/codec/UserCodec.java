@@ -2,8 +2,8 @@ package flare.metadata.codec;
 
 import flare.metadata.wire.KeyPairValue;
 import flare.metadata.wire.UserProfileValue;
+import flare.model.AccessCredentials;
 import flare.model.CanonicalId;
-import flare.model.KeyPair;
 import flare.model.UserName;
 import flare.model.UserProfile;
 import java.util.Optional;
@@ -30,14 +30,14 @@ public final class UserCodec {
                 profile.hasEmail() ? Optional.of(profile.getEmail()) : Optional.empty());
     }
 
-    public static KeyPairValue encode(KeyPair pair) {
+    public static KeyPairValue encode(AccessCredentials pair) {
         return KeyPairValue.newBuilder()
                 .setAccessKey(pair.accessKey())
                 .setSecret(pair.secret())
                 .build();
     }
 
-    public static KeyPair decode(KeyPairValue pair) {
-        return new KeyPair(pair.getAccessKey(), pair.getSecret());
+    public static AccessCredentials decode(KeyPairValue pair) {
+        return new AccessCredentials(pair.getAccessKey(), pair.getSecret());
     }
 }

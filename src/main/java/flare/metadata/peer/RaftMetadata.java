@@ -92,13 +92,13 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     private static final AtomicInteger INSTANCES = new AtomicInteger();
 
     private final RatisNode node;
-    private final StateWalks walks;
+    private final FullScans walks;
     private final LiveSession session;
     private final ActorRef<MetadataActor.Message> commands;
     private final ActorRef<ReadActor.Message> reads;
     private final ActorRef<SessionKeeper.Message> keeper;
     private final ExecutorService readers = QueryThreads.start();
-    private final LogRoom room;
+    private final LogDiskReserve room;
     private final AtomicBoolean checking = new AtomicBoolean();
     private final Exports exports = new Exports(System::nanoTime);
     private final Clock clock;
@@ -107,9 +107,9 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     private RaftMetadata(ActorSystem<?> system, Options options, RatisNode node, Clock clock) {
         this.node = node;
-        this.walks = new StateWalks(node.live(), node.directory());
+        this.walks = new FullScans(node.live(), node.directory());
         this.clock = clock;
-        this.room = new LogRoom(options.raft.reserve(), () -> freeShare(options.directory), System::nanoTime);
+        this.room = new LogDiskReserve(options.raft.reserve(), () -> freeShare(options.directory), System::nanoTime);
         this.session = new LiveSession(node::appliedIndex);
         String suffix = "-" + INSTANCES.incrementAndGet();
         this.commands = system.systemActorOf(
@@ -424,7 +424,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
                 || query instanceof Query.FindBucket
                 || query instanceof Query.FindTarget
                 || query instanceof Query.GetBucket
-                || query instanceof Query.RoomFor
+                || query instanceof Query.CheckQuota
                 || query instanceof Query.StatObject
                 || query instanceof Query.OpenObject;
     }

@@ -2,7 +2,7 @@ package flare.metadata.rows;
 
 import flare.metadata.wire.SliceRow;
 import flare.model.ByteRange;
-import flare.model.SealedSize;
+import flare.model.CiphertextSize;
 
 /**
  * Which bytes of its blob a slice needs. Slices, parts and versions count the bytes that clients know; blobs and chunks count
@@ -30,7 +30,7 @@ public final class StoredBytes {
     }
 
     private static ByteRange pieces(SliceRow slice) {
-        return SealedSize.piecesOf(
+        return CiphertextSize.piecesOf(
                 new ByteRange(slice.getOffset(), slice.getLength()),
                 slice.getSeal().getSize());
     }

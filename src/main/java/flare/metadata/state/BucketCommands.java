@@ -29,10 +29,10 @@ final class BucketCommands {
             .on(Command.SetVersioning.class, BucketCommands::setVersioning)
             .on(Command.SetDocument.class, BucketCommands::setDocument);
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final EntryBatch batch;
 
-    BucketCommands(Applying entry) {
+    BucketCommands(ApplyContext entry) {
         this.entry = entry;
         this.batch = entry.batch();
     }
@@ -69,7 +69,7 @@ final class BucketCommands {
     /** Uploads that nobody finished don't hold it, as in S3; UploadExpiry finds and aborts them. */
     Command.Done delete(Command.DeleteBucket delete) {
         BucketRow.Builder bucket = get(delete.bucket());
-        Applying.require(
+        ApplyContext.require(
                 bucket.getObjects() == 0 && bucket.getVersions() == 0,
                 Fault.BUCKET_NOT_EMPTY,
                 () -> "bucket " + bucket.getName() + " has " + bucket.getObjects() + " objects, " + bucket.getVersions()
@@ -83,7 +83,7 @@ final class BucketCommands {
     Command.Done setVersioning(Command.SetVersioning set) {
         Versioning versioning = set.enabled() ? Versioning.ENABLED : Versioning.SUSPENDED;
         BucketRow.Builder bucket = get(set.bucket());
-        Applying.require(
+        ApplyContext.require(
                 set.enabled() || !bucket.hasLock(),
                 Fault.INVALID_BUCKET_STATE,
                 () -> "bucket " + bucket.getName() + " has object lock: its versioning can't be suspended");
@@ -122,7 +122,7 @@ final class BucketCommands {
 
     /** Whoever wrote the object may not have known yet what the bucket says. */
     static void requireEncrypted(BucketRowOrBuilder bucket, boolean encrypted) {
-        Applying.require(
+        ApplyContext.require(
                 encrypted || !encrypts(bucket),
                 Fault.ENCRYPTION_WANTED,
                 () -> "objects of bucket " + bucket.getName()
@@ -130,7 +130,7 @@ final class BucketCommands {
     }
 
     static void requireLock(BucketRowOrBuilder bucket) {
-        Applying.require(
+        ApplyContext.require(
                 bucket.hasLock(),
                 Fault.INVALID_REQUEST,
                 () -> "bucket " + bucket.getName() + " has no object lock: versions in it can't be locked");
@@ -145,7 +145,7 @@ final class BucketCommands {
     }
 
     static void requireToCome(Retention retention, Instant now) {
-        Applying.require(
+        ApplyContext.require(
                 retention.until().isAfter(now),
                 Fault.INVALID_ARGUMENT,
                 () -> "a version is retained until a time to come, not until " + retention.until());

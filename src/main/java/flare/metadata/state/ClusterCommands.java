@@ -40,12 +40,12 @@ final class ClusterCommands {
 
     private static final BucketName FIRST_BUCKET = new BucketName("object");
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final EntryBatch batch;
     private final WorkerCommands workers;
     private final BucketCommands buckets;
 
-    ClusterCommands(Applying entry, WorkerCommands workers, BucketCommands buckets) {
+    ClusterCommands(ApplyContext entry, WorkerCommands workers, BucketCommands buckets) {
         this.entry = entry;
         this.batch = entry.batch();
         this.workers = workers;
@@ -83,7 +83,7 @@ final class ClusterCommands {
                 set.strategy().orElse(old.placementStrategy()));
         if (changed.wantedCopies() != old.wantedCopies()) {
             long active = active();
-            Applying.require(
+            ApplyContext.require(
                     changed.wantedCopies() <= active,
                     Fault.CONFLICT,
                     () -> changed.wantedCopies() + " copies need as many nodes that are active, and there are " + active
@@ -127,7 +127,7 @@ final class ClusterCommands {
         if (raise.level() == cluster.featureLevel()) {
             return new Command.Done();
         }
-        Applying.require(
+        ApplyContext.require(
                 raise.level() == cluster.featureLevel() + 1,
                 Fault.CONFLICT,
                 () -> "the feature level is " + cluster.featureLevel() + " and rises by one step, not to "
@@ -148,20 +148,21 @@ final class ClusterCommands {
         boolean anyLive = false;
         for (SessionRow.Builder session : batch.sessions()) {
             anyLive |= !session.getClosed();
-            Applying.require(
+            ApplyContext.require(
                     session.getClosed() || session.getFeatureLevel() >= level,
                     Fault.CONFLICT,
                     () -> "process " + session.getProcess() + " supports feature level " + session.getFeatureLevel()
                             + ", not " + level);
         }
-        Applying.require(anyLive, Fault.CONFLICT, () -> "no live session tells that level " + level + " is supported");
+        ApplyContext.require(
+                anyLive, Fault.CONFLICT, () -> "no live session tells that level " + level + " is supported");
     }
 
     NodeId add(Command.AddNode add) {
         byte[] known = batch.get(Family.NODE_UUID, Keys.uuid(add.uuid()));
         if (known != null) {
             NodeId id = Keys.nodeOf(known);
-            Applying.require(
+            ApplyContext.require(
                     !isRemoved(node(id)),
                     Fault.CONFLICT,
                     () -> "node " + add.uuid() + " was removed as node " + id + " and does not come back");
@@ -185,12 +186,12 @@ final class ClusterCommands {
 
     Command.Done update(Command.UpdateNode update) {
         NodeRow node = node(update.node());
-        Applying.require(
+        ApplyContext.require(
                 !isRemoved(node), Fault.CONFLICT, () -> "node " + update.node() + " was removed from the cluster");
         // Several processes see the same start of a node: who tells it again is right, too.
         boolean same = update.incarnation() == node.getIncarnation()
                 && update.url().toString().equals(node.getUrl());
-        Applying.require(
+        ApplyContext.require(
                 same || update.incarnation() > node.getIncarnation(),
                 Fault.CONFLICT,
                 () -> "node " + update.node() + " at " + update.url() + " has incarnation " + update.incarnation()
@@ -208,7 +209,7 @@ final class ClusterCommands {
 
     Command.Done place(Command.PlaceNode place) {
         NodeRow node = node(place.node());
-        Applying.require(
+        ApplyContext.require(
                 !isRemoved(node), Fault.CONFLICT, () -> "node " + place.node() + " was removed from the cluster");
         NodeRow.Builder placed = node.toBuilder();
         place.zone().ifPresent(placed::setZone);
@@ -221,13 +222,13 @@ final class ClusterCommands {
         NodeRow node = node(set.node());
         if (set.state() == NodeState.REMOVED) {
             UsageRow.Builder usage = batch.usage(set.node());
-            Applying.require(
+            ApplyContext.require(
                     usage.getCopies() == 0 && usage.getFreed() == 0 && usage.getPending() == 0,
                     Fault.CONFLICT,
                     () -> "node " + set.node() + " still has " + usage.getCopies() + " copies, " + usage.getFreed()
                             + " to be deleted and " + usage.getPending() + " on their way");
         } else {
-            Applying.require(!isRemoved(node), Fault.CONFLICT, () -> "node " + set.node() + " was removed");
+            ApplyContext.require(!isRemoved(node), Fault.CONFLICT, () -> "node " + set.node() + " was removed");
         }
         put(
                 set.node(),
@@ -238,7 +239,7 @@ final class ClusterCommands {
     Command.Done drain(Command.DrainNode drain) {
         entry.fence(drain.term());
         NodeRow node = node(drain.node());
-        Applying.require(
+        ApplyContext.require(
                 is(node, NodeState.ACTIVE),
                 Fault.CONFLICT,
                 () -> "node " + drain.node() + " is " + node.getState() + ", and an operator's to move");
@@ -248,14 +249,14 @@ final class ClusterCommands {
     Command.Done markLost(Command.MarkLost mark) {
         mark.term().ifPresent(entry::fence);
         NodeRow node = node(mark.node());
-        Applying.require(!isRemoved(node), Fault.CONFLICT, () -> "node " + mark.node() + " was removed");
+        ApplyContext.require(!isRemoved(node), Fault.CONFLICT, () -> "node " + mark.node() + " was removed");
         if (is(node, NodeState.LOST)) {
             if (mark.term().isEmpty()) {
                 put(mark.node(), node.toBuilder().clearLostInTerm().build());
             }
             return new Command.Done();
         }
-        Applying.require(
+        ApplyContext.require(
                 mark.term().isEmpty() || is(node, NodeState.ACTIVE),
                 Fault.CONFLICT,
                 () -> "node " + mark.node() + " is " + node.getState() + ", and an operator's to mark");
@@ -278,7 +279,7 @@ final class ClusterCommands {
         }
         long allLost = lost;
         long all = members;
-        Applying.require(
+        ApplyContext.require(
                 3 * lost <= members,
                 Fault.CONFLICT,
                 () -> "with node " + next + ", " + allLost + " of " + all
@@ -288,16 +289,16 @@ final class ClusterCommands {
     Command.Done takeBack(Command.ReturnNode back) {
         entry.fence(back.term());
         NodeRow node = node(back.node());
-        Applying.require(
+        ApplyContext.require(
                 is(node, NodeState.LOST),
                 Fault.CONFLICT,
                 () -> "node " + back.node() + " is " + node.getState() + " and not LOST");
-        Applying.require(
+        ApplyContext.require(
                 node.hasLostInTerm(),
                 Fault.CONFLICT,
                 () -> "node " + back.node()
                         + " answers and stays LOST: an operator marked it, and sets it ACTIVE again");
-        Applying.require(
+        ApplyContext.require(
                 back.incarnation() >= node.getIncarnation(),
                 Fault.CONFLICT,
                 () -> "node " + back.node() + " has incarnation " + back.incarnation() + ", " + node.getIncarnation()
@@ -333,7 +334,7 @@ final class ClusterCommands {
     /** NO_SUCH_NODE. */
     NodeRow node(NodeId id) {
         NodeRow node = find(id);
-        Applying.require(node != null, Fault.NO_SUCH_NODE, () -> "there is no node " + id);
+        ApplyContext.require(node != null, Fault.NO_SUCH_NODE, () -> "there is no node " + id);
         return Objects.requireNonNull(node);
     }
 

@@ -39,11 +39,11 @@ final class CopyCommands {
             .on(Command.RetireCopy.class, CopyCommands::retire)
             .on(Command.AlignChunks.class, CopyCommands::align);
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final EntryBatch batch;
     private final ClusterCommands cluster;
 
-    CopyCommands(Applying entry, ClusterCommands cluster) {
+    CopyCommands(ApplyContext entry, ClusterCommands cluster) {
         this.entry = entry;
         this.batch = entry.batch();
         this.cluster = cluster;
@@ -54,7 +54,7 @@ final class CopyCommands {
         BlobRow blob = blob(free.blob());
         byte[] key = Keys.blob(free.blob());
         byte[] row = batch.get(Family.DEAD, key);
-        Applying.require(
+        ApplyContext.require(
                 blob == null || blob.getReferences() == 0, Fault.CONFLICT, () -> "blob " + free.blob() + " is in use");
         if (blob == null || row == null) {
             return false;
@@ -212,12 +212,12 @@ final class CopyCommands {
         entry.fence(plan.term());
         String state = cluster.node(plan.target()).getState();
         BlobRow blob = liveBlob(plan.chunk());
-        Applying.require(
+        ApplyContext.require(
                 state.equals(NodeState.ACTIVE.name()),
                 Fault.CONFLICT,
                 () -> "node " + plan.target() + " is " + state + " and takes no copies");
         CopyStatus status = CopyRecords.recorded(batch, plan.target(), plan.chunk());
-        Applying.require(
+        ApplyContext.require(
                 status == null,
                 Fault.CONFLICT,
                 () -> "the copy of chunk " + plan.chunk() + " on node " + plan.target() + " is " + status);
@@ -266,22 +266,22 @@ final class CopyCommands {
         int wanted = liveBlob(id).getWantedCopies();
         ChunkRow chunk = chunk(id);
         List<Integer> left = new ArrayList<>(chunk.getNodesList());
-        Applying.require(
+        ApplyContext.require(
                 left.remove((Integer) node.value()),
                 Fault.CONFLICT,
                 () -> "chunk " + id + " has no copy on node " + node);
-        Applying.require(
+        ApplyContext.require(
                 !left.isEmpty(),
                 Fault.CONFLICT,
                 () -> "the copy of chunk " + id + " on node " + node + " is the last one");
         for (NodeId other : others) {
-            Applying.require(
+            ApplyContext.require(
                     left.contains(other.value()),
                     Fault.CONFLICT,
                     () -> "the copy of chunk " + id + " on node " + node + " is needed: that on node " + other
                             + " is gone");
         }
-        Applying.require(
+        ApplyContext.require(
                 checkedAt.isEmpty() || chunk.getCopiedAt() <= checkedAt.getAsLong(),
                 Fault.CONFLICT,
                 () -> "chunk " + id + " was given a copy since that on node " + node + " was checked");
@@ -351,7 +351,7 @@ final class CopyCommands {
     private byte[] pending(NodeId node, ChunkId chunk, long index) {
         byte[] key = Keys.copy(node, chunk);
         CopyRow row = copyRow(Family.PENDING, key);
-        Applying.require(
+        ApplyContext.require(
                 row != null && row.getIndex() == index,
                 Fault.CONFLICT,
                 () -> "no copy of chunk " + chunk + " on node " + node + " is pending with index " + index);

@@ -30,7 +30,7 @@ final class EntryApplier {
             .onAll(WorkerCommands.EFFECTS, applier -> applier.workers)
             .onAll(SpaceCommands.EFFECTS, applier -> applier.space);
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final ClusterCommands cluster;
     private final SessionCommands sessions;
     private final CopyCommands copies;
@@ -46,7 +46,7 @@ final class EntryApplier {
     private final WorkerCommands workers;
     private final SpaceCommands space;
 
-    EntryApplier(Applying entry) {
+    EntryApplier(ApplyContext entry) {
         this.entry = entry;
         this.workers = new WorkerCommands(entry);
         this.buckets = new BucketCommands(entry);

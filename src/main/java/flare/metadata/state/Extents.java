@@ -13,10 +13,10 @@ import flare.metadata.wire.SliceRow;
 import flare.metadata.wire.WrappedKeyValue;
 import flare.model.BlobId;
 import flare.model.ByteRange;
+import flare.model.CiphertextSize;
 import flare.model.Fault;
 import flare.model.ObjectPart;
 import flare.model.Salt;
-import flare.model.SealedSize;
 import flare.model.WrappedKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -49,7 +49,7 @@ final class Extents {
     private static Query.Extent sealed(SliceRow slice, List<WrappedKey> keys) {
         SealRow seal = slice.getSeal();
         return new Query.Sealed(
-                stored(slice, 0, SealedSize.of(seal.getSize())),
+                stored(slice, 0, CiphertextSize.of(seal.getSize())),
                 keys.get(seal.getKey()),
                 KeyCodec.decode(seal.getSalt()),
                 seal.getSize(),
@@ -65,7 +65,7 @@ final class Extents {
 
     /** The same content with its keys wrapped anew, in their order. */
     static ExtentsRow withKeys(ExtentsRow row, List<WrappedKey> keys) {
-        Applying.require(
+        ApplyContext.require(
                 keys.size() == row.getKeysCount(),
                 Fault.INVALID_ARGUMENT,
                 () -> "the content has " + row.getKeysCount() + " keys, and " + keys.size() + " were given for them");

@@ -18,10 +18,10 @@ final class KeyCommands {
     static final Effects<KeyCommands> EFFECTS =
             new Effects<KeyCommands>().on(Command.SetMasterKeys.class, KeyCommands::set);
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final EntryBatch batch;
 
-    KeyCommands(Applying entry) {
+    KeyCommands(ApplyContext entry) {
         this.entry = entry;
         this.batch = entry.batch();
     }
@@ -37,13 +37,13 @@ final class KeyCommands {
 
     Command.Done set(Command.SetMasterKeys set) {
         Query.MasterKeys known = read(batch);
-        Applying.require(
+        ApplyContext.require(
                 known.revision() == set.seen(),
                 Fault.CONFLICT,
                 () -> "the master keys were changed meanwhile: look at them again");
         List<String> ids = set.keys().stream().map(MasterKey::id).toList();
         for (MasterKey old : known.keys()) {
-            Applying.require(
+            ApplyContext.require(
                     ids.contains(old.id()),
                     Fault.INVALID_REQUEST,
                     () -> "master key " + old.id() + " must stay: objects may be encrypted with it");

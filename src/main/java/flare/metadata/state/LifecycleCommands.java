@@ -39,18 +39,18 @@ final class LifecycleCommands {
     /** Families in the order in which the ages of their rows are entered. */
     static final List<Family> WALKED = List.of(Family.OBJECT, Family.VERSION);
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final EntryBatch batch;
     private final BucketCommands buckets;
     private final ObjectCommands objects;
-    private final Ages ages;
+    private final AgeIndex ages;
 
-    LifecycleCommands(Applying entry, BucketCommands buckets, ObjectCommands objects) {
+    LifecycleCommands(ApplyContext entry, BucketCommands buckets, ObjectCommands objects) {
         this.entry = entry;
         this.batch = entry.batch();
         this.buckets = buckets;
         this.objects = objects;
-        this.ages = new Ages(entry, objects.rows());
+        this.ages = new AgeIndex(entry, objects.rows());
     }
 
     Command.Done set(Command.SetLifecycle set) {
@@ -164,7 +164,7 @@ final class LifecycleCommands {
     Command.Expired expire(Command.ExpireVersions expire) {
         entry.fence(expire.term());
         BucketRow.Builder bucket = buckets.get(expire.bucket());
-        Applying.require(
+        ApplyContext.require(
                 bucket.getRules() != 0 && bucket.getRules() == expire.rules(),
                 Fault.CONFLICT,
                 () -> "bucket " + bucket.getName() + " has other lifecycle rules by now");
@@ -195,7 +195,7 @@ final class LifecycleCommands {
     }
 
     private void requireToBeOver(Instant midnight) {
-        Applying.require(
+        ApplyContext.require(
                 !midnight.isAfter(entry.surelyNow()),
                 Fault.UNAVAILABLE,
                 () -> "nothing expires before " + midnight

@@ -27,11 +27,11 @@ final class LockCommands {
             .on(Command.SetRetention.class, LockCommands::retain)
             .on(Command.SetLegalHold.class, LockCommands::hold);
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final BucketCommands buckets;
     private final VersionCommands versions;
 
-    LockCommands(Applying entry, BucketCommands buckets, VersionCommands versions) {
+    LockCommands(ApplyContext entry, BucketCommands buckets, VersionCommands versions) {
         this.entry = entry;
         this.buckets = buckets;
         this.versions = versions;
@@ -39,7 +39,7 @@ final class LockCommands {
 
     Command.Done set(Command.SetObjectLock set) {
         BucketRow.Builder bucket = buckets.get(set.bucket());
-        Applying.require(
+        ApplyContext.require(
                 BucketCommands.versioning(bucket) == Versioning.ENABLED,
                 Fault.INVALID_BUCKET_STATE,
                 () -> "versions can be locked only where they are kept: enable versioning of bucket " + bucket.getName()
@@ -51,7 +51,7 @@ final class LockCommands {
     ObjectInfo retain(Command.SetRetention set) {
         set.retention().ifPresent(this::requireToCome);
         return change(set.bucket(), set.key(), set.version(), old -> {
-            Applying.require(
+            ApplyContext.require(
                     old.mayBecome(set.retention(), entry.surelyNow(), set.bypass()),
                     Fault.ACCESS_DENIED,
                     () -> "the retention of " + set.key() + " holds until "

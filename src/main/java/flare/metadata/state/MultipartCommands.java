@@ -50,13 +50,13 @@ final class MultipartCommands {
     /** Bytes of one version that are in its row and not in blobs. */
     static final long MAX_RUN_BYTES = 4L << 20;
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final EntryBatch batch;
     private final BucketCommands buckets;
     private final ObjectCommands objects;
     private final UploadRows rows;
 
-    MultipartCommands(Applying entry, BucketCommands buckets, ObjectCommands objects) {
+    MultipartCommands(ApplyContext entry, BucketCommands buckets, ObjectCommands objects) {
         this.entry = entry;
         this.batch = entry.batch();
         this.buckets = buckets;
@@ -66,7 +66,7 @@ final class MultipartCommands {
 
     UploadId create(Command.CreateUpload create) {
         BucketRow.Builder bucket = buckets.get(create.bucket());
-        Applying.require(
+        ApplyContext.require(
                 bucket.getUploads() < MAX_UPLOADS,
                 Fault.SLOW_DOWN,
                 () -> "bucket " + bucket.getName() + " has " + MAX_UPLOADS + " uploads under way already");
@@ -110,7 +110,7 @@ final class MultipartCommands {
         BucketRow.Builder bucket = buckets.get(copy.upload().bucket());
         Optional<WrappedKey> key = key(rows.open(copy.upload()));
         ObjectRow source = objects.source(copy.source());
-        Applying.require(
+        ApplyContext.require(
                 copy.range().end() <= source.getSize(),
                 Fault.RANGE_NOT_SATISFIABLE,
                 () -> copy.range() + " of " + copy.source().key() + ", which has " + source.getSize() + " bytes");
@@ -135,7 +135,7 @@ final class MultipartCommands {
     /** An object that says it is encrypted has no byte that is not. */
     private static void requireAlike(
             UploadRef upload, Optional<WrappedKey> key, boolean needsKey, boolean hasNoPlainByte) {
-        Applying.require(
+        ApplyContext.require(
                 key.isPresent() ? hasNoPlainByte : !needsKey,
                 Fault.INVALID_REQUEST,
                 () -> "upload " + upload.id() + (key.isPresent() ? " is encrypted, and" : " is not encrypted, but")
@@ -279,7 +279,7 @@ final class MultipartCommands {
 
     private static void withinBounds(ExtentsRow extents) {
         long runBytes = Extents.runBytes(extents);
-        Applying.require(
+        ApplyContext.require(
                 extents.getSlicesCount() <= MAX_EXTENTS && runBytes <= MAX_RUN_BYTES,
                 Fault.ENTITY_TOO_LARGE,
                 () -> extents.getSlicesCount() + " extents with " + runBytes + " bytes in the row: at most "

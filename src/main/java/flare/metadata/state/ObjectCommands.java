@@ -17,6 +17,7 @@ import flare.metadata.wire.WrappedKeyValue;
 import flare.model.BucketId;
 import flare.model.BucketInfo.Versioning;
 import flare.model.ChunkRecord;
+import flare.model.CiphertextSize;
 import flare.model.Deletion;
 import flare.model.Fault;
 import flare.model.NodeId;
@@ -24,7 +25,6 @@ import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
-import flare.model.SealedSize;
 import flare.model.VersionId;
 import flare.model.VersionLock;
 import flare.model.VersionMark;
@@ -44,7 +44,7 @@ final class ObjectCommands {
             .on(Command.AmendVersion.class, ObjectCommands::amend)
             .on(Command.DeleteObject.class, ObjectCommands::delete);
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final EntryBatch batch;
     private final ClusterCommands cluster;
     private final SessionCommands sessions;
@@ -54,7 +54,7 @@ final class ObjectCommands {
     private final VersionCommands versions;
 
     ObjectCommands(
-            Applying entry,
+            ApplyContext entry,
             ClusterCommands cluster,
             SessionCommands sessions,
             CopyCommands copies,
@@ -133,7 +133,7 @@ final class ObjectCommands {
         ExtentsRow extents = copy.keys()
                 .map(keys -> Extents.withKeys(shared, keys.content()))
                 .orElse(shared);
-        Applying.require(
+        ApplyContext.require(
                 copy.keys().flatMap(Command.NewKeys::own).isEmpty() || Extents.isAllSealed(extents),
                 Fault.INVALID_REQUEST,
                 () -> copy.source().key() + " has bytes that are not encrypted, and its copy would say that it is");
@@ -153,7 +153,7 @@ final class ObjectCommands {
     /** The version whose bytes are to be shared: still the one that was seen. */
     ObjectRow source(Command.CopySource source) {
         ObjectRow row = versions.rows().readable(buckets.get(source.bucket()), source.key(), source.version());
-        Applying.require(
+        ApplyContext.require(
                 row.getVersion() == source.seen(),
                 Fault.CONFLICT,
                 () -> "key " + source.key() + " is version " + row.getVersion() + " now, not " + source.seen()
@@ -221,7 +221,7 @@ final class ObjectCommands {
         boolean match = condition.ifMatch().isEmpty() || (current != null && names(condition.ifMatch(), current));
         boolean noneMatch =
                 condition.ifNoneMatch().isEmpty() || current == null || !names(condition.ifNoneMatch(), current);
-        Applying.require(
+        ApplyContext.require(
                 match && noneMatch,
                 match || current != null ? Fault.PRECONDITION_FAILED : Fault.NO_SUCH_KEY,
                 () -> "the condition does not hold for key " + key
@@ -241,7 +241,7 @@ final class ObjectCommands {
     ExtentsRow take(Command.NewContent content, long size, Optional<WrappedKey> key, boolean counted) {
         if (content instanceof Command.NewContent.Sealed sealed) {
             WrappedKeyValue wrapped = KeyCodec.encode(key.orElseThrow());
-            ExtentsRow stored = take(sealed.stored(), SealedSize.of(size), counted);
+            ExtentsRow stored = take(sealed.stored(), CiphertextSize.of(size), counted);
             return Extents.seal(stored, sealed.salt(), size, wrapped);
         }
         return take(content, size, counted);
@@ -264,17 +264,17 @@ final class ObjectCommands {
 
     private void mayCreate(Command.NewContent.Blob blob) {
         sessions.mayCreate(blob.id());
-        Applying.require(
+        ApplyContext.require(
                 batch.get(Family.BLOB, Keys.blob(blob.id())) == null,
                 Fault.CONFLICT,
                 () -> "blob " + blob.id() + " exists already");
         for (ChunkRecord chunk : blob.chunks()) {
             for (NodeId node : chunk.nodes()) {
-                Applying.require(
+                ApplyContext.require(
                         cluster.isMember(node),
                         Fault.UNAVAILABLE,
                         () -> "chunk " + chunk.id() + " was written to node " + node + ", which is not in the cluster");
-                Applying.require(
+                ApplyContext.require(
                         batch.get(Family.FREED, Keys.copy(node, chunk.id())) == null,
                         Fault.UNAVAILABLE,
                         () -> "chunk " + chunk.id() + " on node " + node + " is about to be deleted");

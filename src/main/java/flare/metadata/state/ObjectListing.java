@@ -23,14 +23,14 @@ final class ObjectListing {
 
     private final RowReader rows;
     private final Query.ListObjects list;
-    private final KeyGroups groups;
+    private final CommonPrefixes groups;
     private final List<ObjectInfo> objects = new ArrayList<>();
     private final List<byte[]> commonPrefixes = new ArrayList<>();
 
     ObjectListing(RowReader rows, Query.ListObjects list) {
         this.rows = rows;
         this.list = list;
-        this.groups = new KeyGroups(list.prefix(), list.delimiter());
+        this.groups = new CommonPrefixes(list.prefix(), list.delimiter());
     }
 
     Query.ObjectPage page() {

@@ -14,10 +14,10 @@ final class Quotas {
 
     static final Effects<Quotas> EFFECTS = new Effects<Quotas>().on(Command.SetQuota.class, Quotas::set);
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final BucketCommands buckets;
 
-    Quotas(Applying entry, BucketCommands buckets) {
+    Quotas(ApplyContext entry, BucketCommands buckets) {
         this.entry = entry;
         this.buckets = buckets;
     }
@@ -28,7 +28,7 @@ final class Quotas {
             bucket.clearQuota();
             return new Command.Done();
         }
-        Applying.require(
+        ApplyContext.require(
                 SpaceTally.isComplete(entry.batch().counters()),
                 Fault.UNAVAILABLE,
                 () -> "what is stored is still being counted, after an update: try again later");
@@ -58,7 +58,7 @@ final class Quotas {
     }
 
     private static void require(BucketRowOrBuilder bucket, Optional<Long> max, long has, long more, String what) {
-        Applying.require(
+        ApplyContext.require(
                 more <= 0 || max.isEmpty() || has + more <= max.get(),
                 Fault.QUOTA_EXCEEDED,
                 () -> "bucket " + bucket.getName() + " may hold " + max.orElseThrow() + " " + what + ", and has " + has

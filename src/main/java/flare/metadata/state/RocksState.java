@@ -107,7 +107,7 @@ public final class RocksState implements ReplicatedState {
         long nowMillis = Math.max(time.stampMillis(), lastStampMillis);
         openness.readLock().lock();
         try (EntryBatch batch = openBatch()) {
-            Applying entry = new Applying(batch, position, new LogTime(nowMillis, time.surelyMillis()));
+            ApplyContext entry = new ApplyContext(batch, position, new LogTime(nowMillis, time.surelyMillis()));
             List<Outcome> outcomes = new EntryApplier(entry).apply(commands);
             batch.finish();
             moveTo(position, entry.nowMillis(), batch);
@@ -143,9 +143,9 @@ public final class RocksState implements ReplicatedState {
     }
 
     /** For a state that no log is behind: one write, as if an entry at the position had said so. */
-    public void change(Position position, Consumer<Applying> change) throws IOException {
+    public void change(Position position, Consumer<ApplyContext> change) throws IOException {
         try (EntryBatch batch = new EntryBatch(store)) {
-            change.accept(new Applying(batch, position, LogTime.of(lastStampMillis)));
+            change.accept(new ApplyContext(batch, position, LogTime.of(lastStampMillis)));
             batch.finish();
             moveTo(position, lastStampMillis, batch);
         } catch (UncheckedIOException e) {

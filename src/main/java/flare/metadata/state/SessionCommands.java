@@ -31,7 +31,7 @@ public final class SessionCommands {
     /** Bits of a session id below the cluster's epoch. */
     private static final int EPOCH_SHIFT = 48;
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final EntryBatch batch;
     private final ClusterCommands cluster;
     private final CopyCommands copies;
@@ -46,7 +46,7 @@ public final class SessionCommands {
         return session & ((1L << EPOCH_SHIFT) - 1);
     }
 
-    SessionCommands(Applying entry, ClusterCommands cluster, CopyCommands copies) {
+    SessionCommands(ApplyContext entry, ClusterCommands cluster, CopyCommands copies) {
         this.entry = entry;
         this.batch = entry.batch();
         this.cluster = cluster;
@@ -127,7 +127,7 @@ public final class SessionCommands {
     public static Command.Done end(EntryBatch batch, long id) {
         SessionRow.Builder session = batch.session(id);
         if (session == null) {
-            Applying.require(
+            ApplyContext.require(
                     EndedSessions.contains(batch, id), Fault.CONFLICT, () -> "session " + id + " was never opened");
         } else if (!session.getClosed()) {
             session.setClosed(true);
@@ -151,11 +151,11 @@ public final class SessionCommands {
         if (session == null) {
             throw notLive(blob.session());
         }
-        Applying.require(
+        ApplyContext.require(
                 blob.counter() >= session.getWriteMark(),
                 Fault.UNAVAILABLE,
                 () -> "blob " + blob + " is below its session's write mark " + session.getWriteMark());
-        Applying.require(
+        ApplyContext.require(
                 batch.get(Family.ABANDONED, Keys.blob(blob)) == null,
                 Fault.UNAVAILABLE,
                 () -> "blob " + blob + " was reported as abandoned");

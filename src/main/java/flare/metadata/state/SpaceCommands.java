@@ -24,11 +24,11 @@ final class SpaceCommands {
     static final Effects<SpaceCommands> EFFECTS =
             new Effects<SpaceCommands>().on(Command.CountSpace.class, SpaceCommands::count);
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final EntryBatch batch;
     private final References references;
 
-    SpaceCommands(Applying entry, References references) {
+    SpaceCommands(ApplyContext entry, References references) {
         this.entry = entry;
         this.batch = entry.batch();
         this.references = references;

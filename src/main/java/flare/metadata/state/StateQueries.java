@@ -83,7 +83,7 @@ final class StateQueries {
             return new ObjectListing(rows, list).page();
         } else if (query instanceof Query.FindBucket find) {
             return buckets.find(find.name());
-        } else if (query instanceof Query.RoomFor room) {
+        } else if (query instanceof Query.CheckQuota room) {
             return roomFor(room);
         } else if (query instanceof Query.FindTarget find) {
             return buckets.target(find.name());
@@ -175,7 +175,7 @@ final class StateQueries {
     }
 
     /** What is replaced may go. */
-    private boolean roomFor(Query.RoomFor room) {
+    private boolean roomFor(Query.CheckQuota room) {
         BucketRow bucket = bucket(room.bucket());
         if (bucket.hasQuota()) {
             ObjectRow replaced = versions.current(room.bucket(), room.key());

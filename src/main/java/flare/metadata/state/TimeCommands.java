@@ -17,10 +17,10 @@ final class TimeCommands {
     static final Effects<TimeCommands> EFFECTS =
             new Effects<TimeCommands>().on(Command.ResetTime.class, TimeCommands::reset);
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final LifecycleCommands lifecycles;
 
-    TimeCommands(Applying entry, LifecycleCommands lifecycles) {
+    TimeCommands(ApplyContext entry, LifecycleCommands lifecycles) {
         this.entry = entry;
         this.lifecycles = lifecycles;
     }

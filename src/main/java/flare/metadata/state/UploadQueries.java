@@ -79,7 +79,7 @@ final class UploadQueries {
                     Fault.NO_SUCH_BUCKET,
                     "there is no bucket with id " + list.bucket().value());
         }
-        KeyGroups groups = new KeyGroups(list.prefix(), list.delimiter());
+        CommonPrefixes groups = new CommonPrefixes(list.prefix(), list.delimiter());
         List<UploadInfo> found = new ArrayList<>();
         List<byte[]> commonPrefixes = new ArrayList<>();
         byte[] end = Keys.behind(Keys.object(list.bucket(), list.prefix()));
@@ -109,7 +109,7 @@ final class UploadQueries {
         return new Query.UploadPage(found, commonPrefixes, Optional.empty());
     }
 
-    private static byte[] from(Query.ListUploads list, KeyGroups groups) {
+    private static byte[] from(Query.ListUploads list, CommonPrefixes groups) {
         byte[] prefix = Keys.object(list.bucket(), list.prefix());
         byte[] mark = list.after().key();
         if (mark.length == 0) {

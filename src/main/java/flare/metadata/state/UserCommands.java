@@ -9,10 +9,10 @@ import flare.metadata.rows.Keys;
 import flare.metadata.wire.UserKeyRow;
 import flare.metadata.wire.UserPolicyRow;
 import flare.metadata.wire.UserRow;
+import flare.model.AccessCredentials;
 import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.KeyPair;
 import flare.model.PolicyName;
 import flare.model.UserInfo;
 import java.util.ArrayList;
@@ -34,10 +34,10 @@ final class UserCommands {
 
     static final int MAX_USERS = 10_000;
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final EntryBatch batch;
 
-    UserCommands(Applying entry) {
+    UserCommands(ApplyContext entry) {
         this.entry = entry;
         this.batch = entry.batch();
     }
@@ -45,15 +45,15 @@ final class UserCommands {
     Command.Done create(Command.CreateUser create) {
         String id = create.profile().id().value();
         byte[] name = Keys.name(create.profile().name().value());
-        Applying.require(
+        ApplyContext.require(
                 batch.get(Family.USER, Keys.name(id)) == null,
                 Fault.USER_ALREADY_EXISTS,
                 () -> "there is a user with canonical id " + id + " already");
-        Applying.require(
+        ApplyContext.require(
                 batch.get(Family.USER_NAME, name) == null,
                 Fault.USER_ALREADY_EXISTS,
                 () -> "there is a user " + create.profile().name() + " already");
-        Applying.require(
+        ApplyContext.require(
                 batch.counters().getUsers() < MAX_USERS,
                 Fault.LIMIT_EXCEEDED,
                 () -> "there are " + MAX_USERS + " users already: remove one first");
@@ -85,7 +85,7 @@ final class UserCommands {
     Command.Done addKey(Command.AddUserKey add) {
         UserRow.Builder user = get(add.user());
         requireFree(add.key());
-        Applying.require(
+        ApplyContext.require(
                 user.getKeysCount() < UserInfo.MAX_KEYS,
                 Fault.LIMIT_EXCEEDED,
                 () -> "user " + user.getProfile().getName() + " has " + UserInfo.MAX_KEYS
@@ -111,7 +111,7 @@ final class UserCommands {
         UserRow.Builder user = get(set.user());
         List<UserPolicyRow> policies = new ArrayList<>(user.getPoliciesList());
         boolean had = policies.removeIf(named(set.name()));
-        Applying.require(
+        ApplyContext.require(
                 had || set.document().isPresent(),
                 Fault.NO_SUCH_USER_POLICY,
                 () -> "user " + user.getProfile().getName() + " has no policy " + set.name());
@@ -120,7 +120,7 @@ final class UserCommands {
                         .setName(set.name().value())
                         .setDocument(ByteString.copyFrom(document.bytes()))
                         .build()));
-        Applying.require(
+        ApplyContext.require(
                 policies.size() <= UserInfo.MAX_POLICIES,
                 Fault.LIMIT_EXCEEDED,
                 () -> "user " + user.getProfile().getName() + " has " + UserInfo.MAX_POLICIES
@@ -128,7 +128,7 @@ final class UserCommands {
         int bytes = policies.stream()
                 .mapToInt(policy -> policy.getDocument().size())
                 .sum();
-        Applying.require(
+        ApplyContext.require(
                 bytes <= UserInfo.MAX_ALL_POLICY_BYTES,
                 Fault.LIMIT_EXCEEDED,
                 () -> "the policies of user " + user.getProfile().getName() + " would have " + bytes
@@ -141,14 +141,14 @@ final class UserCommands {
         return policy -> policy.getName().equals(name.value());
     }
 
-    private void requireFree(KeyPair key) {
-        Applying.require(
+    private void requireFree(AccessCredentials key) {
+        ApplyContext.require(
                 batch.get(Family.ACCESS_KEY, Keys.name(key.accessKey())) == null,
                 Fault.ACCESS_KEY_ALREADY_EXISTS,
                 () -> "there is an access key " + key.accessKey() + " already");
     }
 
-    private void add(UserRow.Builder user, KeyPair key) {
+    private void add(UserRow.Builder user, AccessCredentials key) {
         List<UserKeyRow> keys = new ArrayList<>(user.getKeysList());
         keys.add(UserKeyRow.newBuilder()
                 .setPair(UserCodec.encode(key))

@@ -18,18 +18,18 @@ import flare.model.VersionLock;
  */
 final class VersionCommands {
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final EntryBatch batch;
     private final References references;
     private final VersionRows rows;
-    private final Ages ages;
+    private final AgeIndex ages;
 
-    VersionCommands(Applying entry, References references) {
+    VersionCommands(ApplyContext entry, References references) {
         this.entry = entry;
         this.batch = entry.batch();
         this.references = references;
         this.rows = new VersionRows(batch);
-        this.ages = new Ages(entry, rows);
+        this.ages = new AgeIndex(entry, rows);
     }
 
     VersionRows rows() {
@@ -99,7 +99,7 @@ final class VersionCommands {
      */
     void remove(BucketRow.Builder bucket, ObjectKey key, ObjectRow row, boolean bypass) {
         VersionLock lock = ValueCodec.decode(row.getExtras()).lock();
-        Applying.require(!isLocked(row, bypass), Fault.ACCESS_DENIED, () -> locked(key, row, lock));
+        ApplyContext.require(!isLocked(row, bypass), Fault.ACCESS_DENIED, () -> locked(key, row, lock));
         BucketId id = new BucketId(bucket.getId());
         ObjectRow current = rows.current(id, key);
         boolean isCurrent = current != null && current.getVersion() == row.getVersion();

@@ -27,7 +27,7 @@ final class VersionListing {
     private final RowReader rows;
     private final Query.ListVersions list;
     private final BucketId bucket;
-    private final KeyGroups groups;
+    private final CommonPrefixes groups;
     private final VersionRows versions;
     private final List<ObjectInfo> found = new ArrayList<>();
     private final List<byte[]> commonPrefixes = new ArrayList<>();
@@ -36,7 +36,7 @@ final class VersionListing {
         this.rows = rows;
         this.list = list;
         this.bucket = list.bucket();
-        this.groups = new KeyGroups(list.prefix(), list.delimiter());
+        this.groups = new CommonPrefixes(list.prefix(), list.delimiter());
         this.versions = new VersionRows(rows);
     }
 

@@ -15,10 +15,10 @@ public final class WorkerCommands {
             .on(Command.SaveCursor.class, WorkerCommands::save)
             .on(Command.OrderWorker.class, WorkerCommands::order);
 
-    private final Applying entry;
+    private final ApplyContext entry;
     private final EntryBatch batch;
 
-    public WorkerCommands(Applying entry) {
+    public WorkerCommands(ApplyContext entry) {
         this.entry = entry;
         this.batch = entry.batch();
     }

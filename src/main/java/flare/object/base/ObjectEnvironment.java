@@ -5,11 +5,11 @@ import flare.config.SessionSettings;
 import flare.data.DataNodes;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Metadata;
-import flare.model.HeapRoom;
+import flare.model.HeapBudget;
 import flare.model.NodeId;
 import flare.object.EncryptionSource;
-import flare.placement.NodePace;
 import flare.placement.Placement;
+import flare.placement.SlowNodeTracker;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -32,10 +32,10 @@ public record ObjectEnvironment(
         Placement placement,
         DataNodes dataNodes,
         Predicate<NodeId> silent,
-        NodePace readPace,
-        NodePace writePace,
+        SlowNodeTracker readPace,
+        SlowNodeTracker writePace,
         ObjectSettings settings,
-        HeapRoom heap,
+        HeapBudget heap,
         SessionSettings session,
         Supplier<ClusterSettings> cluster,
         EncryptionSource encryption,

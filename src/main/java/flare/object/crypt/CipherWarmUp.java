@@ -36,7 +36,7 @@ public final class CipherWarmUp {
         SecretKeySpec key = new SecretKeySpec(new byte[32], "AES");
         byte[] plain = new byte[BYTES];
         try {
-            Cipher cipher = PieceCipher.cipher();
+            Cipher cipher = FrameCipher.cipher();
             for (int call = 0; call < CALLS; call++) {
                 GCMParameterSpec nonce = new GCMParameterSpec(
                         TAG_BITS, ByteBuffer.allocate(NONCE_BYTES).putInt(call).array());

@@ -84,8 +84,8 @@ public final class SecretKey256 {
      *
      * @param salt of that run and no other
      */
-    public PieceCipher pieces(Salt salt) {
-        return new PieceCipher(derived(
+    public FrameCipher pieces(Salt salt) {
+        return new FrameCipher(derived(
                 ENCRYPTING,
                 ByteBuffer.allocate(2 * Long.BYTES)
                         .putLong(salt.high())

@@ -69,7 +69,7 @@ public final class ChunkPages {
     /** @param doneBytes of the slice that earlier pages cover */
     public record Position(int slice, long doneBytes) {}
 
-    public record Page(List<ChunkPart> parts, Position next) {}
+    public record Page(List<ChunkRange> parts, Position next) {}
 
     public static Position start() {
         return new Position(0, 0);
@@ -117,7 +117,7 @@ public final class ChunkPages {
         Slice slice = slices.get(at.slice());
         long end = slice.offset() + slice.length();
         long offset = slice.offset() + at.doneBytes();
-        List<ChunkPart> parts = new ArrayList<>();
+        List<ChunkRange> parts = new ArrayList<>();
         for (ChunkRecord chunk : chunks) {
             long start = chunk.id().ordinal() * chunkBytes;
             if (start + chunk.length() <= offset && chunk.length() == chunkBytes) {
@@ -130,7 +130,7 @@ public final class ChunkPages {
             if (start > offset || until <= offset) {
                 throw damaged("chunk " + chunk.id() + " of " + chunk.length() + " bytes does not hold byte " + offset);
             }
-            parts.add(new ChunkPart(chunk, new ByteRange(offset - start, until - offset)));
+            parts.add(new ChunkRange(chunk, new ByteRange(offset - start, until - offset)));
             offset = until;
         }
         if (parts.isEmpty()) {
@@ -146,7 +146,7 @@ public final class ChunkPages {
     }
 
     /** One page and where the next begins, as {@code Source.unfoldAsync} wants it; empty at the end. */
-    CompletionStage<Optional<Pair<Position, List<ChunkPart>>>> unfold(Position at) {
+    CompletionStage<Optional<Pair<Position, List<ChunkRange>>>> unfold(Position at) {
         if (isEnd(at)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }

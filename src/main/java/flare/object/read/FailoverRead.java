@@ -46,17 +46,17 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
 
     private final Outlet<ByteString> out = Outlet.create("FailoverRead.out");
     private final SourceShape<ByteString> shape = SourceShape.of(out);
-    private final PartRead read;
+    private final ChunkRangeRead read;
     private final Duration stallLimit;
     private final LongSupplier nanos;
 
-    private FailoverRead(PartRead read, Duration stallLimit, LongSupplier nanos) {
+    private FailoverRead(ChunkRangeRead read, Duration stallLimit, LongSupplier nanos) {
         this.read = read;
         this.stallLimit = stallLimit;
         this.nanos = nanos;
     }
 
-    static Source<ByteString, NotUsed> of(PartRead read, ObjectEnvironment environment) {
+    static Source<ByteString, NotUsed> of(ChunkRangeRead read, ObjectEnvironment environment) {
         return Source.fromGraph(new FailoverRead(read, environment.settings().readStallTimeout(), environment.nanos()));
     }
 

@@ -13,18 +13,18 @@ import org.apache.pekko.actor.Cancellable;
  */
 final class HedgedOpening {
 
-    private final PartRead read;
+    private final ChunkRangeRead read;
     private final long offset;
     private final CompletableFuture<OpenCopy> result = new CompletableFuture<>();
     private int running;
     private Cancellable timer = Cancellable.alreadyCancelled();
 
-    private HedgedOpening(PartRead read, long offset) {
+    private HedgedOpening(ChunkRangeRead read, long offset) {
         this.read = read;
         this.offset = offset;
     }
 
-    static CompletionStage<OpenCopy> of(PartRead read, long offset) {
+    static CompletionStage<OpenCopy> of(ChunkRangeRead read, long offset) {
         HedgedOpening opening = new HedgedOpening(read, offset);
         opening.next();
         return opening.result;

@@ -3,7 +3,7 @@ package flare.object.read;
 import flare.model.NodeId;
 import flare.object.base.ObjectEnvironment;
 import flare.object.base.ObjectMetrics;
-import flare.placement.NodePace;
+import flare.placement.SlowNodeTracker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,7 +27,7 @@ final class Hedging {
 
     private final ObjectEnvironment environment;
     private final ObjectMetrics metrics;
-    private final NodePace pace;
+    private final SlowNodeTracker pace;
     private final long leastNanos;
     private final int income;
     private final ReadWaits waits = new ReadWaits();

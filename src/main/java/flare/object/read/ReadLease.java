@@ -1,7 +1,7 @@
 package flare.object.read;
 
 import flare.metadata.Session.Pin;
-import flare.object.base.DownloadRoom;
+import flare.object.base.DownloadBudget;
 import flare.object.base.ObjectMetrics;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +18,7 @@ final class ReadLease {
     private final Pin pin;
     private final ObjectMetrics metrics;
     private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
-    private final Set<PartRead> ahead = ConcurrentHashMap.newKeySet();
+    private final Set<ChunkRangeRead> ahead = ConcurrentHashMap.newKeySet();
 
     private volatile Cancellable expiry = Cancellable.alreadyCancelled();
     private volatile Runnable givesRoomBack = () -> {};
@@ -39,8 +39,8 @@ final class ReadLease {
         return pin.session();
     }
 
-    /** It is to carry so many bytes of chunks. Throws as {@link DownloadRoom#take}. */
-    void takeRoom(DownloadRoom room, long bytes, long more) {
+    /** It is to carry so many bytes of chunks. Throws as {@link DownloadBudget#take}. */
+    void takeRoom(DownloadBudget room, long bytes, long more) {
         long share = room.take(bytes, more);
         givesRoomBack = () -> room.giveBack(share);
     }
@@ -58,7 +58,7 @@ final class ReadLease {
     }
 
     /** Opens a part before it is read. */
-    PartRead openAhead(PartRead part) {
+    ChunkRangeRead openAhead(ChunkRangeRead part) {
         if (ahead.add(part)) {
             part.open();
         }
@@ -69,7 +69,7 @@ final class ReadLease {
     }
 
     /** The part is about to be read by a stream, which discards it itself. */
-    PartRead take(PartRead part) {
+    ChunkRangeRead take(ChunkRangeRead part) {
         ahead.remove(part);
         return part;
     }
@@ -90,7 +90,7 @@ final class ReadLease {
         pin.close();
         metrics.reads.decrementAndGet();
         givesRoomBack.run();
-        for (PartRead part : List.copyOf(ahead)) {
+        for (ChunkRangeRead part : List.copyOf(ahead)) {
             if (ahead.remove(part)) {
                 part.discard();
             }

@@ -5,22 +5,22 @@ import flare.metadata.Query.Content;
 import flare.metadata.Query.OpenedObject;
 import flare.model.ByteRange;
 import flare.model.ChunkRecord;
+import flare.model.CiphertextSize;
 import flare.model.ObjectInfo;
-import flare.model.SealedSize;
 import flare.model.WrappedKey;
 import flare.object.CustomerKey;
 import flare.object.ObjectService.CopySource;
 import flare.object.ObjectService.ObjectRead;
 import flare.object.ObjectService.VersionRef;
 import flare.object.base.Buckets;
-import flare.object.base.DownloadRoom;
+import flare.object.base.DownloadBudget;
 import flare.object.base.Failures;
 import flare.object.base.KeyRing;
 import flare.object.base.ObjectEnvironment;
 import flare.object.base.ObjectMetrics;
-import flare.object.base.TransferRoom;
-import flare.object.crypt.Sealed;
-import flare.object.crypt.SealedRun;
+import flare.object.base.TransferBudget;
+import flare.object.crypt.CipherFlows;
+import flare.object.crypt.EncryptedRange;
 import flare.object.crypt.SecretKey256;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -54,14 +54,14 @@ public final class ReadPath {
     private static final int ASIDE_FROM_BYTES = 1024 * 1024;
     private static final int PIECES_BETWEEN = 4;
     /** Before and behind the decrypting, which holds two itself. */
-    private static final long BYTES_BETWEEN = (2 * PIECES_BETWEEN + 2) * (long) SealedSize.PIECE_BYTES;
+    private static final long BYTES_BETWEEN = (2 * PIECES_BETWEEN + 2) * (long) CiphertextSize.PIECE_BYTES;
 
     private final ObjectEnvironment environment;
     private final ObjectMetrics metrics;
     private final Buckets buckets;
     private final CopyReader reader;
     private final DamageReport damage;
-    private final DownloadRoom room;
+    private final DownloadBudget room;
     private final KeyRing keys;
 
     public ReadPath(
@@ -70,13 +70,13 @@ public final class ReadPath {
             Buckets buckets,
             DamageReport damage,
             KeyRing keys,
-            TransferRoom transfers) {
+            TransferBudget transfers) {
         this.keys = keys;
         this.environment = environment;
         this.metrics = metrics;
         this.buckets = buckets;
         this.damage = damage;
-        this.room = new DownloadRoom(environment.settings().roomForDownloads(), transfers);
+        this.room = new DownloadBudget(environment.settings().roomForDownloads(), transfers);
         metrics.watch(room);
         this.reader = new CopyReader(environment, new Hedging(environment, metrics));
     }
@@ -164,7 +164,7 @@ public final class ReadPath {
     /** What comes first is open and known to be good before the caller hears of it. */
     private CompletionStage<Begun> begun(
             Segment segment, Content.Extents content, ReadLease lease, Optional<CustomerKey> customerKey) {
-        if (segment instanceof Segment.Here here) {
+        if (segment instanceof Segment.Inline here) {
             return CompletableFuture.completedFuture(Begun.atHand(here.bytes()));
         } else if (segment instanceof Segment.SealedHere here) {
             return opened(here, customerKey).thenApply(Begun::atHand);
@@ -173,7 +173,7 @@ public final class ReadPath {
             return runs(sealed.runs(), customerKey)
                     .thenCompose(runs -> begun(sealed.slices(), content.firstChunks(), lease)
                             .thenApply(pieces -> pieces.atHand()
-                                    .map(all -> Begun.atHand(Sealed.open(runs, all)))
+                                    .map(all -> Begun.atHand(CipherFlows.open(runs, all)))
                                     .orElseGet(() -> new Begun(
                                             pieces.bytes().via(decrypting(sealed, runs)), Optional.empty()))));
         }
@@ -183,8 +183,8 @@ public final class ReadPath {
 
     /** Beside the reading and the sending, each of which takes about as long, but for what is short. */
     private static Flow<ByteString, ByteString, NotUsed> decrypting(
-            Segment.SealedChunks sealed, Iterable<SealedRun> runs) {
-        Flow<ByteString, ByteString, NotUsed> decrypting = Sealed.opening(runs);
+            Segment.SealedChunks sealed, Iterable<EncryptedRange> runs) {
+        Flow<ByteString, ByteString, NotUsed> decrypting = CipherFlows.opening(runs);
         long bytes = sealed.runs().stream().mapToLong(Query.Sealed::length).sum();
         return bytes < ASIDE_FROM_BYTES
                 ? decrypting
@@ -194,18 +194,18 @@ public final class ReadPath {
     }
 
     private CompletionStage<ByteString> opened(Segment.SealedHere here, Optional<CustomerKey> customerKey) {
-        return runs(List.of(here.run()), customerKey).thenApply(runs -> Sealed.open(runs, here.pieces()));
+        return runs(List.of(here.run()), customerKey).thenApply(runs -> CipherFlows.open(runs, here.pieces()));
     }
 
     /** What opens them, each made when it is its turn: there may be tens of thousands. */
-    private CompletionStage<Iterable<SealedRun>> runs(List<Query.Sealed> runs, Optional<CustomerKey> customerKey) {
+    private CompletionStage<Iterable<EncryptedRange>> runs(List<Query.Sealed> runs, Optional<CustomerKey> customerKey) {
         Set<WrappedKey> wrapped = new HashSet<>();
         runs.forEach(run -> wrapped.add(run.key()));
         return keys.opening(wrapped, customerKey).thenApply(opening -> {
             Map<WrappedKey, SecretKey256> opened = new HashMap<>();
             wrapped.forEach(key -> opened.put(key, opening.open(key)));
             return () -> runs.stream()
-                    .map(run -> new SealedRun(
+                    .map(run -> new EncryptedRange(
                             Objects.requireNonNull(opened.get(run.key())).pieces(run.salt()),
                             run.size(),
                             new ByteRange(run.offset(), run.length())))
@@ -216,7 +216,7 @@ public final class ReadPath {
     private CompletionStage<Begun> begun(List<Query.Slice> slices, List<ChunkRecord> known, ReadLease lease) {
         ChunkPages pages = ChunkPages.of(environment.metadata(), slices, known);
         return pages.page(ChunkPages.start()).thenCompose(page -> {
-            PartRead first = lease.openAhead(partRead(page.parts().get(0)));
+            ChunkRangeRead first = lease.openAhead(partRead(page.parts().get(0)));
             return first.open().thenApply(open -> {
                 boolean onePart = page.parts().size() == 1 && pages.isEnd(page.next());
                 if (onePart && open.atHand().isPresent()) {
@@ -230,7 +230,7 @@ public final class ReadPath {
     }
 
     private Source<ByteString, NotUsed> later(Segment segment, ReadLease lease, Optional<CustomerKey> customerKey) {
-        if (segment instanceof Segment.Here here) {
+        if (segment instanceof Segment.Inline here) {
             return Source.single(here.bytes());
         } else if (segment instanceof Segment.SealedHere here) {
             return Source.completionStage(opened(here, customerKey));
@@ -264,14 +264,14 @@ public final class ReadPath {
     }
 
     private Source<ByteString, NotUsed> manyParts(
-            ChunkPages pages, ChunkPages.Page page, PartRead first, ReadLease lease) {
-        List<ChunkPart> restOfPage = page.parts().subList(1, page.parts().size());
-        Source<ChunkPart, NotUsed> laterPages =
+            ChunkPages pages, ChunkPages.Page page, ChunkRangeRead first, ReadLease lease) {
+        List<ChunkRange> restOfPage = page.parts().subList(1, page.parts().size());
+        Source<ChunkRange, NotUsed> laterPages =
                 Source.unfoldAsync(page.next(), pages::unfold).mapConcat(parts -> parts);
-        Source<PartRead, NotUsed> rest =
+        Source<ChunkRangeRead, NotUsed> rest =
                 Source.from(restOfPage).concatLazy(laterPages).map(this::partRead);
         int readAhead = environment.settings().readAhead();
-        Source<PartRead, NotUsed> parts = readAhead == 0
+        Source<ChunkRangeRead, NotUsed> parts = readAhead == 0
                 ? Source.single(first).concatLazy(rest)
                 : Source.single(first)
                         .concatLazy(rest.map(lease::openAhead))
@@ -279,11 +279,11 @@ public final class ReadPath {
         return parts.flatMapConcat(part -> source(part, lease));
     }
 
-    private PartRead partRead(ChunkPart part) {
-        return new PartRead(reader, damage, metrics, part);
+    private ChunkRangeRead partRead(ChunkRange part) {
+        return new ChunkRangeRead(reader, damage, metrics, part);
     }
 
-    private Source<ByteString, NotUsed> source(PartRead part, ReadLease lease) {
+    private Source<ByteString, NotUsed> source(ChunkRangeRead part, ReadLease lease) {
         return FailoverRead.of(part, environment).mapMaterializedValue(started -> {
             lease.take(part);
             return started;

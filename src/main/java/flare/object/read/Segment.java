@@ -3,7 +3,7 @@ package flare.object.read;
 import flare.metadata.Query;
 import flare.metadata.Query.Slice;
 import flare.model.ByteRange;
-import flare.model.SealedSize;
+import flare.model.CiphertextSize;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
@@ -13,7 +13,7 @@ public sealed interface Segment {
 
     record Chunks(List<Slice> slices) implements Segment {}
 
-    record Here(ByteString bytes) implements Segment {}
+    record Inline(ByteString bytes) implements Segment {}
 
     /** Encrypted bytes of blobs. */
     record SealedChunks(List<Query.Sealed> runs) implements Segment {
@@ -40,7 +40,7 @@ public sealed interface Segment {
     }
 
     private static ByteRange pieces(Query.Sealed run) {
-        return SealedSize.piecesOf(new ByteRange(run.offset(), run.length()), run.size());
+        return CiphertextSize.piecesOf(new ByteRange(run.offset(), run.length()), run.size());
     }
 
     /** What a range covers of extents laid end to end. */
@@ -59,7 +59,7 @@ public sealed interface Segment {
                 } else if (extent instanceof Query.Run run) {
                     close(slices, sealed, segments);
                     segments.add(
-                            new Here(ByteString.fromArrayUnsafe(run.bytes()).slice((int) from, (int) until)));
+                            new Inline(ByteString.fromArrayUnsafe(run.bytes()).slice((int) from, (int) until)));
                 } else if (extent instanceof Query.Sealed run) {
                     Query.Sealed wanted = cut(run, from, until);
                     close(slices, wanted.stored() instanceof Slice ? List.of() : sealed, segments);

@@ -4,9 +4,9 @@ import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.model.AccessCredentials;
 import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
-import flare.model.KeyPair;
 import flare.model.PolicyName;
 import flare.model.UserInfo;
 import flare.model.UserName;
@@ -67,7 +67,7 @@ public final class MetadataUserService implements UserService {
     }
 
     @Override
-    public CompletionStage<Void> create(UserProfile profile, Optional<KeyPair> key) {
+    public CompletionStage<Void> create(UserProfile profile, Optional<AccessCredentials> key) {
         return done(new Command.CreateUser(profile, key));
     }
 
@@ -82,7 +82,7 @@ public final class MetadataUserService implements UserService {
     }
 
     @Override
-    public CompletionStage<Void> addKey(CanonicalId user, KeyPair key) {
+    public CompletionStage<Void> addKey(CanonicalId user, AccessCredentials key) {
         return done(new Command.AddUserKey(user, key));
     }
 

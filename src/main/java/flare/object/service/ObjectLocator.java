@@ -15,6 +15,7 @@ import flare.model.BucketRef;
 import flare.model.ByteRange;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
+import flare.model.CiphertextSize;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
@@ -22,12 +23,11 @@ import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
-import flare.model.SealedSize;
 import flare.model.VersionId;
 import flare.object.base.Buckets;
 import flare.object.base.Failures;
 import flare.object.read.ChunkPages;
-import flare.object.read.ChunkPart;
+import flare.object.read.ChunkRange;
 import flare.object.read.DamageReport;
 import flare.object.read.Segment;
 import java.time.Duration;
@@ -210,7 +210,7 @@ public final class ObjectLocator {
         }
         long bytes = segment instanceof Segment.SealedHere here
                 ? here.run().length()
-                : ((Segment.Here) segment).bytes().size();
+                : ((Segment.Inline) segment).bytes().size();
         found.add(here(cut.end(found), bytes));
         return pieces(cut, rest, found);
     }
@@ -232,16 +232,16 @@ public final class ObjectLocator {
         if (pages.isEnd(at) || found.size() >= cut.asked().limit()) {
             return done(found);
         }
-        long begin = SealedSize.piecesOf(new ByteRange(run.offset(), run.length()), run.size())
+        long begin = CiphertextSize.piecesOf(new ByteRange(run.offset(), run.length()), run.size())
                 .offset();
         return pages.page(at).thenCompose(page -> {
             long offset = begin + at.doneBytes();
-            for (ChunkPart part : page.parts()) {
-                long from = Math.max(run.offset(), SealedSize.plainBefore(offset));
+            for (ChunkRange part : page.parts()) {
+                long from = Math.max(run.offset(), CiphertextSize.plainBefore(offset));
                 offset += part.wanted().length();
                 long until = Math.min(
                         run.offset() + run.length(),
-                        offset % SealedSize.PIECE_BYTES == 0 ? SealedSize.plainBefore(offset) : run.size());
+                        offset % CiphertextSize.PIECE_BYTES == 0 ? CiphertextSize.plainBefore(offset) : run.size());
                 found.add(new Piece(cut.end(found), until - from, Optional.of(part.chunk()), List.of()));
             }
             return sealed(cut, run, pages, page.next(), found);
@@ -257,7 +257,7 @@ public final class ObjectLocator {
             return done(found);
         }
         return pages.page(at).thenCompose(page -> {
-            for (ChunkPart part : page.parts()) {
+            for (ChunkRange part : page.parts()) {
                 found.add(new Piece(cut.end(found), part.wanted().length(), Optional.of(part.chunk()), List.of()));
             }
             return chunks(cut, pages, page.next(), found);

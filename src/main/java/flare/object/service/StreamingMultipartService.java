@@ -29,13 +29,13 @@ final class StreamingMultipartService implements MultipartService {
     private static final int JUDGEMENTS = 8;
 
     private final ObjectEnvironment environment;
-    private final Copying copying;
+    private final ServerSideCopy copying;
     private final WritePath writes;
     private final KeyRing keys;
     private final long minPartBytes;
 
     StreamingMultipartService(
-            ObjectEnvironment environment, Copying copying, WritePath writes, KeyRing keys, long minPartBytes) {
+            ObjectEnvironment environment, ServerSideCopy copying, WritePath writes, KeyRing keys, long minPartBytes) {
         this.keys = keys;
         this.environment = environment;
         this.copying = copying;
@@ -85,7 +85,7 @@ final class StreamingMultipartService implements MultipartService {
     @Override
     public CompletionStage<ObjectInfo> complete(CompleteRequest request) {
         return complete(request, JUDGEMENTS).thenApply(made -> {
-            if (!made.etag().equals(Completion.etag(request.parts()))) {
+            if (!made.etag().equals(MultipartCompletion.etag(request.parts()))) {
                 throw new FlareException(
                         Fault.NO_SUCH_UPLOAD,
                         "upload " + request.upload().id() + " is finished, with other parts: the object's ETag is "
@@ -103,7 +103,7 @@ final class StreamingMultipartService implements MultipartService {
                     return page;
                 })
                 .thenCompose(page -> submit(
-                                new Completion(request, page.upload(), page.parts(), minPartBytes).command())
+                                new MultipartCompletion(request, page.upload(), page.parts(), minPartBytes).command())
                         .exceptionallyCompose(
                                 // What took the place of a part may be what is named just as well.
                                 refusal -> Failures.is(Fault.INVALID_PART, refusal) && judgements > 1

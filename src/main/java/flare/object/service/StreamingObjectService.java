@@ -19,7 +19,7 @@ import flare.object.base.Failures;
 import flare.object.base.KeyRing;
 import flare.object.base.ObjectEnvironment;
 import flare.object.base.ObjectMetrics;
-import flare.object.base.TransferRoom;
+import flare.object.base.TransferBudget;
 import flare.object.read.CopyDropper;
 import flare.object.read.DamageReport;
 import flare.object.read.ReadPath;
@@ -53,7 +53,7 @@ public final class StreamingObjectService implements ObjectService {
         this.metrics = new ObjectMetrics(environment.meters());
         this.buckets = new Buckets(environment.metadata());
         this.keys = new KeyRing(environment.metadata(), environment.encryption(), Clock.systemUTC());
-        TransferRoom room = new TransferRoom(environment.heap());
+        TransferBudget room = new TransferBudget(environment.heap());
         this.writes = new WritePath(environment, metrics, buckets, keys, room);
         this.damage = new CopyDropper(environment, metrics);
         this.reads = new ReadPath(environment, metrics, buckets, damage, keys, room);
@@ -172,8 +172,8 @@ public final class StreamingObjectService implements ObjectService {
         return new StreamingMultipartService(environment, copying(), writes, keys, minPartBytes);
     }
 
-    private Copying copying() {
-        return new Copying(environment, buckets, reads, writes, keys);
+    private ServerSideCopy copying() {
+        return new ServerSideCopy(environment, buckets, reads, writes, keys);
     }
 
     /** For an operator, and for other processes that lack one. */

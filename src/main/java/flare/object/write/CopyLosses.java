@@ -41,7 +41,7 @@ final class CopyLosses {
     }
 
     /** That the quorum can't be had: for want of space if full nodes would have made it up, for now if busy ones would. */
-    FlareException tooMany(CopyOrder order, int copiesLeft) {
+    FlareException tooMany(ChunkWritePlan order, int copiesLeft) {
         return new FlareException(
                 fault(order.quorum() - copiesLeft),
                 "chunk " + order.chunk() + " needs " + order.quorum() + " durable copies, which can't be had: "

@@ -13,10 +13,10 @@ import flare.model.BlobId;
 import flare.model.Checksum;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
+import flare.model.CiphertextSize;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
-import flare.model.SealedSize;
 import flare.object.BodyChecks;
 import flare.object.Quorum;
 import flare.object.base.Failures;
@@ -56,11 +56,11 @@ final class Upload {
     private final ClusterSettings cluster;
     private final ObjectSettings settings;
     private final int quorum;
-    private final UploadTrace trace = new UploadTrace();
+    private final AttemptedCopies trace = new AttemptedCopies();
     private final OutstandingBytes outstanding;
     private final AvoidedNodes avoided;
     /** Null: bytes are stored as they are. */
-    private final @Nullable Sealing sealing;
+    private final @Nullable UploadEncryption sealing;
 
     private volatile @Nullable BlobId blob;
     private volatile ByteString inline = ByteString.emptyByteString();
@@ -69,7 +69,7 @@ final class Upload {
 
     Upload(ObjectEnvironment environment, ObjectMetrics metrics, OutstandingBytes outstanding, UploadBody request) {
         this.outstanding = outstanding;
-        this.sealing = request.key().map(Sealing::begin).orElse(null);
+        this.sealing = request.key().map(UploadEncryption::begin).orElse(null);
         this.avoided = new AvoidedNodes(environment.settings().copyLagTime(), environment.nanos());
         this.environment = environment;
         this.metrics = metrics;
@@ -122,7 +122,7 @@ final class Upload {
     }
 
     private int plainChunkBytes() {
-        return sealing == null ? cluster.chunkBytes() : Sealing.plainBytes(cluster.chunkBytes());
+        return sealing == null ? cluster.chunkBytes() : UploadEncryption.plainBytes(cluster.chunkBytes());
     }
 
     /** The same with a small body that is here already. */
@@ -143,7 +143,7 @@ final class Upload {
         return storeChunk(
                         0,
                         bytes.size(),
-                        order -> WholeCopies.store(environment, metrics, order, trace, outstanding, bytes))
+                        order -> BufferedFanOut.store(environment, metrics, order, trace, outstanding, bytes))
                 .thenApply(chunk -> new Stored(List.of(chunk), summary));
     }
 
@@ -170,11 +170,11 @@ final class Upload {
     }
 
     private CompletionStage<ChunkRecord> storeChunk(
-            int ordinal, long length, Function<CopyOrder, CompletionStage<StoredCopies>> store) {
+            int ordinal, long length, Function<ChunkWritePlan, CompletionStage<StoredCopies>> store) {
         ChunkId id = new ChunkId(leasedBlob(), ordinal);
         long startNanos = environment.nanos().getAsLong();
-        CompletionStage<StoredCopies> stored =
-                nodesFor(id).thenCompose(nodes -> store.apply(new CopyOrder(id, nodes, avoided.now(), quorum, length)));
+        CompletionStage<StoredCopies> stored = nodesFor(id)
+                .thenCompose(nodes -> store.apply(new ChunkWritePlan(id, nodes, avoided.now(), quorum, length)));
         trace.expect(stored);
         return stored.thenApply(copies -> {
             avoided.add(copies.failed());
@@ -183,8 +183,8 @@ final class Upload {
         });
     }
 
-    private CompletionStage<StoredCopies> fanOut(Chunk chunk, CopyOrder order) {
-        CopyFan fan = new CopyFan(environment, metrics, order, trace, outstanding);
+    private CompletionStage<StoredCopies> fanOut(Chunk chunk, ChunkWritePlan order) {
+        ChunkFanOut fan = new ChunkFanOut(environment, metrics, order, trace, outstanding);
         return (sealing == null ? chunk.bytes() : sealing.chunk(chunk.ordinal(), cluster.chunkBytes(), chunk.bytes()))
                 .runWith(fan, environment.materializer());
     }
@@ -215,7 +215,7 @@ final class Upload {
     }
 
     private long storedBytes(long plain) {
-        return sealing == null ? plain : SealedSize.of(plain);
+        return sealing == null ? plain : CiphertextSize.of(plain);
     }
 
     private CompletionStage<List<NodeId>> nodesFor(ChunkId id) {
@@ -230,7 +230,7 @@ final class Upload {
                     : environment.placement().place(id, cluster.wantedCopies(), ExcludedNodes.NONE);
             return any.thenCompose(found -> found.size() >= quorum
                     ? CompletableFuture.completedFuture(found)
-                    : WantOfNodes.explain(environment, quorum, found.size()));
+                    : PlacementFailure.explain(environment, quorum, found.size()));
         });
     }
 
@@ -358,7 +358,7 @@ final class Upload {
     }
 
     private void settle(BlobId leased) {
-        UploadTrace.report(() -> environment.metadata().session().settled(leased));
+        AttemptedCopies.report(() -> environment.metadata().session().settled(leased));
     }
 
     private String etag(Stored stored, byte[] content) {

@@ -21,7 +21,7 @@ import flare.object.base.Failures;
 import flare.object.base.KeyRing;
 import flare.object.base.ObjectEnvironment;
 import flare.object.base.ObjectMetrics;
-import flare.object.base.TransferRoom;
+import flare.object.base.TransferBudget;
 import flare.object.crypt.SecretKey256;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,10 +45,10 @@ public final class WritePath {
     private final Buckets buckets;
     private final OutstandingBytes outstanding;
     private final KeyRing keys;
-    private final TransferRoom room;
+    private final TransferBudget room;
 
     public WritePath(
-            ObjectEnvironment environment, ObjectMetrics metrics, Buckets buckets, KeyRing keys, TransferRoom room) {
+            ObjectEnvironment environment, ObjectMetrics metrics, Buckets buckets, KeyRing keys, TransferBudget room) {
         this.room = room;
         this.keys = keys;
         this.environment = environment;
@@ -79,7 +79,8 @@ public final class WritePath {
         return body.size()
                         <= Math.min(
                                 Upload.SMALL_BYTES,
-                                Sealing.plainBytes(environment.cluster().get().chunkBytes()))
+                                UploadEncryption.plainBytes(
+                                        environment.cluster().get().chunkBytes()))
                 && body.size() <= environment.settings().maxObjectSize().bytes()
                 && request.length().orElse((long) body.size()) == body.size();
     }
@@ -196,7 +197,7 @@ public final class WritePath {
      */
     private <T> CompletionStage<T> bounded(
             UploadBody body, Runnable discard, Function<Runnable, CompletionStage<T>> act) {
-        long share = TransferRoom.shareOfUpload(body.length());
+        long share = TransferBudget.shareOfUpload(body.length());
         Optional<FlareException> refusal = refusal(body).or(() -> enter(share));
         if (refusal.isPresent()) {
             discard.run();
@@ -267,7 +268,7 @@ public final class WritePath {
                 ? admitted
                 : admitted.thenCompose(id -> environment
                                 .metadata()
-                                .read(new Query.RoomFor(
+                                .read(new Query.CheckQuota(
                                         id, request.key(), request.length().get())))
                         .thenApply(enough -> bucket);
     }
@@ -280,8 +281,8 @@ public final class WritePath {
             if (failure != null && !Failures.is(Fault.NO_SUCH_KEY, failure)) {
                 throw Failures.named(failure);
             }
-            if (!Conditions.hold(condition, Optional.ofNullable(info))) {
-                throw Conditions.refusal(condition, Optional.ofNullable(info), key);
+            if (!WriteConditions.hold(condition, Optional.ofNullable(info))) {
+                throw WriteConditions.refusal(condition, Optional.ofNullable(info), key);
             }
             return bucket;
         });

@@ -4,8 +4,8 @@ import flare.config.RepairSettings;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
 import flare.model.NodeId;
-import flare.repair.copies.CopyJudge;
-import flare.repair.work.Ask;
+import flare.repair.copies.BadCopyHandler;
+import flare.repair.work.BlockingMetadata;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -22,12 +22,12 @@ public final class DiskRepair {
     /** Chunks whose copies are read at once. */
     static final int AT_ONCE = 8;
 
-    private final Ask ask;
-    private final CopyJudge judge;
+    private final BlockingMetadata ask;
+    private final BadCopyHandler judge;
     private final long bytesPerSecond;
     private final Consumer<Duration> pause;
 
-    public DiskRepair(Ask ask, CopyJudge judge, RepairSettings settings, Consumer<Duration> pause) {
+    public DiskRepair(BlockingMetadata ask, BadCopyHandler judge, RepairSettings settings, Consumer<Duration> pause) {
         this.ask = ask;
         this.judge = judge;
         this.bytesPerSecond = settings.rate().bytes();
@@ -48,7 +48,7 @@ public final class DiskRepair {
     Outcome repair(Map<ChunkRecord, List<NodeId>> missing) {
         long bytes = 0;
         Set<ChunkId> damaged = new HashSet<>();
-        for (CopyJudge.Judged judged : judge.judge(List.copyOf(missing.keySet()), ask.lostNodes())) {
+        for (BadCopyHandler.Judged judged : judge.judge(List.copyOf(missing.keySet()), ask.lostNodes())) {
             bytes += judged.found().bytes();
             if (judged.found().damaged() > 0) {
                 damaged.add(judged.chunk());

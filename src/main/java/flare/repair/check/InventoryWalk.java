@@ -7,7 +7,7 @@ import flare.model.ChunkId;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeState;
-import flare.repair.work.Ask;
+import flare.repair.work.BlockingMetadata;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** One node's inventory, read on as far as it is asked for, a page at a time. It ends where the node no longer answers. */
 final class InventoryWalk {
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final Query.NodeUsage usage;
     private final @Nullable DataNode node;
     private final int batch;
@@ -28,7 +28,7 @@ final class InventoryWalk {
     private Optional<String> failure = Optional.empty();
 
     /** @param node empty for one that can't be asked */
-    InventoryWalk(Ask ask, Query.NodeUsage usage, Optional<DataNode> node, int batch) {
+    InventoryWalk(BlockingMetadata ask, Query.NodeUsage usage, Optional<DataNode> node, int batch) {
         this.ask = ask;
         this.usage = usage;
         this.node = node.orElse(null);

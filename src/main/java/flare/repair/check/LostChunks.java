@@ -3,7 +3,7 @@ package flare.repair.check;
 import flare.metadata.Referent;
 import flare.model.ChunkId;
 import flare.model.FlareException;
-import flare.repair.work.Ask;
+import flare.repair.work.BlockingMetadata;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class LostChunks {
     }
 
     /** Blocks. That it fails takes nothing from what was found before, perhaps in hours. */
-    void findReferents(Ask ask, ReferentSearch search) {
+    void findReferents(BlockingMetadata ask, ReferentSearch search) {
         if (chunks.isEmpty()) {
             return;
         }

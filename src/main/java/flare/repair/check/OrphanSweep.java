@@ -12,9 +12,9 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
-import flare.repair.work.Ask;
+import flare.repair.work.BlockingMetadata;
 import flare.repair.work.RepairOrders;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.Worker;
 import flare.telemetry.CrashPoint;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A chunk of a session never issued, or too many orphans in a pass, stops the sweep until an operator's word: that is
  * what a foreign disk or lost metadata looks like.
  */
-public final class OrphanSweep implements RepairWorker {
+public final class OrphanSweep implements Worker {
 
     /** What one pass over all nodes found. */
     record Findings(long checked, long orphans, long inFlight, List<String> skippedNodes) {
@@ -74,7 +74,7 @@ public final class OrphanSweep implements RepairWorker {
         }
     }
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final DataNodes dataNodes;
     private final UnlocatedCopies unlocated;
     private final RepairSettings settings;
@@ -104,7 +104,7 @@ public final class OrphanSweep implements RepairWorker {
     private long adopted;
 
     public OrphanSweep(
-            Ask ask,
+            BlockingMetadata ask,
             DataNodes dataNodes,
             UnlocatedCopies unlocated,
             RepairSettings settings,

@@ -7,8 +7,8 @@ import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.FlareException;
 import flare.model.NodeState;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker.Step;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker.Step;
 import flare.repair.work.WorkerActor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,14 +34,15 @@ public final class ReclaimNow {
         }
     }
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final DataNodes dataNodes;
     private final ReclaimWorker reclaim;
     private final OrphanSweep sweep;
     private final Timing timing;
     private long orphans;
 
-    public ReclaimNow(Ask ask, DataNodes dataNodes, ReclaimWorker reclaim, OrphanSweep sweep, Timing timing) {
+    public ReclaimNow(
+            BlockingMetadata ask, DataNodes dataNodes, ReclaimWorker reclaim, OrphanSweep sweep, Timing timing) {
         this.ask = ask;
         this.dataNodes = dataNodes;
         this.reclaim = reclaim;

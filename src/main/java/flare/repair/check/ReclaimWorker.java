@@ -11,8 +11,8 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import flare.telemetry.CrashPoint;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ import java.util.function.LongSupplier;
  * live session's read mark is past their index (I13), and their rows are cleared once the node has confirmed (I12). A node
  * that is down, or whose disk failed, keeps its rows; so do copies a reader may still need.
  */
-public class ReclaimWorker implements RepairWorker {
+public class ReclaimWorker implements Worker {
 
     private static final Duration HUNG_FOR = Duration.ofMinutes(1);
     /** Of one that took time to say nothing, as a machine without power does. */
@@ -50,7 +50,7 @@ public class ReclaimWorker implements RepairWorker {
     /** Others wait for the step's end. */
     private static final Duration STEP = Duration.ofSeconds(1);
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final DataNodes dataNodes;
     private final RepairSettings settings;
     private final LongSupplier nanoTime;
@@ -75,7 +75,8 @@ public class ReclaimWorker implements RepairWorker {
     private long done;
     private String note = "";
 
-    public ReclaimWorker(Ask ask, DataNodes dataNodes, RepairSettings settings, LongSupplier nanoTime, long term) {
+    public ReclaimWorker(
+            BlockingMetadata ask, DataNodes dataNodes, RepairSettings settings, LongSupplier nanoTime, long term) {
         this.ask = ask;
         this.dataNodes = dataNodes;
         this.settings = settings;

@@ -10,10 +10,10 @@ import flare.metadata.CommitLimit;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.model.NodeId;
-import flare.repair.copies.CopyJudge;
+import flare.repair.copies.BadCopyHandler;
 import flare.repair.copies.CopyVerifier;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
 import java.time.Duration;
@@ -47,11 +47,11 @@ public final class Scrub {
         this.callTimeout = repair.callTimeout();
     }
 
-    public RepairWorker worker(Ask ask, long term) {
+    public Worker worker(BlockingMetadata ask, long term) {
         CopyVerifier verifier = new CopyVerifier(dataNodes, node -> !isDown(node), settings.perNode(), callTimeout);
         return new ScrubWorker(
                 ask,
-                new CopyJudge(ask, verifier),
+                new BadCopyHandler(ask, verifier),
                 pace,
                 figures,
                 new ScrubWorker.Clocks(System::nanoTime, clock::millis),

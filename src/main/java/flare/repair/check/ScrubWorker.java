@@ -7,10 +7,10 @@ import flare.model.ChunkRecord;
 import flare.model.Durations;
 import flare.model.NodeId;
 import flare.model.NodeState;
-import flare.repair.copies.CopyJudge;
+import flare.repair.copies.BadCopyHandler;
 import flare.repair.copies.ScrubPass;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * tells of chunks without a good one. How far it is is kept in the metadata, so that a pass goes on where another
  * coordinator left it; what was checked since the last save is checked again.
  */
-final class ScrubWorker implements RepairWorker {
+final class ScrubWorker implements Worker {
 
     static final String NAME = "scrub";
 
@@ -41,8 +41,8 @@ final class ScrubWorker implements RepairWorker {
     /** @param millis the wall clock: a pass outlives this process, and its monotonic clock */
     record Clocks(LongSupplier nanoTime, LongSupplier millis) {}
 
-    private final Ask ask;
-    private final CopyJudge judge;
+    private final BlockingMetadata ask;
+    private final BadCopyHandler judge;
     private final ScrubPace pace;
     private final ScrubMetrics metrics;
     private final Clocks clocks;
@@ -59,7 +59,13 @@ final class ScrubWorker implements RepairWorker {
     private Optional<String> alarm = Optional.empty();
     private final List<ChunkId> damaged = new ArrayList<>();
 
-    ScrubWorker(Ask ask, CopyJudge judge, ScrubPace pace, ScrubMetrics metrics, Clocks clocks, long term) {
+    ScrubWorker(
+            BlockingMetadata ask,
+            BadCopyHandler judge,
+            ScrubPace pace,
+            ScrubMetrics metrics,
+            Clocks clocks,
+            long term) {
         this.ask = ask;
         this.judge = judge;
         this.pace = pace;
@@ -217,7 +223,7 @@ final class ScrubWorker implements RepairWorker {
 
     private ScrubPass check(List<ChunkRecord> chunks, Set<NodeId> lost) {
         ScrubPass found = ScrubPass.NONE;
-        for (CopyJudge.Judged judged : judge.judge(chunks, lost)) {
+        for (BadCopyHandler.Judged judged : judge.judge(chunks, lost)) {
             found = found.plus(judged.found());
             if (judged.found().damaged() > 0) {
                 tell(judged.chunk());

@@ -7,10 +7,10 @@ import flare.model.ChunkId;
 import flare.model.ChunkRecord;
 import flare.model.FlareException;
 import flare.model.NodeId;
-import flare.repair.copies.CopyJudge;
+import flare.repair.copies.BadCopyHandler;
 import flare.repair.copies.ScrubPass;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -75,8 +75,8 @@ final class StartWalk {
         }
     }
 
-    private final Ask ask;
-    private final CopyJudge judge;
+    private final BlockingMetadata ask;
+    private final BadCopyHandler judge;
     private final Map<NodeId, Visit> visits;
     private final int batch;
 
@@ -85,7 +85,7 @@ final class StartWalk {
     private List<ChunkRecord> page = List.of();
 
     /** @param batch chunks a page */
-    StartWalk(Ask ask, CopyJudge judge, Map<NodeId, Visit> visits, int batch) {
+    StartWalk(BlockingMetadata ask, BadCopyHandler judge, Map<NodeId, Visit> visits, int batch) {
         this.ask = ask;
         this.judge = judge;
         this.visits = new TreeMap<>(visits);
@@ -103,10 +103,10 @@ final class StartWalk {
     }
 
     /** One that throws is done again. */
-    RepairWorker.Step step(Duration retry) {
+    Worker.Step step(Duration retry) {
         for (Map.Entry<NodeId, Visit> visit : visits.entrySet()) {
             if (!visit.getValue().unseen.isEmpty()) {
-                return new RepairWorker.Step.Busy(judgeSome(visit.getKey(), visit.getValue()));
+                return new Worker.Step.Busy(judgeSome(visit.getKey(), visit.getValue()));
             }
         }
         if (page.isEmpty()) {
@@ -117,14 +117,14 @@ final class StartWalk {
             met &= meet(visit);
         }
         if (!met) {
-            return new RepairWorker.Step.Paced(retry);
+            return new Worker.Step.Paced(retry);
         }
         for (Visit visit : visits.values()) {
             page.stream().filter(chunk -> visit.unmet.contains(chunk.id())).forEach(visit.unseen::add);
             visit.unmet.clear();
         }
         page = List.of();
-        return new RepairWorker.Step.Busy(0);
+        return new Worker.Step.Busy(0);
     }
 
     private void readPage() {
@@ -174,7 +174,7 @@ final class StartWalk {
         List<ChunkRecord> lacking = judge.lacking(id, some);
         Set<NodeId> lost = ask.lostNodes();
         long bytes = 0;
-        for (CopyJudge.Judged judged : judge.judge(lacking, lost)) {
+        for (BadCopyHandler.Judged judged : judge.judge(lacking, lost)) {
             ScrubPass found = judged.found();
             bytes += found.bytes();
             visit.bad += found.corrupt() + found.missing() > 0 ? 1 : 0;

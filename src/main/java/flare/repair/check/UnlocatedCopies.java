@@ -7,7 +7,7 @@ import flare.model.ChunkRecord;
 import flare.model.NodeId;
 import flare.repair.copies.CopyVerifier.Verdict;
 import flare.repair.heal.Copier;
-import flare.repair.work.Ask;
+import flare.repair.work.BlockingMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -32,11 +32,11 @@ public final class UnlocatedCopies {
      */
     record Sorted(List<ChunkId> spare, long adopted, long bytes) {}
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final Copier copier;
     private final long term;
 
-    public UnlocatedCopies(Ask ask, Copier copier, long term) {
+    public UnlocatedCopies(BlockingMetadata ask, Copier copier, long term) {
         this.ask = ask;
         this.copier = copier;
         this.term = term;

@@ -14,13 +14,13 @@ import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.placement.ExcludedNodes;
 import flare.placement.Placement;
+import flare.repair.copies.CopyRemoval;
+import flare.repair.copies.CopyRemoval.Spare;
 import flare.repair.copies.CopyVerifier.Verdict;
-import flare.repair.copies.Retirement;
-import flare.repair.copies.Retirement.Spare;
 import flare.repair.heal.Pulls.Order;
 import flare.repair.heal.Pulls.Pulled;
 import flare.repair.heal.Pulls.Started;
-import flare.repair.work.Ask;
+import flare.repair.work.BlockingMetadata;
 import flare.telemetry.CrashPoint;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -88,25 +88,30 @@ public final class Copier {
     /** @param receipt empty if the node is not known */
     private record Verification(ChunkRecord chunk, NodeId node, Optional<CompletionStage<CopyReceipt>> receipt) {}
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final DataNodes dataNodes;
     private final Placement placement;
     private final Sources sources;
     private final RepairSettings settings;
-    private final Retirement retirement;
+    private final CopyRemoval retirement;
     private final PullTargets pullTargets;
     private final Pulls pulls;
     private final FailedTargets failedTargets = new FailedTargets();
     private final long term;
 
     public Copier(
-            Ask ask, DataNodes dataNodes, Placement placement, Sources sources, RepairSettings settings, long term) {
+            BlockingMetadata ask,
+            DataNodes dataNodes,
+            Placement placement,
+            Sources sources,
+            RepairSettings settings,
+            long term) {
         this.ask = ask;
         this.dataNodes = dataNodes;
         this.placement = placement;
         this.sources = sources;
         this.settings = settings;
-        this.retirement = new Retirement(ask);
+        this.retirement = new CopyRemoval(ask);
         this.pullTargets = new PullTargets(sources.healthy, settings.pullTimeout());
         this.pulls = new Pulls(pullTargets, chunk -> healthyFirst(chunk.nodes()), settings);
         this.term = term;

@@ -7,8 +7,8 @@ import flare.model.ChunkRecord;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
-import flare.repair.copies.Retirement;
-import flare.repair.work.Ask;
+import flare.repair.copies.CopyRemoval;
+import flare.repair.work.BlockingMetadata;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,7 +34,7 @@ final class Evacuation {
     /** Before the next walk when one found what it could not move. */
     private static final int BLOCKED_INTERVALS = 5;
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final Copier copier;
     private final RepairSettings settings;
     private final WalkBackoff<Standing> rest;
@@ -48,7 +48,7 @@ final class Evacuation {
     /** Nodes that were missed as sources: once one is back, a walk in vain may be worth another. */
     private final Set<NodeId> missed = new HashSet<>();
 
-    Evacuation(Ask ask, Copier copier, RepairSettings settings, LongSupplier nanoTime) {
+    Evacuation(BlockingMetadata ask, Copier copier, RepairSettings settings, LongSupplier nanoTime) {
         this.ask = ask;
         this.copier = copier;
         this.settings = settings;
@@ -198,7 +198,7 @@ final class Evacuation {
 
     private Moved move(List<ChunkRecord> chunks, Map<NodeId, NodeInfo> nodes, boolean more) {
         long bytes = 0;
-        List<Retirement.Spare> replaced = new ArrayList<>();
+        List<CopyRemoval.Spare> replaced = new ArrayList<>();
         for (Copier.Result result : copier.copy(chunks, nodes)) {
             ChunkRecord chunk = result.chunk();
             if (result.made()) {

@@ -7,7 +7,7 @@ import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.placement.RebalancePlan;
-import flare.repair.copies.Retirement;
+import flare.repair.copies.CopyRemoval;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,17 +43,17 @@ final class ExcessCopies {
     Set<ChunkId> trim(List<RepairItem> items, Map<NodeId, NodeInfo> nodes, RebalancePlan plan) {
         Map<ChunkId, Set<NodeId>> good =
                 copier.goodNodes(items.stream().map(RepairItem::chunk).toList());
-        List<Retirement.Spare> spares = new ArrayList<>();
+        List<CopyRemoval.Spare> spares = new ArrayList<>();
         for (RepairItem item : items) {
             spares.addAll(spares(item, good.getOrDefault(item.chunk().id(), Set.of()), nodes, plan));
         }
-        Set<ChunkId> trimmed = spares.stream().map(Retirement.Spare::chunk).collect(Collectors.toSet());
-        List<Retirement.Spare> gone = copier.drop(spares);
+        Set<ChunkId> trimmed = spares.stream().map(CopyRemoval.Spare::chunk).collect(Collectors.toSet());
+        List<CopyRemoval.Spare> gone = copier.drop(spares);
         spares.stream().filter(spare -> !gone.contains(spare)).forEach(spare -> trimmed.remove(spare.chunk()));
         return trimmed;
     }
 
-    private static List<Retirement.Spare> spares(
+    private static List<CopyRemoval.Spare> spares(
             RepairItem item, Set<NodeId> good, Map<NodeId, NodeInfo> nodes, RebalancePlan plan) {
         ChunkRecord chunk = item.chunk();
         Set<NodeId> leaving = new HashSet<>();
@@ -67,7 +67,7 @@ final class ExcessCopies {
         List<NodeId> staying = new ArrayList<>(chunk.nodes());
         spare.ifPresent(staying::removeAll);
         return spare.orElse(List.of()).stream()
-                .map(node -> new Retirement.Spare(chunk.id(), node, staying))
+                .map(node -> new CopyRemoval.Spare(chunk.id(), node, staying))
                 .toList();
     }
 

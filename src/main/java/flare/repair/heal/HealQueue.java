@@ -5,7 +5,7 @@ import flare.metadata.Query;
 import flare.metadata.Query.RepairItem;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
-import flare.repair.work.Ask;
+import flare.repair.work.BlockingMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ final class HealQueue {
     /** So many times as long as the way there took in vain, a pass heals before it goes back, and the queue rests. */
     private static final int TIMES_LOST = 4;
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final RepairSettings settings;
     private final LongSupplier nanoTime;
     private final Map<ChunkId, Long> deferredUntilNanos = new HashMap<>();
@@ -42,7 +42,7 @@ final class HealQueue {
     private long left;
     private String obstacle = "";
 
-    HealQueue(Ask ask, RepairSettings settings, LongSupplier nanoTime) {
+    HealQueue(BlockingMetadata ask, RepairSettings settings, LongSupplier nanoTime) {
         this.ask = ask;
         this.settings = settings;
         this.nanoTime = nanoTime;

@@ -10,9 +10,9 @@ import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.placement.RebalancePlan;
-import flare.repair.work.Ask;
+import flare.repair.work.BlockingMetadata;
 import flare.repair.work.RepairOrders;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * coordinator's, or of a plan that was committed after its step had stopped waiting for it or whose target could not be asked,
  * and is ended first.
  */
-public final class HealWorker implements RepairWorker {
+public final class HealWorker implements Worker {
 
     /** At most: the sooner a copy is made again, the less can be lost, and a look costs a few small reads. */
     private static final Duration LOOK_EVERY = Duration.ofMillis(300);
@@ -42,7 +42,7 @@ public final class HealWorker implements RepairWorker {
     /** What one has had beyond its share and gives back, at most: it may have been the only one with work for days. */
     private static final long MOST_AHEAD_NANOS = Duration.ofMinutes(1).toNanos();
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final Copier copier;
     private final Evacuation evacuation;
     private final ExcessCopies surplus;
@@ -63,7 +63,11 @@ public final class HealWorker implements RepairWorker {
     private Optional<String> alarm = Optional.empty();
 
     public HealWorker(
-            Ask ask, Copier copier, HealTargets.NodeChecks sight, RepairSettings settings, LongSupplier nanoTime) {
+            BlockingMetadata ask,
+            Copier copier,
+            HealTargets.NodeChecks sight,
+            RepairSettings settings,
+            LongSupplier nanoTime) {
         this.ask = ask;
         this.copier = copier;
         this.evacuation = new Evacuation(ask, copier, settings, nanoTime);

@@ -6,8 +6,8 @@ import flare.metadata.WorkerCursor;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,14 +18,14 @@ import java.util.Optional;
  * takes away what is too much. The walk begins anew with each change, and where a process wrote by the number before. It
  * goes on where another coordinator left it; to align a chunk twice does no harm.
  */
-public final class PolicyWorker implements RepairWorker {
+public final class PolicyWorker implements Worker {
 
     /** For which start the walk under way was begun, and the last one was ended. */
     private static final String WALKING = "walking";
 
     private static final String WALKED = "walked";
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final Duration interval;
     private final int batch;
     private final long term;
@@ -33,7 +33,7 @@ public final class PolicyWorker implements RepairWorker {
     private long left = -1;
     private String note = "";
 
-    public PolicyWorker(Ask ask, Duration interval, int batch, long term) {
+    public PolicyWorker(BlockingMetadata ask, Duration interval, int batch, long term) {
         this.ask = ask;
         this.interval = interval;
         this.batch = batch;

@@ -13,9 +13,9 @@ import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.placement.RebalancePlan;
 import flare.placement.RebalancePlan.Move;
-import flare.repair.copies.Retirement;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.copies.CopyRemoval;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
  * stands on a wrong node, and records that. A copy is dropped from its old node once the new one is verified and committed
  * (I15). Nothing but that record is kept: a walk that is cut off begins again, and finds what was moved where it belongs.
  */
-public final class RebalanceWorker implements RepairWorker {
+public final class RebalanceWorker implements Worker {
 
     /** Before the next walk when one found what it could not move. */
     private static final int BLOCKED_INTERVALS = 15;
@@ -48,7 +48,7 @@ public final class RebalanceWorker implements RepairWorker {
      */
     public record Conditions(Predicate<NodeId> usable, LongSupplier evacuated) {}
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final Copier copier;
     private final Conditions sight;
     private final RepairSettings settings;
@@ -74,7 +74,12 @@ public final class RebalanceWorker implements RepairWorker {
     private String note = "";
 
     public RebalanceWorker(
-            Ask ask, Copier copier, Conditions sight, RepairSettings settings, LongSupplier nanoTime, long term) {
+            BlockingMetadata ask,
+            Copier copier,
+            Conditions sight,
+            RepairSettings settings,
+            LongSupplier nanoTime,
+            long term) {
         this.ask = ask;
         this.copier = copier;
         this.sight = sight;
@@ -236,9 +241,9 @@ public final class RebalanceWorker implements RepairWorker {
         }
         long bytes = 0;
         note = "";
-        List<Retirement.Spare> replaced = new ArrayList<>();
+        List<CopyRemoval.Spare> replaced = new ArrayList<>();
         for (Copier.Result result : copy(targets, nodes)) {
-            Optional<Retirement.Spare> old =
+            Optional<CopyRemoval.Spare> old =
                     Optional.ofNullable(sources.get(result.chunk())).flatMap(result::spare);
             old.ifPresent(replaced::add);
             if (result.made()) {

@@ -5,8 +5,8 @@ import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
 import flare.model.NodeState;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * Counts how often a node could take copies again that could not for a while. What was written meanwhile may have two copies in one
  * zone, or on one machine, and no command tells of it: {@link RebalanceWorker} looks at all chunks once more.
  */
-public final class ReturnWatch implements RepairWorker {
+public final class ReturnWatch implements Worker {
 
     static final String NAME = "return-watch";
 
@@ -30,19 +30,19 @@ public final class ReturnWatch implements RepairWorker {
     /** How the coordinator's process finds nodes; of some it may know neither. */
     public record NodeChecks(Predicate<NodeId> usable, Predicate<NodeId> away) {}
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final NodeChecks sight;
     private final Duration interval;
     private final long term;
 
-    public ReturnWatch(Ask ask, NodeChecks sight, Duration interval, long term) {
+    public ReturnWatch(BlockingMetadata ask, NodeChecks sight, Duration interval, long term) {
         this.ask = ask;
         this.sight = sight;
         this.interval = interval;
         this.term = term;
     }
 
-    static long returns(Ask ask) {
+    static long returns(BlockingMetadata ask) {
         return returns(ask.read(new Query.GetWorker(NAME)));
     }
 
@@ -51,7 +51,7 @@ public final class ReturnWatch implements RepairWorker {
     }
 
     /** Nodes whose return will be counted. */
-    static Predicate<NodeId> awaited(Ask ask) {
+    static Predicate<NodeId> awaited(BlockingMetadata ask) {
         Set<String> away = away(ask.read(new Query.GetWorker(NAME)));
         return node -> away.contains(node.toString());
     }

@@ -9,8 +9,8 @@ import flare.model.Machine;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * recorded one, until an operator sets it ACTIVE again; and one whose UUID two processes answer with, as long as they do. One process
  * under two addresses, such as localhost and 127.0.0.1, is one node: its recorded address stays, or the first one counts.
  */
-public final class NodeSync implements RepairWorker {
+public final class NodeSync implements Worker {
 
     /** Of a node that nobody gave another. */
     private static final double WEIGHT = 1.0;
@@ -52,7 +52,7 @@ public final class NodeSync implements RepairWorker {
         void publish(Map<NodeId, String> reasons);
     }
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final Supplier<List<URI>> named;
     private final UnaryOperator<URI> spoken;
     private final Function<URI, CompletionStage<NodeHealth>> identify;
@@ -67,7 +67,7 @@ public final class NodeSync implements RepairWorker {
     private long changes;
 
     public NodeSync(
-            Ask ask,
+            BlockingMetadata ask,
             Supplier<List<URI>> named,
             UnaryOperator<URI> spoken,
             Function<URI, CompletionStage<NodeHealth>> identify,

@@ -9,8 +9,8 @@ import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * time in which most nodes seem gone: then it is rather this process that is cut off. No more than a third of the members
  * is ever away by its hand, and the alarm tells of the rest.
  */
-public final class NodeWatch implements RepairWorker {
+public final class NodeWatch implements Worker {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
 
@@ -58,7 +58,7 @@ public final class NodeWatch implements RepairWorker {
 
     private record Answering(long incarnation, long sinceNanos) {}
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final NodeChecks sight;
     private final long lostAfterNanos;
     private final long drainAfterNanos;
@@ -85,7 +85,8 @@ public final class NodeWatch implements RepairWorker {
     private long inCompanyNanos;
     private long done;
 
-    public NodeWatch(Ask ask, NodeChecks sight, RepairSettings settings, LongSupplier nanoTime, long term) {
+    public NodeWatch(
+            BlockingMetadata ask, NodeChecks sight, RepairSettings settings, LongSupplier nanoTime, long term) {
         this.ask = ask;
         this.sight = sight;
         this.lostAfterNanos = settings.lostAfter().toNanos();

@@ -9,8 +9,8 @@ import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.BucketId;
 import flare.model.LifecycleDays;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public final class Lifecycle {
         this.figures = new LifecycleMetrics(metrics);
     }
 
-    public RepairWorker worker(Ask ask, int batch, long term) {
+    public Worker worker(BlockingMetadata ask, int batch, long term) {
         return new LifecycleWorker(ask, settings, Math.min(batch, MAX_BATCH), figures, term);
     }
 

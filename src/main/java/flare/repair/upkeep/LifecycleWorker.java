@@ -10,8 +10,8 @@ import flare.model.FlareException;
 import flare.model.LifecycleDays;
 import flare.model.ObjectKey;
 import flare.repair.upkeep.LifecycleMetrics.Kind;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Acts on buckets' lifecycle rules: at each midnight on what became due since the one before, on new rules at once. What is due is
  * found by ages, and decided again by the command that removes it. Begun anew by the next leader, a pass finds less.
  */
-final class LifecycleWorker implements RepairWorker {
+final class LifecycleWorker implements Worker {
 
     /** Of whom operators' orders speak. */
     public static final String NAME = "lifecycle";
@@ -45,7 +45,7 @@ final class LifecycleWorker implements RepairWorker {
 
     private static final int PAUSES_A_DAY = 20;
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final LifecycleSettings settings;
     private final LifecycleDays days;
     private final int batch;
@@ -63,7 +63,7 @@ final class LifecycleWorker implements RepairWorker {
     /** Since the last time when nothing was left to do. */
     private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
 
-    LifecycleWorker(Ask ask, LifecycleSettings settings, int batch, LifecycleMetrics metrics, long term) {
+    LifecycleWorker(BlockingMetadata ask, LifecycleSettings settings, int batch, LifecycleMetrics metrics, long term) {
         this.ask = ask;
         this.settings = settings;
         this.days = new LifecycleDays(settings.day());

@@ -3,8 +3,8 @@ package flare.repair.upkeep;
 import flare.config.SessionSettings;
 import flare.metadata.Command;
 import flare.metadata.Query;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -17,11 +17,11 @@ import java.util.function.LongSupplier;
  * Ends sessions that no renewal was seen of for the set time, on this process's monotonic clock, counted from its own
  * election: no two clocks are ever compared. A renewal is seen as a change of the session's row, whatever time it says.
  */
-public final class SessionExpiry implements RepairWorker {
+public final class SessionExpiry implements Worker {
 
     private record Seen(Instant stamp, long atNanos) {}
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final SessionSettings settings;
     private final LongSupplier nanoTime;
     private final long term;
@@ -32,7 +32,7 @@ public final class SessionExpiry implements RepairWorker {
     private long expired;
     private int live;
 
-    public SessionExpiry(Ask ask, SessionSettings settings, LongSupplier nanoTime, long term) {
+    public SessionExpiry(BlockingMetadata ask, SessionSettings settings, LongSupplier nanoTime, long term) {
         this.ask = ask;
         this.settings = settings;
         this.nanoTime = nanoTime;

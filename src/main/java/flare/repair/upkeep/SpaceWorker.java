@@ -2,20 +2,20 @@ package flare.repair.upkeep;
 
 import flare.metadata.Command;
 import flare.metadata.Query;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import java.util.Optional;
 
 /** Has bytes counted that were stored before they were kept count of. Done at once where nothing was. */
-public final class SpaceWorker implements RepairWorker {
+public final class SpaceWorker implements Worker {
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final int batch;
     private final long term;
     private long done;
     private boolean more = true;
 
-    public SpaceWorker(Ask ask, int batch, long term) {
+    public SpaceWorker(BlockingMetadata ask, int batch, long term) {
         this.ask = ask;
         this.batch = batch;
         this.term = term;

@@ -6,8 +6,8 @@ import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -25,13 +25,13 @@ import org.slf4j.LoggerFactory;
  * which the way back to the older version stays open. An operator may be faster ({@code flare settings set feature-level=…}).
  * On this process's monotonic clock, counted from its own election.
  */
-public final class UpgradeWorker implements RepairWorker {
+public final class UpgradeWorker implements Worker {
 
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeWorker.class);
 
     private static final Duration UNTIL_THE_NEXT_VERSION = Duration.ofDays(1);
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final Supplier<Set<String>> voters;
     private final Duration interval;
     private final Duration finishAfter;
@@ -47,7 +47,11 @@ public final class UpgradeWorker implements RepairWorker {
      * @param finishAfter zero for a new cluster, which has no upgrade to wait for or to log
      */
     public UpgradeWorker(
-            Ask ask, Supplier<Set<String>> voters, Duration interval, Duration finishAfter, LongSupplier nanoTime) {
+            BlockingMetadata ask,
+            Supplier<Set<String>> voters,
+            Duration interval,
+            Duration finishAfter,
+            LongSupplier nanoTime) {
         this.ask = ask;
         this.voters = voters;
         this.interval = interval;

@@ -4,8 +4,8 @@ import flare.config.RepairSettings;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.UploadId;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,17 +14,17 @@ import java.util.Optional;
  * Aborts multipart uploads that were begun too long ago, by the log's time, or whose bucket is gone, and forgets how those ended that ended long
  * ago. Where a lifecycle rule of the bucket is about an upload, that alone decides: {@link LifecycleWorker}. Aborts one at a time: each may have thousands of parts to give back.
  */
-public final class UploadExpiry implements RepairWorker {
+public final class UploadExpiry implements Worker {
 
     private static final Duration PAUSE = Duration.ofMinutes(10);
 
-    private final Ask ask;
+    private final BlockingMetadata ask;
     private final RepairSettings settings;
     private final long term;
     private Optional<UploadId> after = Optional.empty();
     private long expired;
 
-    public UploadExpiry(Ask ask, RepairSettings settings, long term) {
+    public UploadExpiry(BlockingMetadata ask, RepairSettings settings, long term) {
         this.ask = ask;
         this.settings = settings;
         this.term = term;

@@ -37,8 +37,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
      * @param always run here whether this process leads or not
      * @param leading makes the workers of one term
      */
-    public record Duties(
-            Supplier<List<RepairWorker>> always, LongFunction<List<RepairWorker>> leading, WorkerActor.Pace pace) {}
+    public record Duties(Supplier<List<Worker>> always, LongFunction<List<Worker>> leading, WorkerActor.Pace pace) {}
 
     private final Supplier<RaftStatus> status;
     private final Duties duties;
@@ -89,12 +88,12 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
 
     private void lead(long leadingTerm) {
         getContext().getLog().info("Coordinating in term {}", leadingTerm);
-        for (RepairWorker worker : duties.leading().apply(leadingTerm)) {
+        for (Worker worker : duties.leading().apply(leadingTerm)) {
             running.add(spawn(worker));
         }
     }
 
-    private ActorRef<WorkerActor.Command> spawn(RepairWorker worker) {
+    private ActorRef<WorkerActor.Command> spawn(Worker worker) {
         return getContext().spawnAnonymous(WorkerActor.create(worker, duties.pace(), board, nanoTime));
     }
 }

@@ -35,7 +35,7 @@ public record Progress(
     /** What a worker that has rested for long seems to do a second still. */
     private static final double FADED_PER_SECOND = 1e-3;
 
-    static Progress of(String worker, State state, RepairWorker.Tally tally, double perSecond, String note) {
+    static Progress of(String worker, State state, Worker.Tally tally, double perSecond, String note) {
         boolean predictable = state == State.BUSY && tally.left() > 0 && perSecond > FADED_PER_SECOND;
         Optional<Duration> end =
                 predictable ? Optional.of(Duration.ofSeconds((long) (tally.left() / perSecond))) : Optional.empty();

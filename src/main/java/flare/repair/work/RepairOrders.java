@@ -81,41 +81,41 @@ public final class RepairOrders {
     }
 
     /** The worker, resting while repair is paused. */
-    public static RepairWorker obeying(RepairWorker worker, Ask ask, Duration interval) {
+    public static Worker obeying(Worker worker, BlockingMetadata ask, Duration interval) {
         return new Obeying(worker, ask, interval, HEAL);
     }
 
     /** The worker, which deletes, resting after a restore. */
-    public static RepairWorker deleting(RepairWorker worker, Ask ask, Duration interval) {
+    public static Worker deleting(Worker worker, BlockingMetadata ask, Duration interval) {
         return new Obeying(worker, ask, interval, WorkerCursor.RECLAIM);
     }
 
     /** The worker, resting while an operator has paused just that one. */
-    public static RepairWorker pausable(RepairWorker worker, Ask ask, Duration interval) {
+    public static Worker pausable(Worker worker, BlockingMetadata ask, Duration interval) {
         return new Obeying(worker, ask, interval, worker.name());
     }
 
     /** Throws CONFLICT while nothing may be deleted. */
-    public static void requireDeleting(Ask ask) {
+    public static void requireDeleting(BlockingMetadata ask) {
         if (isDeletingPaused(ask)) {
             throw new FlareException(Fault.CONFLICT, WorkerCursor.RESTORED);
         }
     }
 
     /** Whether nothing is deleted from disks, since a restore. */
-    public static boolean isDeletingPaused(Ask ask) {
+    public static boolean isDeletingPaused(BlockingMetadata ask) {
         return ask.read(new Query.GetWorker(WorkerCursor.RECLAIM)).paused();
     }
 
-    private static final class Obeying implements RepairWorker {
+    private static final class Obeying implements Worker {
 
-        private final RepairWorker worker;
-        private final Ask ask;
+        private final Worker worker;
+        private final BlockingMetadata ask;
         private final Duration interval;
         private final String order;
         private boolean paused;
 
-        private Obeying(RepairWorker worker, Ask ask, Duration interval, String order) {
+        private Obeying(Worker worker, BlockingMetadata ask, Duration interval, String order) {
             this.order = order;
             this.worker = worker;
             this.ask = ask;

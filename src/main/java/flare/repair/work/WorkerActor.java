@@ -3,9 +3,9 @@ package flare.repair.work;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.repair.work.Progress.State;
-import flare.repair.work.RepairWorker.Step;
-import flare.repair.work.RepairWorker.Tally;
-import flare.telemetry.Marks;
+import flare.repair.work.Worker.Step;
+import flare.repair.work.Worker.Tally;
+import flare.telemetry.LogMarkers;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +57,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private static final Duration UNTOLD_OUTAGE = Duration.ofSeconds(10);
 
     private final TimerScheduler<Command> timers;
-    private final RepairWorker worker;
+    private final Worker worker;
     private final Pace pace;
     private final ProgressBoard board;
     private final LongSupplier nanoTime;
@@ -72,7 +72,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private WorkerActor(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
-            RepairWorker worker,
+            Worker worker,
             Pace pace,
             ProgressBoard board,
             LongSupplier nanoTime) {
@@ -87,7 +87,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
         context.getSelf().tell(Go.STEP);
     }
 
-    static Behavior<Command> create(RepairWorker worker, Pace pace, ProgressBoard board, LongSupplier nanoTime) {
+    static Behavior<Command> create(Worker worker, Pace pace, ProgressBoard board, LongSupplier nanoTime) {
         return Behaviors.setup(context ->
                 Behaviors.withTimers(timers -> new WorkerActor(context, timers, worker, pace, board, nanoTime)));
     }
@@ -153,7 +153,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
             if (nanoTime.getAsLong() - failingSinceNanos.orElseThrow() >= UNTOLD_OUTAGE.toNanos()) {
                 getContext()
                         .getLog()
-                        .warn(Marks.REPEATING, "A step of {} failed: {}", worker.name(), known.getMessage());
+                        .warn(LogMarkers.REPEATING, "A step of {} failed: {}", worker.name(), known.getMessage());
             }
         } else {
             getContext().getLog().warn("A step of {} failed", worker.name(), failure);

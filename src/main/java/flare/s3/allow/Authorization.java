@@ -1,13 +1,13 @@
 package flare.s3.allow;
 
+import flare.access.AccessRequest;
 import flare.access.BucketAccess;
 import flare.access.Caller;
-import flare.access.Facts;
-import flare.access.Judgement;
-import flare.access.Judgement.Verdict;
 import flare.access.ParsedPolicies;
 import flare.access.Policy;
-import flare.access.Question;
+import flare.access.PolicyEvaluator;
+import flare.access.PolicyEvaluator.Verdict;
+import flare.access.RequestContext;
 import flare.config.S3Settings;
 import flare.http.Headers;
 import flare.model.BucketInfo;
@@ -25,7 +25,7 @@ import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
 import flare.s3.route.Router;
 import flare.s3.wire.Principal;
-import flare.s3.wire.Refusals;
+import flare.s3.wire.S3Errors;
 import flare.s3.wire.S3Request;
 import flare.s3.wire.Services;
 import flare.s3.wire.TagSet;
@@ -40,7 +40,7 @@ import java.util.function.Consumer;
 
 /**
  * The one step between authentication and handlers. What is asked of whom stands in the route table; what is answered, in
- * {@link Judgement}. Reads the bucket once, and an object only where nothing else decides. For root it reads nothing, but where a
+ * {@link PolicyEvaluator}. Reads the bucket once, and an object only where nothing else decides. For root it reads nothing, but where a
  * header speaks of the bucket.
  */
 public final class Authorization implements Authorizer {
@@ -71,8 +71,10 @@ public final class Authorization implements Authorizer {
         } else if (what instanceof Operation.OfObject of) {
             return in(of.bucket(), caller, who, what, head);
         }
-        Facts facts = RequestFacts.of(who, what, head, account(who.owner().orElse("")), clock.instant());
-        Question listing = new Question(caller, what.route().rule().action(), Question.EVERYTHING, facts);
+        RequestContext facts =
+                RequestContexts.of(who, what, head, account(who.owner().orElse("")), clock.instant());
+        AccessRequest listing =
+                new AccessRequest(caller, what.route().rule().action(), AccessRequest.EVERYTHING, facts);
         VisibleBuckets visible =
                 VisibleBuckets.of(listing, this::account).orElseThrow(() -> denied(who, listing, Optional.empty()));
         return CompletableFuture.completedFuture(Rights.ALL.withVisibleBuckets(visible));
@@ -80,7 +82,8 @@ public final class Authorization implements Authorizer {
 
     /** A bucket that is not there yet would be the caller's. */
     private CompletionStage<Rights> creating(Caller caller, Principal who, Operation.OfBucket what, S3Request head) {
-        Facts facts = RequestFacts.of(who, what, head, account(who.owner().orElse("")), clock.instant());
+        RequestContext facts =
+                RequestContexts.of(who, what, head, account(who.owner().orElse("")), clock.instant());
         List<String> actions = new ArrayList<>(List.of(what.route().rule().action()));
         if (AclHeaders.areIn(head.headers())) {
             actions.add("s3:PutBucketAcl");
@@ -92,9 +95,9 @@ public final class Authorization implements Authorizer {
             actions.addAll(List.of("s3:PutBucketObjectLockConfiguration", "s3:PutBucketVersioning"));
         }
         Consumer<String> ask = action -> {
-            Question question =
-                    new Question(caller, action, Question.bucket(what.bucket().value()), facts);
-            if (Judgement.of(question) != Verdict.ALLOWED) {
+            AccessRequest question = new AccessRequest(
+                    caller, action, AccessRequest.bucket(what.bucket().value()), facts);
+            if (PolicyEvaluator.of(question) != Verdict.ALLOWED) {
                 throw denied(who, question, Optional.empty());
             }
         };
@@ -126,7 +129,7 @@ public final class Authorization implements Authorizer {
         }
         return bucket(name, head, ExpectedOwner.OF_BUCKET)
                 .thenCompose(bucket -> source(caller, who, what, head).thenCompose(source -> {
-                    Facts own = WriteFacts.tagged(facts(who, what, head, bucket), source.tags());
+                    RequestContext own = WriteFacts.tagged(facts(who, what, head, bucket), source.tags());
                     BucketAccess access = access(bucket, caller);
                     return new UploadFacts(services, rootId, bucket, access)
                             .addTo(own, caller, what, head)
@@ -188,8 +191,8 @@ public final class Authorization implements Authorizer {
         return caller instanceof Caller.Root ? BucketAccess.of(bucket, WrittenAcl.RULES) : parsed.of(bucket);
     }
 
-    private Facts facts(Principal who, Operation what, S3Request head, BucketInfo bucket) {
-        return RequestFacts.of(who, what, head, account(bucket.owner()), clock.instant());
+    private RequestContext facts(Principal who, Operation what, S3Request head, BucketInfo bucket) {
+        return RequestContexts.of(who, what, head, account(bucket.owner()), clock.instant());
     }
 
     /** What is nobody's in particular is root's. */
@@ -199,7 +202,7 @@ public final class Authorization implements Authorizer {
 
     private CompletionStage<BucketInfo> bucket(BucketName name, S3Request head, String expectedOwner) {
         return services.buckets().find(name).thenApply(found -> {
-            BucketInfo bucket = found.orElseThrow(() -> Refusals.noSuchBucket(name));
+            BucketInfo bucket = found.orElseThrow(() -> S3Errors.noSuchBucket(name));
             ExpectedOwner.check(head.headers(), expectedOwner, bucket, rootId);
             return bucket;
         });
@@ -229,11 +232,11 @@ public final class Authorization implements Authorizer {
     }
 
     /** Names the policy whose Deny applies. The object's tags are not considered, so the message does not reveal that it exists. */
-    static FlareException denied(Principal who, Question question, Optional<BucketAccess> bucket) {
+    static FlareException denied(Principal who, AccessRequest question, Optional<BucketAccess> bucket) {
         String reason = "";
-        if (Judgement.isDeniedByUserPolicy(question)) {
+        if (PolicyEvaluator.isDeniedByUserPolicy(question)) {
             reason = ", because of a Deny statement in one of the user's policies";
-        } else if (bucket.isPresent() && Judgement.isDeniedByBucketPolicy(question, bucket.get())) {
+        } else if (bucket.isPresent() && PolicyEvaluator.isDeniedByBucketPolicy(question, bucket.get())) {
             reason = ", because of a Deny statement in the policy of bucket "
                     + bucket.get().name();
         }

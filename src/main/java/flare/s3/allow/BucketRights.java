@@ -1,12 +1,12 @@
 package flare.s3.allow;
 
+import flare.access.AccessRequest;
 import flare.access.BucketAccess;
 import flare.access.Caller;
-import flare.access.Facts;
-import flare.access.Judgement;
-import flare.access.Judgement.Verdict;
 import flare.access.ObjectAccess;
-import flare.access.Question;
+import flare.access.PolicyEvaluator;
+import flare.access.PolicyEvaluator.Verdict;
+import flare.access.RequestContext;
 import flare.model.BucketInfo;
 import flare.model.BucketRef;
 import flare.model.Fault;
@@ -20,9 +20,9 @@ import flare.s3.route.BucketRoute;
 import flare.s3.route.CopySource;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
-import flare.s3.route.Route;
+import flare.s3.route.S3Route;
 import flare.s3.wire.Principal;
-import flare.s3.wire.Refusals;
+import flare.s3.wire.S3Errors;
 import flare.s3.wire.S3Request;
 import java.util.List;
 import java.util.Map;
@@ -50,14 +50,14 @@ final class BucketRights {
     private static final Set<String> OF_ANY_VERSION =
             Set.of("s3:GetObjectRetention", "s3:PutObjectRetention", "s3:GetObjectLegalHold", "s3:PutObjectLegalHold");
 
-    private static final Set<Route> READS = Set.of(
+    private static final Set<S3Route> READS = Set.of(
             ObjectRoute.GET_OBJECT,
             ObjectRoute.HEAD_OBJECT,
             ObjectRoute.GET_ATTRIBUTES,
             ObjectRoute.GET_TAGGING,
             ObjectRoute.GET_ACL);
     /** What they ask for stands in their documents. */
-    private static final Set<Route> LOCKS = Set.of(ObjectRoute.PUT_RETENTION, ObjectRoute.PUT_LEGAL_HOLD);
+    private static final Set<S3Route> LOCKS = Set.of(ObjectRoute.PUT_RETENTION, ObjectRoute.PUT_LEGAL_HOLD);
 
     private static final Set<Fault> MISSING =
             Set.of(Fault.NO_SUCH_KEY, Fault.NO_SUCH_VERSION, Fault.METHOD_NOT_ALLOWED);
@@ -67,10 +67,15 @@ final class BucketRights {
     private final BucketAccess access;
     private final Caller caller;
     private final Principal who;
-    private final Facts facts;
+    private final RequestContext facts;
 
     BucketRights(
-            ObjectService objects, BucketInfo bucket, BucketAccess access, Caller caller, Principal who, Facts facts) {
+            ObjectService objects,
+            BucketInfo bucket,
+            BucketAccess access,
+            Caller caller,
+            Principal who,
+            RequestContext facts) {
         this.objects = objects;
         this.bucket = bucket;
         this.access = access;
@@ -87,7 +92,7 @@ final class BucketRights {
         return who;
     }
 
-    static String action(Route route, boolean version) {
+    static String action(S3Route route, boolean version) {
         String action = route.rule().action();
         if (!version || OF_ANY_VERSION.contains(action)) {
             return action;
@@ -137,8 +142,8 @@ final class BucketRights {
             return CompletableFuture.completedFuture(rights.with(true, Rights.Tagging.ANY, this::permitDelete));
         }
         String action = what.route().rule().action();
-        Question question = question(action, Question.bucket(name()), facts);
-        require(Judgement.of(question, access), question);
+        AccessRequest question = question(action, AccessRequest.bucket(name()), facts);
+        require(PolicyEvaluator.of(question, access), question);
         return CompletableFuture.completedFuture(rights);
     }
 
@@ -165,7 +170,7 @@ final class BucketRights {
         }
         boolean version = source.version().isPresent();
         VersionRef object = new VersionRef(BucketRef.of(bucket), source.key(), source.version());
-        Facts of = ofVersion(source.version());
+        RequestContext of = ofVersion(source.version());
         return orMissing(judge(action(ObjectRoute.GET_OBJECT, version), object, of), object)
                 .thenCompose(reading -> withTags
                         ? tagsOf(object, action(ObjectRoute.GET_TAGGING, version), of)
@@ -183,7 +188,7 @@ final class BucketRights {
     }
 
     /** Tags that there are not need no right. */
-    private CompletionStage<Map<String, String>> tagsOf(VersionRef object, String action, Facts of) {
+    private CompletionStage<Map<String, String>> tagsOf(VersionRef object, String action, RequestContext of) {
         return look(object).thenCompose(found -> {
             Map<String, String> tags = found.map(info -> info.extras().tags()).orElse(Map.of());
             return tags.isEmpty()
@@ -192,7 +197,7 @@ final class BucketRights {
         });
     }
 
-    private Facts ofVersion(Optional<VersionId> version) {
+    private RequestContext ofVersion(Optional<VersionId> version) {
         return version.map(id -> facts.more().put("s3:VersionId", id.toString()).build())
                 .orElse(facts);
     }
@@ -216,11 +221,11 @@ final class BucketRights {
                         .thenAccept(allowed -> {});
     }
 
-    private CompletionStage<Void> permit(String action, VersionRef object, Facts of) {
+    private CompletionStage<Void> permit(String action, VersionRef object, RequestContext of) {
         return judge(action, object, of).thenAccept(allowed -> {});
     }
 
-    private CompletionStage<Consumer<ObjectInfo>> judge(String action, VersionRef object, Facts of) {
+    private CompletionStage<Consumer<ObjectInfo>> judge(String action, VersionRef object, RequestContext of) {
         return judge(question(action, resource(object.key().text()), of), object);
     }
 
@@ -228,9 +233,9 @@ final class BucketRights {
      * Tells what is to be asked of the version that is read. Completes exceptionally, never throws, so that what follows is
      * asked in any case.
      */
-    private CompletionStage<Consumer<ObjectInfo>> judge(Question question, VersionRef object) {
+    private CompletionStage<Consumer<ObjectInfo>> judge(AccessRequest question, VersionRef object) {
         try {
-            Verdict verdict = Judgement.of(question, access);
+            Verdict verdict = PolicyEvaluator.of(question, access);
             if (verdict == Verdict.OBJECT_NEEDED) {
                 return look(object).thenApply(found -> {
                     require(question, found);
@@ -254,7 +259,7 @@ final class BucketRights {
     /** Empty where there is none, or a delete marker. */
     private CompletionStage<Optional<ObjectInfo>> look(VersionRef object) {
         return objects.head(object).thenApply(Optional::of).exceptionallyCompose(failure -> {
-            FlareException refusal = Refusals.of(failure);
+            FlareException refusal = S3Errors.of(failure);
             return MISSING.contains(refusal.fault())
                     ? CompletableFuture.completedFuture(Optional.empty())
                     : CompletableFuture.failedFuture(refusal);
@@ -263,40 +268,40 @@ final class BucketRights {
 
     private boolean mayAlso(String action, String key, Optional<ObjectInfo> object) {
         // A listing asks about its objects, too. A request for an object has none of the listing's condition keys.
-        Facts ofObject = facts.more()
+        RequestContext ofObject = facts.more()
                 .put("s3:prefix", List.of())
                 .put("s3:delimiter", List.of())
                 .put("s3:max-keys", List.of())
                 .build();
-        Question question = question(action, resource(key), ofObject);
-        Verdict verdict = Judgement.of(question, access);
+        AccessRequest question = question(action, resource(key), ofObject);
+        Verdict verdict = PolicyEvaluator.of(question, access);
         return (verdict == Verdict.OBJECT_NEEDED && object.isPresent())
-                ? Judgement.of(question, access, object.map(ObjectAccess::of)) == Verdict.ALLOWED
+                ? PolicyEvaluator.of(question, access, object.map(ObjectAccess::of)) == Verdict.ALLOWED
                 : verdict == Verdict.ALLOWED;
     }
 
     boolean mayList(ObjectKey key) {
-        Facts listing = facts.more().put("s3:prefix", key.text()).build();
-        return Judgement.of(question(LIST, Question.bucket(name()), listing), access) == Verdict.ALLOWED;
+        RequestContext listing = facts.more().put("s3:prefix", key.text()).build();
+        return PolicyEvaluator.of(question(LIST, AccessRequest.bucket(name()), listing), access) == Verdict.ALLOWED;
     }
 
-    private Question question(String action, String resource, Facts of) {
-        return new Question(caller, action, resource, of);
+    private AccessRequest question(String action, String resource, RequestContext of) {
+        return new AccessRequest(caller, action, resource, of);
     }
 
     private String resource(String key) {
-        return Question.object(name(), key);
+        return AccessRequest.object(name(), key);
     }
 
     private String name() {
         return bucket.name().value();
     }
 
-    private void require(Question question, Optional<ObjectInfo> object) {
-        require(Judgement.of(question, access, object.map(ObjectAccess::of)), question);
+    private void require(AccessRequest question, Optional<ObjectInfo> object) {
+        require(PolicyEvaluator.of(question, access, object.map(ObjectAccess::of)), question);
     }
 
-    private void require(Verdict verdict, Question question) {
+    private void require(Verdict verdict, AccessRequest question) {
         if (verdict != Verdict.ALLOWED) {
             throw Authorization.denied(who, question, Optional.of(access));
         }

@@ -1,16 +1,16 @@
 package flare.s3.allow;
 
+import flare.access.AccessRequest;
 import flare.access.Acl;
 import flare.access.BucketAccess;
 import flare.access.Caller;
 import flare.access.CannedAcl;
-import flare.access.Facts;
 import flare.access.Grant;
 import flare.access.Grantee;
-import flare.access.Judgement;
-import flare.access.Judgement.Verdict;
 import flare.access.Permission;
-import flare.access.Question;
+import flare.access.PolicyEvaluator;
+import flare.access.PolicyEvaluator.Verdict;
+import flare.access.RequestContext;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketRef;
@@ -26,9 +26,9 @@ import flare.object.ObjectService.VersionRef;
 import flare.s3.route.HeaderList;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
-import flare.s3.route.Route;
+import flare.s3.route.S3Route;
 import flare.s3.route.StorageClass;
-import flare.s3.wire.Refusals;
+import flare.s3.wire.S3Errors;
 import flare.s3.wire.S3Request;
 import flare.s3.wire.Services;
 import java.time.Instant;
@@ -50,7 +50,7 @@ import java.util.function.Consumer;
 final class UploadFacts {
 
     private static final String AES256 = "AES256";
-    private static final Set<Route> ROUTES =
+    private static final Set<S3Route> ROUTES =
             Set.of(ObjectRoute.UPLOAD_PART, ObjectRoute.UPLOAD_PART_COPY, ObjectRoute.COMPLETE_UPLOAD);
 
     private final Services services;
@@ -68,23 +68,23 @@ final class UploadFacts {
     }
 
     /** Returns the request's facts with those of its upload. Reads the upload only if a policy depends on it. */
-    CompletionStage<Facts> addTo(Facts facts, Caller caller, Operation what, S3Request head) {
-        if (!ROUTES.contains(what.route()) || !Judgement.dependsOnWriteSettings(caller, access)) {
+    CompletionStage<RequestContext> addTo(RequestContext facts, Caller caller, Operation what, S3Request head) {
+        if (!ROUTES.contains(what.route()) || !PolicyEvaluator.dependsOnWriteSettings(caller, access)) {
             return CompletableFuture.completedFuture(facts);
         }
         ObjectKey key = ((Operation.OfObject) what).key();
         UploadId id = UploadId.parse(head.target().parameter("uploadId").orElse(""));
-        Question question = new Question(
+        AccessRequest question = new AccessRequest(
                 caller,
                 what.route().rule().action(),
-                Question.object(bucket.name().value(), key.text()),
+                AccessRequest.object(bucket.name().value(), key.text()),
                 facts);
         return services.uploads()
                 .find(new UploadRef(bucket.id(), key, id))
                 .thenApply(upload ->
                         inherit(question, new Settings(upload.attributes(), upload.extras(), upload.created())))
                 .exceptionallyCompose(failure -> {
-                    FlareException error = Refusals.of(failure);
+                    FlareException error = S3Errors.of(failure);
                     if (error.fault() != Fault.NO_SUCH_UPLOAD) {
                         throw error;
                     }
@@ -93,19 +93,19 @@ final class UploadFacts {
                     }
                     // Fails here, because an upload with this id could exist by the time the handler looks for it.
                     return isAllowed(question, facts)
-                            ? CompletableFuture.<Facts>failedFuture(error)
+                            ? CompletableFuture.<RequestContext>failedFuture(error)
                             : CompletableFuture.completedFuture(facts);
                 });
     }
 
     /** A client repeats CompleteMultipartUpload if the response was lost. By then the upload has become the object. */
-    private CompletionStage<Facts> inheritFromObject(Question question, ObjectKey key) {
+    private CompletionStage<RequestContext> inheritFromObject(AccessRequest question, ObjectKey key) {
         return services.objects()
                 .head(new VersionRef(BucketRef.of(bucket), key, Optional.empty()))
                 .thenApply(object ->
                         inherit(question, new Settings(object.attributes(), object.extras(), object.lastModified())))
                 .exceptionally(failure -> {
-                    FlareException error = Refusals.of(failure);
+                    FlareException error = S3Errors.of(failure);
                     if (error.fault() != Fault.NO_SUCH_KEY) {
                         throw error;
                     }
@@ -113,25 +113,26 @@ final class UploadFacts {
                 });
     }
 
-    private Facts inherit(Question question, Settings settings) {
-        List<Facts> candidates = candidates(question.facts(), settings);
+    private RequestContext inherit(AccessRequest question, Settings settings) {
+        List<RequestContext> candidates = candidates(question.facts(), settings);
         return candidates.stream()
                 .filter(facts -> isAllowed(question, facts))
                 .findFirst()
                 .orElse(candidates.get(0));
     }
 
-    private boolean isAllowed(Question question, Facts facts) {
-        return Judgement.of(question.with(question.action(), question.resource(), facts), access, Optional.empty())
+    private boolean isAllowed(AccessRequest question, RequestContext facts) {
+        return PolicyEvaluator.of(
+                        question.with(question.action(), question.resource(), facts), access, Optional.empty())
                 == Verdict.ALLOWED;
     }
 
     /** Returns the facts of every CreateMultipartUpload request that leads to these settings. */
-    private List<Facts> candidates(Facts request, Settings settings) {
+    private List<RequestContext> candidates(RequestContext request, Settings settings) {
         ObjectExtras extras = settings.extras();
         String storageClass = StorageClass.of(settings.attributes());
         Optional<WrappedKey.Mode> encryption = extras.encryption().map(WrappedKey::mode);
-        List<Facts> candidates = List.of(
+        List<RequestContext> candidates = List.of(
                 WriteFacts.locked(WriteFacts.tagged(request, extras.tags()), extras.lock(), settings.created()));
 
         String redirect = settings.attributes().headers().get(HeaderList.REDIRECT);
@@ -153,11 +154,11 @@ final class UploadFacts {
     }
 
     /** A bucket without ACLs accepts the ACLs that change nothing, and stores none of them. */
-    private List<Facts> withAcls(List<Facts> candidates, Optional<Acl> stored) {
+    private List<RequestContext> withAcls(List<RequestContext> candidates, Optional<Acl> stored) {
         if (stored.isPresent()) {
             return add(candidates, facts -> WriteFacts.addAcl(facts, stored.get(), rootId));
         }
-        List<Facts> all = new ArrayList<>(candidates);
+        List<RequestContext> all = new ArrayList<>(candidates);
         if (!access.hasAcls()) {
             for (Acl acl : List.of(
                     Acl.DEFAULT,
@@ -170,16 +171,18 @@ final class UploadFacts {
     }
 
     /** @param isDefault true if a request without this value has the same result */
-    private static List<Facts> with(List<Facts> candidates, String name, String value, boolean isDefault) {
-        List<Facts> all = new ArrayList<>(isDefault ? candidates : List.of());
+    private static List<RequestContext> with(
+            List<RequestContext> candidates, String name, String value, boolean isDefault) {
+        List<RequestContext> all = new ArrayList<>(isDefault ? candidates : List.of());
         all.addAll(add(candidates, facts -> facts.put("s3:" + name, value)));
         return all;
     }
 
-    private static List<Facts> add(List<Facts> candidates, Consumer<Facts.Builder> addition) {
+    private static List<RequestContext> add(
+            List<RequestContext> candidates, Consumer<RequestContext.Builder> addition) {
         return candidates.stream()
                 .map(facts -> {
-                    Facts.Builder more = facts.more();
+                    RequestContext.Builder more = facts.more();
                     addition.accept(more);
                     return more.build();
                 })

@@ -1,10 +1,10 @@
 package flare.s3.allow;
 
+import flare.access.AccessRequest;
 import flare.access.Caller;
-import flare.access.Facts;
-import flare.access.Judgement;
-import flare.access.Judgement.Verdict;
-import flare.access.Question;
+import flare.access.PolicyEvaluator;
+import flare.access.PolicyEvaluator.Verdict;
+import flare.access.RequestContext;
 import flare.model.BucketInfo;
 import flare.object.BucketService;
 import flare.object.BucketService.BucketPage;
@@ -43,12 +43,14 @@ public final class VisibleBuckets {
      * @param listAll the question for {@code s3:ListAllMyBuckets}
      * @param account maps the stored owner of a bucket to its canonical id
      */
-    static Optional<VisibleBuckets> of(Question listAll, UnaryOperator<String> account) {
-        boolean allowed = Judgement.of(listAll) == Verdict.ALLOWED;
+    static Optional<VisibleBuckets> of(AccessRequest listAll, UnaryOperator<String> account) {
+        boolean allowed = PolicyEvaluator.of(listAll) == Verdict.ALLOWED;
         if (!(listAll.caller() instanceof Caller.User user)) {
             return allowed ? Optional.of(ALL) : Optional.empty();
         }
-        if (!allowed && (Judgement.isDeniedByUserPolicy(listAll) || !Judgement.isEverAllowed(user, LIST_BUCKET))) {
+        if (!allowed
+                && (PolicyEvaluator.isDeniedByUserPolicy(listAll)
+                        || !PolicyEvaluator.isEverAllowed(user, LIST_BUCKET))) {
             return Optional.empty();
         }
         return Optional.of(
@@ -77,26 +79,27 @@ public final class VisibleBuckets {
     }
 
     /** Tries the top level and the prefixes that the policies name. */
-    private static boolean mayList(Caller.User user, Question listAll, BucketInfo bucket, String account) {
-        Facts facts = listAll.facts()
+    private static boolean mayList(Caller.User user, AccessRequest listAll, BucketInfo bucket, String account) {
+        RequestContext facts = listAll.facts()
                 .more()
                 .put("s3:ResourceAccount", account)
                 .put("aws:ResourceAccount", account)
                 .build();
-        Question listing =
-                listAll.with(LIST_BUCKET, Question.bucket(bucket.name().value()), facts);
+        AccessRequest listing =
+                listAll.with(LIST_BUCKET, AccessRequest.bucket(bucket.name().value()), facts);
         return mayListPrefix(listing, "")
-                || Judgement.namedPrefixes(user, listing)
+                || PolicyEvaluator.namedPrefixes(user, listing)
                         .distinct()
                         .limit(MAX_PREFIXES)
                         .anyMatch(prefix -> mayListPrefix(listing, prefix));
     }
 
     /** A policy may allow only recursive listings, or only listings by folder. */
-    private static boolean mayListPrefix(Question listing, String prefix) {
-        Facts recursive = listing.facts().more().put("s3:prefix", prefix).build();
-        Facts byFolder = recursive.more().put("s3:delimiter", "/").build();
-        return Judgement.of(listing.with(LIST_BUCKET, listing.resource(), recursive)) == Verdict.ALLOWED
-                || Judgement.of(listing.with(LIST_BUCKET, listing.resource(), byFolder)) == Verdict.ALLOWED;
+    private static boolean mayListPrefix(AccessRequest listing, String prefix) {
+        RequestContext recursive =
+                listing.facts().more().put("s3:prefix", prefix).build();
+        RequestContext byFolder = recursive.more().put("s3:delimiter", "/").build();
+        return PolicyEvaluator.of(listing.with(LIST_BUCKET, listing.resource(), recursive)) == Verdict.ALLOWED
+                || PolicyEvaluator.of(listing.with(LIST_BUCKET, listing.resource(), byFolder)) == Verdict.ALLOWED;
     }
 }

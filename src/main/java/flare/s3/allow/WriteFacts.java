@@ -1,8 +1,8 @@
 package flare.s3.allow;
 
 import flare.access.Acl;
-import flare.access.Facts;
 import flare.access.GrantList;
+import flare.access.RequestContext;
 import flare.http.Conditions;
 import flare.http.Headers;
 import flare.model.VersionLock;
@@ -12,7 +12,7 @@ import flare.s3.route.CopySource;
 import flare.s3.route.HeaderList;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
-import flare.s3.route.Route;
+import flare.s3.route.S3Route;
 import flare.s3.wire.LockHeaders;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,15 +30,15 @@ final class WriteFacts {
     private static final String OWNERSHIP = "x-amz-object-ownership";
     private static final String DIRECTIVE = "x-amz-metadata-directive";
     private static final String LEGAL_HOLD = "s3:object-lock-legal-hold";
-    private static final Set<Route> SET_ACL =
+    private static final Set<S3Route> SET_ACL =
             Set.of(ObjectRoute.PUT_ACL, BucketRoute.PUT_ACL, BucketRoute.CREATE_BUCKET);
-    private static final Set<Route> CREATE_OBJECT =
+    private static final Set<S3Route> CREATE_OBJECT =
             Set.of(ObjectRoute.PUT_OBJECT, ObjectRoute.COPY_OBJECT, ObjectRoute.COMPLETE_UPLOAD);
 
     private WriteFacts() {}
 
     /** Adds every key except the tags. Throws {@link flare.model.FlareException} for an invalid ACL, lock, directive or precondition. */
-    static void add(Facts.Builder facts, Operation what, Headers headers, Instant now) {
+    static void add(RequestContext.Builder facts, Operation what, Headers headers, Instant now) {
         boolean writesObject = WrittenAcl.isWrittenBy(what);
         if (writesObject || SET_ACL.contains(what.route())) {
             // Headers name root by its id, so no grantee has the empty id.
@@ -62,18 +62,18 @@ final class WriteFacts {
     }
 
     /** Adds the lock that a PutObjectRetention or PutObjectLegalHold document contains. */
-    static Facts locked(Facts facts, VersionLock lock, Instant now) {
-        Facts.Builder more = facts.more();
+    static RequestContext locked(RequestContext facts, VersionLock lock, Instant now) {
+        RequestContext.Builder more = facts.more();
         addLock(more, lock, now);
         return more.build();
     }
 
     /** Adds the tags that will be written. */
-    static Facts tagged(Facts facts, Map<String, String> tags) {
+    static RequestContext tagged(RequestContext facts, Map<String, String> tags) {
         if (tags.isEmpty()) {
             return facts;
         }
-        Facts.Builder more = facts.more().put("s3:RequestObjectTagKeys", List.copyOf(tags.keySet()));
+        RequestContext.Builder more = facts.more().put("s3:RequestObjectTagKeys", List.copyOf(tags.keySet()));
         tags.forEach((key, value) -> more.put("s3:RequestObjectTag/" + key, value));
         return more.build();
     }
@@ -82,7 +82,7 @@ final class WriteFacts {
      * An unsupported algorithm is rejected after authorization, so that a policy that denies it responds with 403, as in S3. Storage class
      * and redirect location are stored exactly as sent.
      */
-    private static void addObjectSettings(Facts.Builder facts, Headers headers, Instant now) {
+    private static void addObjectSettings(RequestContext.Builder facts, Headers headers, Instant now) {
         VersionLock lock = LockHeaders.of(headers);
         addLock(facts, headers.has(HeaderList.LOCK_HOLD) ? lock.withLegalHold(lock.isHeld()) : lock, now);
         facts.put(
@@ -93,7 +93,7 @@ final class WriteFacts {
         }
     }
 
-    static void addAcl(Facts.Builder facts, Acl acl, String rootId) {
+    static void addAcl(RequestContext.Builder facts, Acl acl, String rootId) {
         if (acl instanceof Acl.Granted granted) {
             AclHeaders.GRANTS.forEach((header, permission) -> facts.put(
                     "s3:" + header,
@@ -108,7 +108,7 @@ final class WriteFacts {
      * Policies require {@code s3:if-none-match} to forbid overwrites. Unlike S3, Flare also accepts an ETag in that header, which does not
      * prevent an overwrite, so only {@code *} sets the key.
      */
-    private static void addPreconditions(Facts.Builder facts, WriteCondition condition) {
+    private static void addPreconditions(RequestContext.Builder facts, WriteCondition condition) {
         if (condition.ifNoneMatch().contains("*")) {
             facts.put("s3:if-none-match", "*");
         }
@@ -117,7 +117,7 @@ final class WriteFacts {
         }
     }
 
-    private static void addLock(Facts.Builder facts, VersionLock lock, Instant now) {
+    private static void addLock(RequestContext.Builder facts, VersionLock lock, Instant now) {
         lock.retention().ifPresent(retention -> {
             // A started day counts as a whole day: "30 days from now" is still 30 when the request arrives.
             long days = -Math.floorDiv(

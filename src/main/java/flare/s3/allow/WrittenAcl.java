@@ -14,7 +14,7 @@ import flare.model.FlareException;
 import flare.model.VersionLock;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
-import flare.s3.route.Route;
+import flare.s3.route.S3Route;
 import flare.s3.wire.LockHeaders;
 import flare.s3.wire.Principal;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ public final class WrittenAcl {
     public static final Set<DocumentKind> RULES =
             EnumSet.of(DocumentKind.OWNERSHIP_CONTROLS, DocumentKind.PUBLIC_ACCESS_BLOCK);
 
-    private static final Set<Route> WRITES =
+    private static final Set<S3Route> WRITES =
             Set.of(ObjectRoute.PUT_OBJECT, ObjectRoute.COPY_OBJECT, ObjectRoute.CREATE_UPLOAD);
 
     private final Grantees grantees;

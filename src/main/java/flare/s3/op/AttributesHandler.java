@@ -69,8 +69,8 @@ public final class AttributesHandler {
         Headers headers = request.head().headers();
         Set<Attribute> asked = asked(headers);
         Page page = new Page(
-                Counts.marker(HeaderList.PART_MARKER, headers.first(HeaderList.PART_MARKER), PartInfo.MAX_NUMBER),
-                Counts.parse(HeaderList.MAX_PARTS, headers.first(HeaderList.MAX_PARTS), maxPage));
+                PageSizes.marker(HeaderList.PART_MARKER, headers.first(HeaderList.PART_MARKER), PartInfo.MAX_NUMBER),
+                PageSizes.parse(HeaderList.MAX_PARTS, headers.first(HeaderList.MAX_PARTS), maxPage));
         CompletionStage<PartsPage> found = asked.contains(Attribute.OBJECT_PARTS) && page.limit() > 0
                 ? objects.parts(object, page.after(), page.limit())
                 : objects.head(object).thenApply(info -> new PartsPage(info, List.of(), false));

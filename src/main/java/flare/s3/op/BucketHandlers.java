@@ -1,6 +1,6 @@
 package flare.s3.op;
 
-import flare.access.Question;
+import flare.access.AccessRequest;
 import flare.config.Settings;
 import flare.http.RawTarget;
 import flare.model.BucketInfo;
@@ -15,8 +15,8 @@ import flare.s3.allow.AuthorizedRequest;
 import flare.s3.route.BucketHosts;
 import flare.s3.route.ServiceRoute;
 import flare.s3.wire.Owners;
-import flare.s3.wire.Refusals;
 import flare.s3.wire.Responses;
+import flare.s3.wire.S3Errors;
 import flare.s3.wire.S3Xml;
 import flare.s3.wire.TagSet;
 import flare.s3.wire.XmlElement;
@@ -46,7 +46,7 @@ public final class BucketHandlers {
     private final BucketService buckets;
     private final Owners owners;
     private final NewBucketConfig birth;
-    private final MisreadHosts misread;
+    private final VirtualHostCheck misread;
     private final Settings settings;
     private final Materializer materializer;
 
@@ -55,7 +55,7 @@ public final class BucketHandlers {
         this.buckets = buckets;
         this.owners = owners;
         this.birth = birth;
-        this.misread = new MisreadHosts(new BucketHosts(settings.s3().domain()), buckets);
+        this.misread = new VirtualHostCheck(new BucketHosts(settings.s3().domain()), buckets);
         this.settings = settings;
         this.materializer = materializer;
     }
@@ -65,7 +65,7 @@ public final class BucketHandlers {
         return name.authorised()
                 .map(act)
                 .orElseGet(() -> buckets.find(name.name())
-                        .thenApply(found -> found.orElseThrow(() -> Refusals.noSuchBucket(name.name())))
+                        .thenApply(found -> found.orElseThrow(() -> S3Errors.noSuchBucket(name.name())))
                         .thenCompose(act));
     }
 
@@ -73,7 +73,7 @@ public final class BucketHandlers {
         RawTarget target = request.head().target();
         String prefix = target.parameter("prefix").orElse("");
         String scope = "buckets\0" + prefix;
-        int limit = Counts.parse("max-buckets", target.parameter("max-buckets"), MAX_BUCKETS);
+        int limit = PageSizes.parse("max-buckets", target.parameter("max-buckets"), MAX_BUCKETS);
         String after = target.parameter("continuation-token")
                 .filter(token -> !token.isEmpty())
                 .map(token -> ContinuationToken.text(token, scope))
@@ -132,14 +132,14 @@ public final class BucketHandlers {
                         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                                 other.isPresent()
                                                 && NO_CONFIGURATION.contains(
-                                                        Refusals.of(failure).fault())
-                                        ? MisreadHosts.refusal(other.get(), request.head())
+                                                        S3Errors.of(failure).fault())
+                                        ? VirtualHostCheck.refusal(other.get(), request.head())
                                         : failure)));
     }
 
     private static HttpHeader arn(BucketRef bucket) {
         return RawHeader.create(
-                "x-amz-bucket-arn", Question.bucket(bucket.name().value()));
+                "x-amz-bucket-arn", AccessRequest.bucket(bucket.name().value()));
     }
 
     private CompletionStage<Void> made(
@@ -151,7 +151,7 @@ public final class BucketHandlers {
                         Authorization.enablesObjectLock(request.head().headers()))
                 .<Void>thenApply(id -> null)
                 .exceptionallyCompose(failure -> {
-                    boolean again = Refusals.of(failure).fault() == Fault.BUCKET_ALREADY_OWNED
+                    boolean again = S3Errors.of(failure).fault() == Fault.BUCKET_ALREADY_OWNED
                             && settings.s3().region().equals(FIRST_REGION);
                     return again
                             ? with(name, bucket -> {
@@ -248,7 +248,7 @@ public final class BucketHandlers {
 
     /** Terraform suspends versioning before it destroys a bucket, and continues only if the error has S3's exact message. */
     private static Throwable withS3Message(Throwable failure) {
-        if (Refusals.of(failure).fault() != Fault.INVALID_BUCKET_STATE) {
+        if (S3Errors.of(failure).fault() != Fault.INVALID_BUCKET_STATE) {
             return failure;
         }
         return new FlareException(

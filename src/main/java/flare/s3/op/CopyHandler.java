@@ -52,14 +52,14 @@ public final class CopyHandler {
     private final BucketHandlers buckets;
     private final LifecycleHandlers lifecycles;
     private final ObjectSettings limits;
-    private final LongAnswers answers;
+    private final KeepAliveResponses answers;
 
     public CopyHandler(
             ObjectService objects,
             BucketHandlers buckets,
             LifecycleHandlers lifecycles,
             ObjectSettings limits,
-            LongAnswers answers) {
+            KeepAliveResponses answers) {
         this.objects = objects;
         this.lifecycles = lifecycles;
         this.buckets = buckets;

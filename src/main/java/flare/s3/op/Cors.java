@@ -9,8 +9,8 @@ import flare.model.FlareException;
 import flare.object.BucketService;
 import flare.s3.route.PreflightRoute;
 import flare.s3.wire.ObjectHeaders;
-import flare.s3.wire.Refusals;
 import flare.s3.wire.Responses;
+import flare.s3.wire.S3Errors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -52,7 +52,7 @@ public final class Cors {
         }
         CorsRules.Request request = new CorsRules.Request(origin, method, requested(headers));
         return buckets.find(bucket).thenApply(found -> {
-            BucketInfo info = found.orElseThrow(() -> Refusals.noSuchBucket(bucket));
+            BucketInfo info = found.orElseThrow(() -> S3Errors.noSuchBucket(bucket));
             CorsRules rules = rules(info)
                     .orElseThrow(() -> new FlareException(
                             Fault.CORS_FORBIDDEN, "CORSResponse: CORS is not enabled for this bucket."));

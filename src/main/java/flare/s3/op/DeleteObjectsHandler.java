@@ -11,8 +11,8 @@ import flare.model.WriteCondition;
 import flare.object.ObjectService;
 import flare.s3.allow.AuthorizedRequest;
 import flare.s3.wire.ErrorMapping;
-import flare.s3.wire.Refusals;
 import flare.s3.wire.Responses;
+import flare.s3.wire.S3Errors;
 import flare.s3.wire.XmlElement;
 import flare.s3.wire.XmlWriter;
 import java.util.List;
@@ -66,7 +66,7 @@ public final class DeleteObjectsHandler {
                     .runWith(Sink.seq(), materializer)
                     .thenApply(results -> {
                         String id = request.head().id();
-                        results.forEach(result -> result.error().ifPresent(error -> Refusals.log(id, error)));
+                        results.forEach(result -> result.error().ifPresent(error -> S3Errors.log(id, error)));
                         return Responses.xml(200, document(results, quiet));
                     });
         });
@@ -113,7 +113,7 @@ public final class DeleteObjectsHandler {
                             objects.delete(object, condition, ObjectLockHandler.bypasses(request, asked.key())))
                     .thenApply(deletion -> new Result(asked, Optional.of(deletion), Optional.empty()))
                     .exceptionally(failure -> {
-                        FlareException refusal = Refusals.of(failure);
+                        FlareException refusal = S3Errors.of(failure);
                         if (refusal.fault() == Fault.NO_SUCH_BUCKET) {
                             // True of all: who looks at the status only must see it.
                             throw refusal;
@@ -138,7 +138,7 @@ public final class DeleteObjectsHandler {
                         out.element("VersionId", result.asked().version().get());
                     }
                     out.element("Code", ErrorMapping.of(error.fault()).code());
-                    out.element("Message", Refusals.message(error));
+                    out.element("Message", S3Errors.message(error));
                     out.close();
                 } else if (!quiet) {
                     deleted(out, result);

@@ -44,7 +44,7 @@ public record ListQuery(
                 bounded("delimiter", target),
                 bounded(first ? "marker" : "start-after", target),
                 first ? Optional.empty() : target.parameter("continuation-token"),
-                Counts.parse("max-keys", target.parameter("max-keys"), maxListPage),
+                PageSizes.parse("max-keys", target.parameter("max-keys"), maxListPage),
                 urlEncoded(target),
                 first
                         || target.parameter("fetch-owner")

@@ -34,8 +34,8 @@ import flare.s3.wire.EncryptionHeaders;
 import flare.s3.wire.LockHeaders;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.Owners;
-import flare.s3.wire.Refusals;
 import flare.s3.wire.Responses;
+import flare.s3.wire.S3Errors;
 import flare.s3.wire.TagSet;
 import flare.s3.wire.XmlElement;
 import flare.telemetry.CrashPoint;
@@ -63,7 +63,7 @@ public final class MultipartHandlers {
     private final LifecycleHandlers lifecycles;
     private final Owners owners;
     private final Settings settings;
-    private final LongAnswers answers;
+    private final KeepAliveResponses answers;
     private final Materializer materializer;
 
     public MultipartHandlers(
@@ -72,7 +72,7 @@ public final class MultipartHandlers {
             LifecycleHandlers lifecycles,
             Owners owners,
             Settings settings,
-            LongAnswers answers,
+            KeepAliveResponses answers,
             Materializer materializer) {
         this.uploads = uploads;
         this.buckets = buckets;
@@ -253,9 +253,9 @@ public final class MultipartHandlers {
 
     public CompletionStage<HttpResponse> listParts(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         RawTarget target = request.head().target();
-        int limit = Counts.parse(
+        int limit = PageSizes.parse(
                 "max-parts", target.parameter("max-parts"), settings.http().maxListPage());
-        int after = Counts.marker("part-number-marker", target.parameter("part-number-marker"), PartInfo.MAX_NUMBER);
+        int after = PageSizes.marker("part-number-marker", target.parameter("part-number-marker"), PartInfo.MAX_NUMBER);
         return withUpload(
                 bucket,
                 key,
@@ -323,7 +323,7 @@ public final class MultipartHandlers {
                 request,
                 upload -> uploads.find(upload)
                         .thenAccept(info -> EncryptionHeaders.requireMatch(headers, info.extras()))
-                        .exceptionallyCompose(failure -> Refusals.of(failure).fault() == Fault.NO_SUCH_UPLOAD
+                        .exceptionallyCompose(failure -> S3Errors.of(failure).fault() == Fault.NO_SUCH_UPLOAD
                                 ? CompletableFuture.completedFuture(null)
                                 : CompletableFuture.failedFuture(failure))
                         .thenCompose(checked -> act.apply(upload)));

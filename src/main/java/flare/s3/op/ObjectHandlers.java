@@ -25,9 +25,9 @@ import flare.s3.wire.ChecksumHeaders;
 import flare.s3.wire.EncryptionHeaders;
 import flare.s3.wire.LockHeaders;
 import flare.s3.wire.ObjectHeaders;
-import flare.s3.wire.Refusals;
 import flare.s3.wire.RequestContent;
 import flare.s3.wire.Responses;
+import flare.s3.wire.S3Errors;
 import flare.s3.wire.TagSet;
 import flare.telemetry.CrashPoint;
 import java.util.ArrayList;
@@ -241,7 +241,7 @@ public final class ObjectHandlers {
     private static CompletionStage<HttpResponse> withObjectInRefusals(
             CompletionStage<HttpResponse> response, ReadDecision decision, AuthorizedRequest request) {
         return response.exceptionallyCompose(failure -> {
-            FlareException refusal = Refusals.of(failure);
+            FlareException refusal = S3Errors.of(failure);
             if (!NAMING_THE_OBJECT.contains(refusal.fault())) {
                 return CompletableFuture.failedFuture(refusal);
             }

@@ -27,7 +27,7 @@ record UploadsQuery(
         Optional<UploadId> uploadMarker = keyMarker.isEmpty()
                 ? Optional.empty()
                 : target.parameter(MARKER).filter(text -> !text.isEmpty()).map(UploadsQuery::marker);
-        int maxUploads = Counts.parse("max-uploads", target.parameter("max-uploads"), maxListPage);
+        int maxUploads = PageSizes.parse("max-uploads", target.parameter("max-uploads"), maxListPage);
         if (maxUploads == 0) {
             throw FlareException.ofArgument("max-uploads", "0", "max-uploads must be at least 1");
         }

@@ -25,7 +25,7 @@ record VersionsQuery(
                 ListQuery.bounded("delimiter", target),
                 ListQuery.bounded("key-marker", target),
                 target.parameter("version-id-marker").orElse(""),
-                Counts.parse("max-keys", target.parameter("max-keys"), maxListPage),
+                PageSizes.parse("max-keys", target.parameter("max-keys"), maxListPage),
                 ListQuery.urlEncoded(target));
         if (!query.versionMarker.isEmpty() && query.keyMarker.isEmpty()) {
             throw FlareException.ofArgument(

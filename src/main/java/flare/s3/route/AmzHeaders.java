@@ -24,7 +24,7 @@ public final class AmzHeaders {
     /** These mean something to the operations whose rule says so, and nothing to others. */
     private static final Set<String> OF_SOME = Stream.of(
                     ServiceRoute.values(), BucketRoute.values(), ObjectRoute.values())
-            .flatMap(Stream::<Route>of)
+            .flatMap(Stream::<S3Route>of)
             .flatMap(route -> route.rule().headers().stream())
             .collect(Collectors.toUnmodifiableSet());
 
@@ -51,7 +51,7 @@ public final class AmzHeaders {
     }
 
     /** Throws {@link FlareException} with NOT_IMPLEMENTED, INVALID_TOKEN, INVALID_STORAGE_CLASS. */
-    public void check(Headers headers, Route route) {
+    public void check(Headers headers, S3Route route) {
         for (String name : headers.names()) {
             if (HeaderList.isOfAmazon(name)) {
                 check(name, headers.joined(name).orElseThrow());
@@ -88,8 +88,8 @@ public final class AmzHeaders {
         }
     }
 
-    private static boolean isOfSome(String name, Route.Rule rule) {
-        return OF_SOME.contains(name) && !(Route.Rule.CONDITIONS.contains(name) && READS.contains(rule.method()));
+    private static boolean isOfSome(String name, S3Route.Rule rule) {
+        return OF_SOME.contains(name) && !(S3Route.Rule.CONDITIONS.contains(name) && READS.contains(rule.method()));
     }
 
     private void check(String name, String value) {

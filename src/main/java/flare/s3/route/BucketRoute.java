@@ -2,7 +2,7 @@ package flare.s3.route;
 
 /** What can be asked of a bucket. */
 @SuppressWarnings("ImmutableEnumChecker") // a Rule's set is a copy
-public enum BucketRoute implements Route {
+public enum BucketRoute implements S3Route {
     CREATE_BUCKET(
             "CreateBucket",
             Rule.plain("PUT", "s3:CreateBucket").taking(HeaderList.OBJECT_LOCK, "x-amz-object-ownership")),

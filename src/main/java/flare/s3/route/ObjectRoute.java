@@ -2,7 +2,7 @@ package flare.s3.route;
 
 /** What can be asked of an object. */
 @SuppressWarnings("ImmutableEnumChecker") // a Rule's set is a copy
-public enum ObjectRoute implements Route {
+public enum ObjectRoute implements S3Route {
     PUT_OBJECT("PutObject", Rule.plain("PUT", "s3:PutObject").conditional().encrypting()),
     COPY_OBJECT(
             "CopyObject",

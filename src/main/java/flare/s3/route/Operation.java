@@ -7,7 +7,7 @@ import java.util.Optional;
 /** What a request asks for, typed: its row in the route table and what it is about. */
 public sealed interface Operation {
 
-    Route route();
+    S3Route route();
 
     /** How metrics and the access log call it. */
     default String name() {

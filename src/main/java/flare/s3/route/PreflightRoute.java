@@ -4,7 +4,7 @@ package flare.s3.route;
  * What browsers ask before a request of a page of another origin. Apart from the other rows, since it is asked without a
  * signature and answered from the bucket's configuration alone, whatever query stands there.
  */
-public enum PreflightRoute implements Route {
+public enum PreflightRoute implements S3Route {
     OF_BUCKET("PreflightBucket"),
     OF_OBJECT("PreflightObject");
 

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  */
 final class ReadParameters {
 
-    private static final Set<Route> READS = Set.of(
+    private static final Set<S3Route> READS = Set.of(
             ObjectRoute.GET_OBJECT,
             ObjectRoute.HEAD_OBJECT,
             BucketRoute.LIST_OBJECTS,
@@ -46,16 +46,16 @@ final class ReadParameters {
     private ReadParameters() {}
 
     /** Whether the route answers as if the parameter, which it does not know, were not there. */
-    static boolean isIgnored(Route route, String parameter) {
+    static boolean isIgnored(S3Route route, String parameter) {
         return READS.contains(route)
                 && !LACKING.contains(parameter)
                 && Stream.of(ServiceRoute.values(), BucketRoute.values(), ObjectRoute.values())
-                        .flatMap(Stream::<Route>of)
+                        .flatMap(Stream::<S3Route>of)
                         .noneMatch(other -> isMeant(parameter, other, route));
     }
 
     /** A listing that ignored the marker of another kind would begin anew with each page. */
-    private static boolean isMeant(String parameter, Route other, Route route) {
+    private static boolean isMeant(String parameter, S3Route other, S3Route route) {
         boolean sameLevel = other.getClass() == route.getClass();
         return other.rule().selector().filter(parameter::equals).isPresent()
                 || (sameLevel && other.rule().parameters().contains(parameter));

@@ -17,17 +17,17 @@ public enum Resource {
 
     private final String methods;
 
-    Resource(Route[] routes, Route... more) {
+    Resource(S3Route[] routes, S3Route... more) {
         Set<String> names = new TreeSet<>();
-        for (Route[] some : new Route[][] {routes, more}) {
-            for (Route route : some) {
+        for (S3Route[] some : new S3Route[][] {routes, more}) {
+            for (S3Route route : some) {
                 names.add(route.rule().method());
             }
         }
         this.methods = String.join(", ", names);
     }
 
-    public static Resource of(Route route) {
+    public static Resource of(S3Route route) {
         if (route instanceof ServiceRoute) {
             return SERVICE;
         }

@@ -60,10 +60,10 @@ public final class Router {
     }
 
     /** The route with a selector goes before the plain one. */
-    private static <R extends Route> R chosen(R[] routes, String method, RawTarget target, boolean copies) {
+    private static <R extends S3Route> R chosen(R[] routes, String method, RawTarget target, boolean copies) {
         @Nullable R plain = null;
         for (R route : routes) {
-            Route.Rule rule = route.rule();
+            S3Route.Rule rule = route.rule();
             if (!rule.method().equals(method) || rule.copies() != copies) {
                 continue;
             }
@@ -87,8 +87,8 @@ public final class Router {
         return knowing(plain, target);
     }
 
-    private static boolean isMethodUnknown(Route[] routes, String method) {
-        for (Route route : routes) {
+    private static boolean isMethodUnknown(S3Route[] routes, String method) {
+        for (S3Route route : routes) {
             if (route.rule().method().equals(method)) {
                 return false;
             }
@@ -96,7 +96,7 @@ public final class Router {
         return true;
     }
 
-    private static <R extends Route> R knowing(R route, RawTarget target) {
+    private static <R extends S3Route> R knowing(R route, RawTarget target) {
         boolean old = target.parameter(OLD_ACCESS_KEY).isPresent();
         for (RawTarget.Parameter parameter : target.query()) {
             String name = parameter.name();

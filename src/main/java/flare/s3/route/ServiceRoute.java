@@ -2,7 +2,7 @@ package flare.s3.route;
 
 /** What can be asked of the service itself. */
 @SuppressWarnings("ImmutableEnumChecker") // a Rule's set is a copy
-public enum ServiceRoute implements Route {
+public enum ServiceRoute implements S3Route {
     LIST_BUCKETS(
             "ListBuckets",
             Rule.plain("GET", "s3:ListAllMyBuckets", "max-buckets", "continuation-token", "prefix", "bucket-region"));

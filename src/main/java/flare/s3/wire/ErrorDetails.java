@@ -8,8 +8,8 @@ import flare.s3.route.CopySource;
 import flare.s3.route.Operation;
 import flare.s3.route.PreflightRoute;
 import flare.s3.route.Resource;
-import flare.s3.route.Route;
 import flare.s3.route.Router;
+import flare.s3.route.S3Route;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,23 +26,23 @@ final class ErrorDetails {
     private static final String HEADER = "Header";
     private static final List<String> WRITE_CONDITIONS = List.of("If-Match", "If-None-Match");
 
-    private final Asked asked;
+    private final RequestInfo asked;
     private final Map<String, String> details;
 
-    private ErrorDetails(Asked asked, Map<String, String> given) {
+    private ErrorDetails(RequestInfo asked, Map<String, String> given) {
         this.asked = asked;
         this.details = new LinkedHashMap<>(given);
     }
 
     /** @param object that was refused to a reader */
-    static Map<String, String> of(FlareException refusal, Asked asked, Optional<ObjectInfo> object) {
+    static Map<String, String> of(FlareException refusal, RequestInfo asked, Optional<ObjectInfo> object) {
         ErrorMapping.S3Error mapped = ErrorMapping.of(refusal.fault());
         if (mapped.status() == 500) {
             return Map.of();
         }
         ErrorDetails all = new ErrorDetails(asked, refusal.details());
         if (all.details.containsKey(HEADER)) {
-            all.add("additionalMessage", Refusals.message(refusal));
+            all.add("additionalMessage", S3Errors.message(refusal));
         }
         for (ErrorMapping.Repeated repeated : mapped.repeats()) {
             switch (repeated) {
@@ -92,7 +92,7 @@ final class ErrorDetails {
     }
 
     private void method(FlareException refusal) {
-        Optional<Route> route = asked.operation().map(Operation::route);
+        Optional<S3Route> route = asked.operation().map(Operation::route);
         boolean preflight = route.filter(PreflightRoute.class::isInstance).isPresent();
         add("Method", preflight ? header(PreflightRoute.METHOD_TO_COME).orElse(asked.method()) : asked.method());
         if (refusal.deleteMarker().isPresent()) {

@@ -83,14 +83,14 @@ public final class Responses {
      *
      * @param object that was refused to a reader, of which the answer then speaks
      */
-    public static HttpResponse error(FlareException error, Asked asked, Optional<ObjectInfo> object) {
+    public static HttpResponse error(FlareException error, RequestInfo asked, Optional<ObjectInfo> object) {
         ErrorMapping.S3Error mapped = ErrorMapping.of(error.fault());
         if (error.fault() == Fault.NOT_MODIFIED) {
             return empty(mapped.status())
                     .addHeaders(object.map(ObjectHeaders::validators).orElse(List.of()));
         }
         Map<String, String> details = ErrorDetails.of(error, asked, object);
-        HttpResponse response = error(mapped.status(), mapped.code(), Refusals.message(error), details, asked);
+        HttpResponse response = error(mapped.status(), mapped.code(), S3Errors.message(error), details, asked);
         String resource = details.get(Resource.TYPE);
         if (error.fault() == Fault.METHOD_NOT_ALLOWED && resource != null) {
             response = response.addHeader(RawHeader.create("Allow", Resource.allowed(resource)));
@@ -105,7 +105,7 @@ public final class Responses {
 
     /** The same of what has no {@link Fault}. */
     public static HttpResponse error(
-            int status, String code, String message, Map<String, String> details, Asked asked) {
+            int status, String code, String message, Map<String, String> details, RequestInfo asked) {
         return xml(status, S3Xml.error(code, message, details, asked)).addAttribute(CODE, () -> code);
     }
 

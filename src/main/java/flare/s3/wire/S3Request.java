@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param formSignature by what a form was signed in its fields; empty for all that is signed in its head, or not at all
  */
 public record S3Request(
-        Asked asked,
+        RequestInfo asked,
         Origin origin,
         Instant arrived,
         String method,
@@ -31,7 +31,7 @@ public record S3Request(
         Optional<String> formSignature) {
 
     public S3Request(
-            Asked asked,
+            RequestInfo asked,
             Origin origin,
             Instant arrived,
             String method,

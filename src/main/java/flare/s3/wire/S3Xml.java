@@ -1,6 +1,6 @@
 package flare.s3.wire;
 
-import flare.access.Question;
+import flare.access.AccessRequest;
 import flare.model.BucketInfo;
 import flare.model.ObjectInfo;
 import flare.s3.wire.Owners.Owner;
@@ -14,7 +14,7 @@ public final class S3Xml {
     private S3Xml() {}
 
     /** @param details what clients read of this code, by the element's name */
-    public static byte[] error(String code, String message, Map<String, String> details, Asked asked) {
+    public static byte[] error(String code, String message, Map<String, String> details, RequestInfo asked) {
         return XmlWriter.document(out -> {
             out.open("Error");
             out.element("Code", code);
@@ -58,7 +58,7 @@ public final class S3Xml {
                 out.element("CreationDate", XmlWriter.iso(bucket.created()));
                 if (page.region().isPresent()) {
                     out.element("BucketRegion", page.region().get());
-                    out.element("BucketArn", Question.bucket(bucket.name().value()));
+                    out.element("BucketArn", AccessRequest.bucket(bucket.name().value()));
                 }
                 out.close();
             }

@@ -2,9 +2,9 @@ package flare.admin.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.cluster.DiskSpace;
 import flare.cluster.NodeView;
 import flare.cluster.Probe;
-import flare.cluster.Room;
 import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
@@ -32,7 +32,7 @@ class WeightsCheckTest {
                 weight,
                 1,
                 NodeState.ACTIVE);
-        Room room = new Room(1, terabytes * TERABYTE, 0, 0, volume);
+        DiskSpace room = new DiskSpace(1, terabytes * TERABYTE, 0, 0, volume);
         nodes.add(new NodeView(info, NodeView.Health.HEALTHY, true, Probe.Disk.OK, "", room));
     }
 

@@ -47,7 +47,7 @@ public final class PackCensus {
                         .records());
             }
         }
-        Set<Place> ended = new HashSet<>();
+        Set<PackLocation> ended = new HashSet<>();
         all.forEach(located -> located.record().ends().ifPresent(ended::add));
         for (Located located : all) {
             if (located.record().isCopy() && !ended.contains(located.place())) {

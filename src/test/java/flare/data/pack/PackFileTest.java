@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
+import flare.data.disk.FailStopDisk;
 import flare.data.disk.ForgetfulDisk;
-import flare.data.disk.LatchedDisk;
 import flare.data.disk.ReadFaults;
 import flare.data.pack.PackRecord.Located;
 import java.io.IOException;
@@ -36,18 +36,18 @@ class PackFileTest {
     private final Path path = ROOT.resolve("0000000000000007.pack");
     private final PackFile format = new PackFile(PackFixture.CLUSTER, PackFixture.SALT, 7);
 
-    private final LatchedDisk latched =
-            new LatchedDisk(disk, ROOT, new ReadFaults(1, Duration.ofMinutes(1), System::nanoTime));
-    private final Spare spare = new Spare(latched, ROOT, 16 * 1024);
+    private final FailStopDisk latched =
+            new FailStopDisk(disk, ROOT, new ReadFaults(1, Duration.ofMinutes(1), System::nanoTime));
+    private final ReserveFile spare = new ReserveFile(latched, ROOT, 16 * 1024);
 
     private OpenPack create() throws IOException {
         return OpenPack.create(latched, new PackFolder(disk, ROOT, PackFixture.CLUSTER, PackFixture.SALT, 6), spare);
     }
 
-    private static PackWriter.Order order(int number, int length) {
+    private static PackWriter.PendingAppend order(int number, int length) {
         PackedChunk chunk = PackedChunk.of(chunk(number), 2, List.of(ByteString.fromArray(bytes(number, length))));
-        Optional<Place> ends = number == 5 ? Optional.of(new Place(3, 64)) : Optional.empty();
-        return new PackWriter.Order(chunk.record(ends), chunk.body(), new CompletableFuture<>());
+        Optional<PackLocation> ends = number == 5 ? Optional.of(new PackLocation(3, 64)) : Optional.empty();
+        return new PackWriter.PendingAppend(chunk.record(ends), chunk.body(), new CompletableFuture<>());
     }
 
     /** Two groups: three copies each, the last one in the place of one that lay in another pack. */
@@ -55,7 +55,7 @@ class PackFileTest {
         OpenPack pack = create();
         ByteBuffer buffer = ByteBuffer.allocate(200);
         for (int group = 0; group < 2; group++) {
-            List<PackWriter.Order> orders = new ArrayList<>();
+            List<PackWriter.PendingAppend> orders = new ArrayList<>();
             for (int i = 0; i < GROUP; i++) {
                 orders.add(order(group * GROUP + i, LENGTH));
             }
@@ -187,7 +187,9 @@ class PackFileTest {
     void theFormatIsFixed() {
         ByteBuffer record = ByteBuffer.allocate(PackFile.RECORD_HEADER_BYTES);
         format.encode(
-                new PackRecord(chunk(1), true, LENGTH, 2, Optional.of(new Place(3, 64)), 128, 0x01020304), 192, record);
+                new PackRecord(chunk(1), true, LENGTH, 2, Optional.of(new PackLocation(3, 64)), 128, 0x01020304),
+                192,
+                record);
         assertThat(HexFormat.of().formatHex(format.header().array()))
                 .isEqualTo("464c41524550414b" + "0000000100000000" + "00000000000000010000000000000002"
                         + "0000000000000007" + "00000000000000030000000000000004" + "00000000" + "52830eb4");

@@ -4,10 +4,10 @@ import flare.data.CorruptChunkException;
 import flare.data.DataNodeException;
 import flare.data.disk.Disk;
 import flare.data.disk.DiskThreads;
+import flare.data.disk.FailStopDisk;
 import flare.data.disk.ForgetfulDisk;
-import flare.data.disk.LatchedDisk;
 import flare.data.disk.ReadFaults;
-import flare.data.pack.Packs.Standing;
+import flare.data.pack.Packs.LiveRecord;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import java.io.IOException;
@@ -37,9 +37,9 @@ final class PackFixture implements AutoCloseable {
     final ForgetfulRows rows;
     private final IndexRows.Source index;
     private final PackLimits limits;
-    private final Claims claims = new Claims();
+    private final ChunkLocks claims = new ChunkLocks();
     private int life;
-    LatchedDisk latched;
+    FailStopDisk latched;
     private DiskThreads threads;
     Packs packs;
     volatile boolean tight = true;
@@ -70,8 +70,8 @@ final class PackFixture implements AutoCloseable {
 
     void open() {
         life++;
-        latched =
-                new LatchedDisk(disk, ROOT, new ReadFaults(Integer.MAX_VALUE, Duration.ofMinutes(1), System::nanoTime));
+        latched = new FailStopDisk(
+                disk, ROOT, new ReadFaults(Integer.MAX_VALUE, Duration.ofMinutes(1), System::nanoTime));
         threads = new DiskThreads("packs-test", 2);
         try {
             packs = Packs.open(
@@ -131,7 +131,7 @@ final class PackFixture implements AutoCloseable {
 
     CompletionStage<Void> write(ChunkId chunk, byte[] bytes) {
         return claims.during(chunk, threads, () -> {
-            Optional<Standing> standing = packs.find(chunk);
+            Optional<LiveRecord> standing = packs.find(chunk);
             long generation = standing.map(copy -> copy.generation() + 1).orElse(0L);
             return packs.write(PackedChunk.of(chunk, generation, List.of(ByteString.fromArrayUnsafe(bytes))), standing);
         });

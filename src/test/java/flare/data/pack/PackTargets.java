@@ -22,7 +22,7 @@ public final class PackTargets {
         ChunkId chunk = new ChunkId(new BlobId(1, 2), 0);
         ByteArrayOutputStream entries = new ByteArrayOutputStream();
         PackFile.list(64, encoded(new PackRecord(chunk, true, 100, 1, Optional.empty(), 64, 0)), entries);
-        PackFile.list(256, encoded(PackRecord.end(chunk, 9, new Place(3, 64))), entries);
+        PackFile.list(256, encoded(PackRecord.end(chunk, 9, new PackLocation(3, 64))), entries);
         return List.of(new Target("data-pack-records", Set.of(), List.of(entries.toByteArray()), PackTargets::read));
     }
 

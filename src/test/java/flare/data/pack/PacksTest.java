@@ -135,7 +135,7 @@ class PacksTest {
         packs.restart();
         String first = packs.names().get(0);
         packs.disk.failReads(PackFixture.PACKS.resolve(first));
-        Packs.Standing standing = packs.packs.find(chunk(1)).orElseThrow();
+        Packs.LiveRecord standing = packs.packs.find(chunk(1)).orElseThrow();
         packs.packs.salvage(standing);
         packs.delete(chunk(1));
         packs.delete(chunk(2));

@@ -4,7 +4,7 @@ import static flare.data.store.StoreFixture.await;
 
 import flare.chunk.BlockCrcs;
 import flare.data.CorruptChunkException;
-import flare.data.disk.LatchedDisk;
+import flare.data.disk.FailStopDisk;
 import flare.data.disk.LocalDisk;
 import flare.data.store.ChunkFile.Header;
 import flare.data.store.ChunkStore.WriteOrder;
@@ -75,7 +75,7 @@ final class ChunkStoreBench {
     private void run() throws Exception {
         try (FileChunkStore store = StoreFixture.open(new LocalDisk(), directory.resolve("store"))) {
             StoreLayout layout = new StoreLayout(directory.resolve("store"));
-            LatchedDisk disk = new LatchedDisk(new LocalDisk(), directory, StoreFixture.anyNumberOfReadFaults());
+            FailStopDisk disk = new FailStopDisk(new LocalDisk(), directory, StoreFixture.anyNumberOfReadFaults());
             Executor inStage = Runnable::run;
             for (int round = 0; round < ROUNDS; round++) {
                 measure(round, "write: discard", chunk -> await(bytes().runWith(Sink.ignore(), fixture.system)));
@@ -129,7 +129,7 @@ final class ChunkStoreBench {
         return directory.resolve("file-io-" + chunk);
     }
 
-    private ChunkWriter writer(LatchedDisk disk, StoreLayout layout, int chunk) {
+    private ChunkWriter writer(FailStopDisk disk, StoreLayout layout, int chunk) {
         Header header = new Header(StoreFixture.CLUSTER, id(chunk), 0);
         Path target = directory.resolve("own-" + chunk);
         return new ChunkWriter(
@@ -149,7 +149,7 @@ final class ChunkStoreBench {
                     }
 
                     @Override
-                    public CompletionStage<Void> place(Path temporary, Arrival arrival) {
+                    public CompletionStage<Void> place(Path temporary, IncomingCopy arrival) {
                         disk.rename(temporary, target);
                         disk.syncDirectory(directory);
                         return CompletableFuture.completedStage(null);

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.data.DataNode.DiskState;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
+import flare.data.disk.FailStopDisk;
 import flare.data.disk.ForgetfulDisk;
-import flare.data.disk.LatchedDisk;
 import flare.data.disk.ReadFaults;
 import flare.model.ChunkId;
 import java.io.IOException;
@@ -95,7 +95,7 @@ class ReadFaultsTest {
 
     @Test
     void aDirectoryThatCanNotBeListedCountsAsAFileDoes() {
-        LatchedDisk latched = new LatchedDisk(disk, ROOT, new ReadFaults(1, Duration.ofHours(1), System::nanoTime));
+        FailStopDisk latched = new FailStopDisk(disk, ROOT, new ReadFaults(1, Duration.ofHours(1), System::nanoTime));
         disk.cutPowerAfter(0);
         assertThatThrownBy(() -> latched.open(LAYOUT.file(chunk(1)))).isInstanceOf(IOException.class);
         assertThat(latched.failure())

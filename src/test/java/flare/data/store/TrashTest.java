@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.data.disk.Disk;
 import flare.data.disk.DiskThreads;
+import flare.data.disk.FailStopDisk;
 import flare.data.disk.ForgetfulDisk;
-import flare.data.disk.LatchedDisk;
 import flare.data.store.ChunkStore.TrashUsage;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -38,7 +38,7 @@ class TrashTest {
         Clock clock = Clock.fixed(Instant.EPOCH.plus(Duration.ofMinutes(100 + minute)), ZoneOffset.UTC);
         disk.createDirectory(TRASH);
         return new Trash(
-                new LatchedDisk(on, ROOT, StoreFixture.anyNumberOfReadFaults()),
+                new FailStopDisk(on, ROOT, StoreFixture.anyNumberOfReadFaults()),
                 TRASH,
                 clock,
                 TTL,

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import flare.http.GuardHeaders;
 import flare.model.ByteSize;
-import flare.model.HeapRoom;
+import flare.model.HeapBudget;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -197,7 +197,7 @@ final class HttpServerTest {
 
     @Test
     void refusesConnectionsWhileTheHeapHasNoRoomAndGivesBackWhatTheyTook() throws Exception {
-        HeapRoom heap = new HeapRoom(new ByteSize(Admission.LEFT_FOR_REQUESTS + Admission.IDLE_BYTES));
+        HeapBudget heap = new HeapBudget(new ByteSize(Admission.LEFT_FOR_REQUESTS + Admission.IDLE_BYTES));
         HttpServer server = server(new HttpServer.Limits(100, LIMIT).within(heap), HttpServer.Patience.DEFAULT);
         String request = "GET /a HTTP/1.1\r\nHost: x\r\n\r\n";
         try (Socket first = connect(server, request)) {

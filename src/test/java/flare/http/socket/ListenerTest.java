@@ -50,7 +50,7 @@ class ListenerTest {
     private static final ActorSystem SYSTEM = ActorSystem.create("sockets");
     private static final ExecutorService CLIENTS = Executors.newCachedThreadPool();
 
-    private final BlockingQueue<OpenSocket> accepted = new LinkedBlockingQueue<>();
+    private final BlockingQueue<SocketConnection> accepted = new LinkedBlockingQueue<>();
     private Duration patience = Duration.ofMinutes(1);
     private Listener listener;
 

@@ -9,13 +9,13 @@ import flare.model.ByteRange;
 import flare.model.Checksum;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
+import flare.model.CiphertextSize;
 import flare.model.MasterKey;
 import flare.model.NodeId;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
 import flare.model.ObjectKey;
 import flare.model.Salt;
-import flare.model.SealedSize;
 import flare.model.UploadId;
 import flare.model.UploadRef;
 import flare.model.VersionLock;
@@ -54,7 +54,8 @@ final class GoldenEncrypted {
                 new NewContent.Blob(
                         id,
                         1,
-                        List.of(new ChunkRecord(new ChunkId(id, 0), SealedSize.of(SIZE), 7, List.of(new NodeId(1))))),
+                        List.of(new ChunkRecord(
+                                new ChunkId(id, 0), CiphertextSize.of(SIZE), 7, List.of(new NodeId(1))))),
                 new Salt(counter, -2));
     }
 
@@ -82,7 +83,7 @@ final class GoldenEncrypted {
                         ObjectAttributes.NONE,
                         extras(1),
                         new NewContent.Sealed(
-                                new NewContent.Inline(new byte[1 + SealedSize.TAG_BYTES]), new Salt(1, 2)),
+                                new NewContent.Inline(new byte[1 + CiphertextSize.TAG_BYTES]), new Salt(1, 2)),
                         WriteCondition.NONE),
                 new Command.PutObject(
                         BUCKET, LARGE, SIZE, "etag", ObjectAttributes.NONE, extras(2), blob(100), WriteCondition.NONE),

@@ -1,9 +1,9 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
+import flare.model.AccessCredentials;
 import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
-import flare.model.KeyPair;
 import flare.model.PolicyName;
 import flare.model.UserName;
 import flare.model.UserProfile;
@@ -35,18 +35,18 @@ final class GoldenUsers {
                 new Command.CreateUser(
                         new UserProfile(
                                 FIRST, new UserName("anna"), Optional.of("Anna Ü"), Optional.of("a@example.com")),
-                        Optional.of(new KeyPair("ANNA", "a secret of anna"))),
+                        Optional.of(new AccessCredentials("ANNA", "a secret of anna"))),
                 new Command.CreateUser(
                         new UserProfile(SECOND, new UserName("bob"), Optional.empty(), Optional.empty()),
                         Optional.empty()),
-                new Command.AddUserKey(FIRST, new KeyPair("A2", "another secret")),
-                new Command.AddUserKey(SECOND, new KeyPair("BOB", "a secret of bob/+=ü")),
+                new Command.AddUserKey(FIRST, new AccessCredentials("A2", "another secret")),
+                new Command.AddUserKey(SECOND, new AccessCredentials("BOB", "a secret of bob/+=ü")),
                 new Command.EnableUserKey(FIRST, "ANNA", false),
                 new Command.SetUserPolicy(FIRST, new PolicyName("read"), Optional.of(policy)),
                 new Command.SetUserPolicy(FIRST, new PolicyName("all"), Optional.of(policy)),
                 new Command.SetUserPolicy(FIRST, new PolicyName("all"), Optional.empty()),
                 new Command.EnableUser(FIRST, false),
-                new Command.AddUserKey(FIRST, new KeyPair("A3", "a third secret")),
+                new Command.AddUserKey(FIRST, new AccessCredentials("A3", "a third secret")),
                 new Command.RemoveUserKey(FIRST, "A3"),
                 new Command.CreateUser(
                         new UserProfile(
@@ -54,7 +54,7 @@ final class GoldenUsers {
                                 new UserName("gone"),
                                 Optional.empty(),
                                 Optional.empty()),
-                        Optional.of(new KeyPair("GONE", "a secret of nobody"))),
+                        Optional.of(new AccessCredentials("GONE", "a secret of nobody"))),
                 new Command.RemoveUser(new CanonicalId("a".repeat(64))));
     }
 }

@@ -3,10 +3,10 @@ package flare.metadata.state;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.ByteRange;
+import flare.model.CiphertextSize;
 import flare.model.Fault;
 import flare.model.MasterKey;
 import flare.model.Salt;
-import flare.model.SealedSize;
 import flare.model.WrappedKey;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -90,7 +90,7 @@ final class ModelKeys {
     /** The blob that an extent is of, and the bytes of it that are needed to read it; empty for bytes that are here. */
     static Optional<Query.Slice> slice(Query.Extent extent) {
         if (extent instanceof Query.Sealed sealed) {
-            ByteRange pieces = SealedSize.piecesOf(new ByteRange(sealed.offset(), sealed.length()), sealed.size());
+            ByteRange pieces = CiphertextSize.piecesOf(new ByteRange(sealed.offset(), sealed.length()), sealed.size());
             return slice(sealed.stored()).map(whole -> new Query.Slice(whole.blob(), pieces.offset(), pieces.length()));
         }
         return extent instanceof Query.Slice slice ? Optional.of(slice) : Optional.empty();

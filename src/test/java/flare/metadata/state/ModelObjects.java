@@ -5,12 +5,12 @@ import flare.metadata.Query;
 import flare.metadata.state.ModelBucket.Version;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketInfo.Versioning;
+import flare.model.CiphertextSize;
 import flare.model.Deletion;
 import flare.model.Fault;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
 import flare.model.ObjectInfo;
-import flare.model.SealedSize;
 import flare.model.VersionId;
 import flare.model.VersionLock;
 import flare.model.VersionMark;
@@ -66,7 +66,7 @@ final class ModelObjects {
     /** Its own references are not counted yet, unless it is a new blob, which begins with one. */
     ModelBucket.Content content(Command.NewContent content, long size, Optional<WrappedKey> key) {
         if (content instanceof Command.NewContent.Sealed sealed) {
-            ModelBucket.Content stored = content(sealed.stored(), SealedSize.of(size), key);
+            ModelBucket.Content stored = content(sealed.stored(), CiphertextSize.of(size), key);
             Query.Extent all = ModelKeys.seal(stored, sealed.salt(), size, key.orElseThrow());
             return new ModelBucket.Content(null, List.of(all), List.of());
         }

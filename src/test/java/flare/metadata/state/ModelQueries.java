@@ -63,7 +63,7 @@ final class ModelQueries {
             return state.workers.find(get.worker());
         } else if (query instanceof Query.FindBucket find) {
             return state.buckets.named(find.name()).map(bucket -> bucket.id);
-        } else if (query instanceof Query.RoomFor) {
+        } else if (query instanceof Query.CheckQuota) {
             // It may let all pass: the command decides.
             return true;
         } else if (query instanceof Query.FindTarget find) {

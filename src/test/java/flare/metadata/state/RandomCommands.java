@@ -14,11 +14,11 @@ import flare.model.Checksum;
 import flare.model.ChecksumAlgorithm;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
+import flare.model.CiphertextSize;
 import flare.model.FlareException;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
 import flare.model.Quota;
-import flare.model.SealedSize;
 import flare.model.UploadId;
 import flare.model.UploadRef;
 import flare.model.VersionId;
@@ -251,13 +251,13 @@ public final class RandomCommands {
         int number = 1 + random.nextInt(4);
         String etag = "p" + random.nextInt(3);
         if (random.nextBoolean()) {
-            byte[] bytes = new byte[random.nextInt(6) + (sealed ? SealedSize.TAG_BYTES : 0)];
+            byte[] bytes = new byte[random.nextInt(6) + (sealed ? CiphertextSize.TAG_BYTES : 0)];
             random.nextBytes(bytes);
             Command.NewContent content = new Command.NewContent.Inline(bytes);
             return new Command.PutPart(
                     upload,
                     number,
-                    sealed ? bytes.length - SealedSize.TAG_BYTES : bytes.length,
+                    sealed ? bytes.length - CiphertextSize.TAG_BYTES : bytes.length,
                     etag,
                     extras().checksum(),
                     sealed ? keys.sealed(content) : content);
@@ -267,7 +267,7 @@ public final class RandomCommands {
         return new Command.PutPart(
                 upload,
                 number,
-                sealed ? size - SealedSize.TAG_BYTES : size,
+                sealed ? size - CiphertextSize.TAG_BYTES : size,
                 etag,
                 Optional.empty(),
                 sealed ? keys.sealed(blob) : blob);
@@ -357,18 +357,18 @@ public final class RandomCommands {
     }
 
     private Command.PutObject putInline() {
-        byte[] bytes = new byte[random.nextInt(10) + (random.nextInt(3) > 0 ? 0 : SealedSize.TAG_BYTES)];
+        byte[] bytes = new byte[random.nextInt(10) + (random.nextInt(3) > 0 ? 0 : CiphertextSize.TAG_BYTES)];
         random.nextBytes(bytes);
         return put(bytes.length, new Command.NewContent.Inline(bytes));
     }
 
     private Command.PutObject put(long size, Command.NewContent content) {
-        ObjectExtras extras = size > SealedSize.TAG_BYTES ? keys.maybe(extras()) : extras();
+        ObjectExtras extras = size > CiphertextSize.TAG_BYTES ? keys.maybe(extras()) : extras();
         boolean sealed = extras.encryption().isPresent();
         return new Command.PutObject(
                 ids.bucket(),
                 ids.key(),
-                sealed ? size - SealedSize.TAG_BYTES : size,
+                sealed ? size - CiphertextSize.TAG_BYTES : size,
                 "e" + random.nextInt(3),
                 attributes(),
                 extras,

@@ -1,9 +1,9 @@
 package flare.metadata.state;
 
 import flare.metadata.Command;
+import flare.model.AccessCredentials;
 import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
-import flare.model.KeyPair;
 import flare.model.PolicyName;
 import flare.model.UserName;
 import flare.model.UserProfile;
@@ -38,8 +38,8 @@ final class RandomUsers {
         return new UserProfile(id(number), name(number), Optional.empty(), Optional.empty());
     }
 
-    static KeyPair pair(int number) {
-        return new KeyPair(accessKey(number), "secret of " + number);
+    static AccessCredentials pair(int number) {
+        return new AccessCredentials(accessKey(number), "secret of " + number);
     }
 
     Command<?> command() {
@@ -69,7 +69,7 @@ final class RandomUsers {
         };
     }
 
-    private KeyPair pair() {
-        return new KeyPair(accessKey(random.nextInt(KEYS)), "secret of " + random.nextInt(100));
+    private AccessCredentials pair() {
+        return new AccessCredentials(accessKey(random.nextInt(KEYS)), "secret of " + random.nextInt(100));
     }
 }

@@ -8,11 +8,11 @@ import flare.metadata.Query;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.Outcome;
 import flare.metadata.state.ReplicatedState.Position;
+import flare.model.AccessCredentials;
 import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.KeyPair;
 import flare.model.PolicyName;
 import flare.model.UserInfo;
 import flare.model.UserName;
@@ -63,8 +63,8 @@ final class UserRulesTest {
         assertThat(((Outcome.Refused) outcome).message()).contains(saying);
     }
 
-    private static KeyPair pair(String accessKey) {
-        return new KeyPair(accessKey, "secret of " + accessKey);
+    private static AccessCredentials pair(String accessKey) {
+        return new AccessCredentials(accessKey, "secret of " + accessKey);
     }
 
     private static UserProfile profile(CanonicalId id, String name) {

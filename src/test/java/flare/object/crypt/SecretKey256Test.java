@@ -39,8 +39,8 @@ class SecretKey256Test {
     void isAnotherKeyForEachPurpose() {
         ByteString plain = ByteString.fromString("the same bytes");
 
-        assertThat(Sealed.seal(key.pieces(new Salt(1, 2)), plain))
-                .isNotEqualTo(Sealed.seal(key.pieces(new Salt(2, 1)), plain));
+        assertThat(CipherFlows.seal(key.pieces(new Salt(1, 2)), plain))
+                .isNotEqualTo(CipherFlows.seal(key.pieces(new Salt(2, 1)), plain));
         assertThat(key.fingerprint())
                 .hasSize(16)
                 .isEqualTo(SecretKey256.of(key.bytes()).fingerprint());

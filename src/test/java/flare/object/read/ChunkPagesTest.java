@@ -77,8 +77,8 @@ class ChunkPagesTest {
         }
     }
 
-    private static List<ChunkPart> all(ChunkPages pages) {
-        List<ChunkPart> parts = new ArrayList<>();
+    private static List<ChunkRange> all(ChunkPages pages) {
+        List<ChunkRange> parts = new ArrayList<>();
         ChunkPages.Position at = ChunkPages.start();
         while (!pages.isEnd(at)) {
             ChunkPages.Page page = pages.page(at).toCompletableFuture().join();
@@ -90,9 +90,9 @@ class ChunkPagesTest {
     }
 
     /** The bytes as (blob, offset in blob) runs, laid end to end and merged. */
-    private static List<Slice> runs(List<ChunkPart> parts, Map<BlobId, Long> chunkBytes) {
+    private static List<Slice> runs(List<ChunkRange> parts, Map<BlobId, Long> chunkBytes) {
         List<Slice> runs = new ArrayList<>();
-        for (ChunkPart part : parts) {
+        for (ChunkRange part : parts) {
             BlobId blob = part.chunk().id().blob();
             long offset = part.chunk().id().ordinal() * chunkBytes.getOrDefault(blob, 0L)
                     + part.wanted().offset();

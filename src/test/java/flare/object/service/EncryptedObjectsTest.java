@@ -15,13 +15,13 @@ import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketRef;
 import flare.model.ByteRange;
 import flare.model.Checksum;
+import flare.model.CiphertextSize;
 import flare.model.Fault;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.PartInfo;
-import flare.model.SealedSize;
 import flare.model.UploadRef;
 import flare.model.VersionLock;
 import flare.model.WrappedKey.Mode;
@@ -311,7 +311,7 @@ class EncryptedObjectsTest {
         put("cluster", source, CLUSTER);
         put("client", source, with(key(7)));
         put("small", Arrays.copyOf(source, 1000), CLUSTER);
-        int border = SealedSize.PLAIN_PIECE_BYTES;
+        int border = CiphertextSize.PLAIN_PIECE_BYTES;
         for (Optional<Encryption> how : List.of(Optional.<Encryption>empty(), CLUSTER, with(KEY))) {
             Optional<CustomerKey> key = how.flatMap(Encryption::key);
             UploadRef upload = begin("whole", how);

@@ -15,7 +15,7 @@ import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.repair.MemoryNode;
 import flare.repair.World;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.Worker;
 import flare.repair.work.WorkerActor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ class ReclaimWorkerTest {
         assertThat(world.node(2).copies).isEmpty();
         assertThat(world.freed(1)).isEmpty();
         assertThat(world.records()).isEmpty();
-        assertThat(reclaim.tally()).isEqualTo(new RepairWorker.Tally(18, 0, "", java.util.Optional.empty()));
+        assertThat(reclaim.tally()).isEqualTo(new Worker.Tally(18, 0, "", java.util.Optional.empty()));
     }
 
     /** One entry of the log has them all, and every peer applies it at once. */

@@ -9,9 +9,9 @@ import flare.model.ChunkRecord;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.placement.Candidate;
-import flare.placement.NodePace;
 import flare.placement.Placement;
 import flare.placement.PlacementActor;
+import flare.placement.SlowNodeTracker;
 import flare.repair.World;
 import java.time.Duration;
 import java.util.List;
@@ -137,7 +137,7 @@ class EvacuationTest {
     /** What the placement actor decides, in this thread. */
     private Placement overZones() {
         BehaviorTestKit<PlacementActor.Command> actor = BehaviorTestKit.create(
-                PlacementActor.create(Strategy.ROUND_ROBIN, new NodePace("writes", () -> world.nowNanos)));
+                PlacementActor.create(Strategy.ROUND_ROBIN, new SlowNodeTracker("writes", () -> world.nowNanos)));
         List<Candidate> candidates = world.ask.read(new Query.ListNodes()).stream()
                 .map(Query.NodeUsage::node)
                 .map(node -> new Candidate(node.id(), node.zone(), 1, node.state() == NodeState.ACTIVE))

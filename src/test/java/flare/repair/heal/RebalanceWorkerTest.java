@@ -9,7 +9,7 @@ import flare.model.ChunkRecord;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.repair.World;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -33,7 +33,7 @@ class RebalanceWorkerTest {
             elapse(pull);
         }
     });
-    private final RepairWorker rebalance = world.rebalance(world.metadata);
+    private final Worker rebalance = world.rebalance(world.metadata);
 
     private void elapse(Duration time) {
         world.nowNanos += time.toNanos();
@@ -84,7 +84,7 @@ class RebalanceWorkerTest {
         assertThat(rebalance.tally().note()).contains("called off", "flare rebalance start");
 
         world.metadata.elect();
-        RepairWorker next = world.rebalance(world.metadata);
+        Worker next = world.rebalance(world.metadata);
         World.untilIdle(next);
         assertThat(next.tally().done()).as("another leader keeps to it").isZero();
 
@@ -117,7 +117,7 @@ class RebalanceWorkerTest {
             rebalance.step();
         }
         world.metadata.elect();
-        RepairWorker next = world.rebalance(world.metadata);
+        Worker next = world.rebalance(world.metadata);
         World.untilIdle(next);
         assertThat(rebalance.tally().done() + next.tally().done()).isBetween(80L, 108L);
         assertThat(copiesPerNode()).allSatisfy(copies -> assertThat(copies).isBetween(40L, 50L));
@@ -171,9 +171,9 @@ class RebalanceWorkerTest {
         world.node(2).copies.clear();
         world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
         HealWorker healing = world.heal(world.metadata, world.placement());
-        CopyTurn turn = new CopyTurn(World.SETTINGS);
-        RepairWorker heal = turn.first(healing);
-        RepairWorker second = turn.second(world.rebalance(world.metadata, healing::takenFromLeavers));
+        CopyPlanningLock turn = new CopyPlanningLock(World.SETTINGS);
+        Worker heal = turn.first(healing);
+        Worker second = turn.second(world.rebalance(world.metadata, healing::takenFromLeavers));
         int tries = 0;
         for (int round = 0; round < 500; round++) {
             int before = pulls;
@@ -192,7 +192,7 @@ class RebalanceWorkerTest {
     @Test
     void waitsAsLongAsHealingGetsOn() {
         AtomicLong healed = new AtomicLong();
-        RepairWorker second = world.rebalance(world.metadata, healed::get);
+        Worker second = world.rebalance(world.metadata, healed::get);
         world.put("key", 90, 2, 1, 2);
         // Nothing left for a long time.
         elapse(STUCK);
@@ -288,9 +288,9 @@ class RebalanceWorkerTest {
 
     @Test
     void waitsForHealing() {
-        CopyTurn turn = new CopyTurn(World.SETTINGS);
-        RepairWorker heal = turn.first(world.heal(world.metadata, world.placement()));
-        RepairWorker second = turn.second(rebalance);
+        CopyPlanningLock turn = new CopyPlanningLock(World.SETTINGS);
+        Worker heal = turn.first(world.heal(world.metadata, world.placement()));
+        Worker second = turn.second(rebalance);
         world.put("key", 9, 2, 1);
         second.step();
         assertThat(second.tally().note()).isEqualTo("waits for healing");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.repair.World;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.Worker;
 import org.junit.jupiter.api.Test;
 
 class ReturnWatchTest {
@@ -30,7 +30,7 @@ class ReturnWatchTest {
 
     @Test
     void allChunksAreLookedAtOnceMoreWhenANodeIsBack() {
-        RepairWorker rebalance = world.rebalance(world.metadata);
+        Worker rebalance = world.rebalance(world.metadata);
         world.put("key", 1, 2, 1, 2);
         watch.step();
         World.untilIdle(rebalance);
@@ -67,7 +67,7 @@ class ReturnWatchTest {
 
     @Test
     void rebalancingEndsWithoutANodeThatWillBeAwaited() {
-        RepairWorker rebalance = world.rebalance(world.metadata);
+        Worker rebalance = world.rebalance(world.metadata);
         world.put("key", 1, 2, 1, 2);
         world.node(3).up = false;
         World.untilIdle(rebalance);

@@ -7,7 +7,7 @@ import flare.metadata.Query;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.repair.World;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.Worker;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashSet;
@@ -180,7 +180,7 @@ class NodeWatchTest {
         assertThat(watch.tally().left()).isEqualTo(1);
         pass(4);
         assertThat(state(2)).isEqualTo(NodeState.DRAINING);
-        assertThat(watch.tally()).isEqualTo(new RepairWorker.Tally(1, 0, "", Optional.empty()));
+        assertThat(watch.tally()).isEqualTo(new Worker.Tally(1, 0, "", Optional.empty()));
     }
 
     @Test

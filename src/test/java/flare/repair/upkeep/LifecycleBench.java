@@ -15,8 +15,8 @@ import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.WriteCondition;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker.Step;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker.Step;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,7 +101,7 @@ public final class LifecycleBench {
         metadata.order(new Command.OrderWorker("clock", Command.WorkerOrder.RESUME));
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         LifecycleWorker worker = new LifecycleWorker(
-                new Ask(metadata, Duration.ofMinutes(1)),
+                new BlockingMetadata(metadata, Duration.ofMinutes(1)),
                 new LifecycleSettings(Duration.ofDays(1), Integer.MAX_VALUE),
                 256,
                 new LifecycleMetrics(meters),

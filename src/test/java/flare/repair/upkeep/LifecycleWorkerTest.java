@@ -33,8 +33,8 @@ import flare.model.VersionLock.Mode;
 import flare.model.VersionLock.Retention;
 import flare.model.WriteCondition;
 import flare.repair.World;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker.Step;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker.Step;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,7 +61,7 @@ class LifecycleWorkerTest {
     private static final int BATCH = 3;
 
     private StoredMetadata metadata;
-    private Ask ask;
+    private BlockingMetadata ask;
     private BucketId bucket;
     private LifecycleWorker worker;
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
@@ -69,7 +69,7 @@ class LifecycleWorkerTest {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         metadata = new StoredMetadata(directory.resolve("state"));
-        ask = new Ask(metadata, Duration.ofSeconds(5));
+        ask = new BlockingMetadata(metadata, Duration.ofSeconds(5));
         bucket = metadata.order(new Command.CreateBucket(new BucketName("expiring")));
         lead();
     }

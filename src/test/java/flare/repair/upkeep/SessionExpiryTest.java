@@ -8,7 +8,7 @@ import flare.metadata.Query;
 import flare.model.ByteSize;
 import flare.repair.World;
 import flare.repair.work.RepairOrders;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +75,7 @@ class SessionExpiryTest {
         expiry = new SessionExpiry(world.ask, rare, () -> world.nowNanos, world.metadata.term());
         for (int seconds = 0; seconds < 60 && live() > 0; seconds += 6) {
             logMoves();
-            RepairWorker.Step.Idle idle = (RepairWorker.Step.Idle) expiry.step();
+            Worker.Step.Idle idle = (Worker.Step.Idle) expiry.step();
             world.nowNanos += idle.pause().plusSeconds(1).toNanos();
         }
         assertThat(live()).isZero();

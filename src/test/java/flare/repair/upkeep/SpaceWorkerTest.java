@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Query;
 import flare.repair.World;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.Worker;
 import org.junit.jupiter.api.Test;
 
 class SpaceWorkerTest {
@@ -23,7 +23,7 @@ class SpaceWorkerTest {
         long bytes = world.records().stream().mapToLong(chunk -> chunk.length()).sum();
         SpaceWorker worker = new SpaceWorker(world.ask, 4, world.metadata.term());
         int steps = 1;
-        while (worker.step() instanceof RepairWorker.Step.Busy) {
+        while (worker.step() instanceof Worker.Step.Busy) {
             assertThat(space().counted()).isFalse();
             assertThat(worker.tally().left()).isEqualTo(-1);
             // Another coordinator goes on where this one is.
@@ -32,7 +32,7 @@ class SpaceWorkerTest {
             steps++;
         }
         assertThat(steps).isGreaterThan(3);
-        assertThat(worker.step()).isInstanceOf(RepairWorker.Step.Done.class);
+        assertThat(worker.step()).isInstanceOf(Worker.Step.Done.class);
         assertThat(worker.tally().left()).isZero();
         assertThat(space().bytes()).isEqualTo(bytes).isPositive();
         world.put("late", 1, 2, 1, 2);

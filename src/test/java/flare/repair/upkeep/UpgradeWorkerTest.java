@@ -11,8 +11,8 @@ import flare.metadata.InMemoryMetadata;
 import flare.metadata.Query;
 import flare.model.NodeId;
 import flare.repair.World;
-import flare.repair.work.Ask;
-import flare.repair.work.RepairWorker;
+import flare.repair.work.BlockingMetadata;
+import flare.repair.work.Worker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -24,7 +24,7 @@ class UpgradeWorkerTest {
 
     private final InMemoryMetadata metadata =
             new InMemoryMetadata(new ClusterSettings(1, World.CHUNK_BYTES, "round-robin"), () -> 0, 1);
-    private final Ask ask = new Ask(metadata, Duration.ofSeconds(5));
+    private final BlockingMetadata ask = new BlockingMetadata(metadata, Duration.ofSeconds(5));
     private Set<String> voters = Set.of("api-1", "api-2");
     private long nowNanos;
     private final UpgradeWorker worker =
@@ -51,8 +51,7 @@ class UpgradeWorkerTest {
         assertThatThrownBy(() -> ask.submit(OF_LEVEL_2)).hasMessage("node 1");
         pass(1);
         assertThat(worker.tally())
-                .isEqualTo(
-                        new RepairWorker.Tally(1, 0, "1 of 2 API processes support feature level 3", Optional.empty()));
+                .isEqualTo(new Worker.Tally(1, 0, "1 of 2 API processes support feature level 3", Optional.empty()));
     }
 
     @Test
@@ -112,7 +111,7 @@ class UpgradeWorkerTest {
         }
         pass(0);
         pass(25);
-        assertThat(worker.tally()).isEqualTo(new RepairWorker.Tally(0, 0, "", Optional.empty()));
+        assertThat(worker.tally()).isEqualTo(new Worker.Tally(0, 0, "", Optional.empty()));
     }
 
     private long join(String peer, int featureLevel) {

@@ -20,7 +20,7 @@ import flare.model.ObjectKey;
 import flare.model.UploadId;
 import flare.model.UploadRef;
 import flare.repair.World;
-import flare.repair.work.Ask;
+import flare.repair.work.BlockingMetadata;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,7 @@ final class UploadExpiryTest {
     private long nowMillis = 1_000_000;
     private final InMemoryMetadata metadata =
             new InMemoryMetadata(new ClusterSettings(1, 64 * 1024, "x"), () -> nowMillis).withNodes(1);
-    private final Ask ask = new Ask(metadata, Duration.ofSeconds(5));
+    private final BlockingMetadata ask = new BlockingMetadata(metadata, Duration.ofSeconds(5));
 
     @Test
     void anUploadThatIsNeverFinishedGivesItsPartsBack() {

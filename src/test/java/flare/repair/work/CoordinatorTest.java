@@ -3,8 +3,8 @@ package flare.repair.work;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.RaftStatus;
-import flare.repair.work.RepairWorker.Step;
-import flare.repair.work.RepairWorker.Tally;
+import flare.repair.work.Worker.Step;
+import flare.repair.work.Worker.Tally;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,11 +110,7 @@ class CoordinatorTest {
     @Test
     void aWorkerThatWaitsHasNoEstimatedEnd() {
         Progress report = Progress.of(
-                "heal",
-                Progress.State.IDLE,
-                new RepairWorker.Tally(3, 10, "node 4 is away", Optional.empty()),
-                0.5,
-                "");
+                "heal", Progress.State.IDLE, new Worker.Tally(3, 10, "node 4 is away", Optional.empty()), 0.5, "");
         assertThat(report.estimatedEnd()).isEmpty();
     }
 
@@ -133,7 +129,7 @@ class CoordinatorTest {
                 System::nanoTime));
     }
 
-    private static final class Scripted implements RepairWorker {
+    private static final class Scripted implements Worker {
         final long term;
         final AtomicLong steps = new AtomicLong();
         private final Supplier<Step> step;

@@ -18,7 +18,7 @@ class RepairOrdersTest {
 
     private final World world = new World(3, 2);
     private final RepairOrders orders = new RepairOrders(world.metadata);
-    private final RepairWorker heal =
+    private final Worker heal =
             RepairOrders.obeying(world.heal(world.metadata, world.placement()), world.ask, World.SETTINGS.interval());
 
     @Test
@@ -45,7 +45,7 @@ class RepairOrdersTest {
         world.put("short", 1, 2, 1);
         world.ask.await(orders.pause());
         world.metadata.elect();
-        RepairWorker next = RepairOrders.obeying(
+        Worker next = RepairOrders.obeying(
                 world.heal(world.metadata, world.placement()), world.ask, World.SETTINGS.interval());
 
         World.untilIdle(next);
@@ -55,10 +55,9 @@ class RepairOrdersTest {
 
     @Test
     void rebalancingRestsWithHealing() {
-        RepairWorker rebalance =
-                RepairOrders.obeying(world.rebalance(world.metadata), world.ask, World.SETTINGS.interval());
+        Worker rebalance = RepairOrders.obeying(world.rebalance(world.metadata), world.ask, World.SETTINGS.interval());
         world.ask.await(orders.pause());
-        assertThat(rebalance.step()).isInstanceOf(RepairWorker.Step.Idle.class);
+        assertThat(rebalance.step()).isInstanceOf(Worker.Step.Idle.class);
         assertThat(rebalance.tally().note()).contains("paused");
     }
 

@@ -47,7 +47,7 @@ class WorkerActorTest {
 
     @Test
     void warnsOfMetadataThatIsOutOfReachOnlyOnceThatLasts() {
-        Supplier<RepairWorker.Step> failing = () -> {
+        Supplier<Worker.Step> failing = () -> {
             steps.ref().tell("step");
             throw new FlareException(Fault.UNAVAILABLE, "no session at " + nowNanos.get());
         };
@@ -69,13 +69,13 @@ class WorkerActorTest {
                 () -> {
                     nowNanos.addAndGet(taken.toNanos());
                     steps.ref().tell("step");
-                    return new RepairWorker.Step.Busy(3_600);
+                    return new Worker.Step.Busy(3_600);
                 },
                 PACE);
     }
 
-    private void start(Supplier<RepairWorker.Step> step, WorkerActor.Pace pace) {
-        RepairWorker worker = new RepairWorker() {
+    private void start(Supplier<Worker.Step> step, WorkerActor.Pace pace) {
+        Worker worker = new Worker() {
             @Override
             public String name() {
                 return "heal";

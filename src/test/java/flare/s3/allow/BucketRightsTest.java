@@ -2,11 +2,11 @@ package flare.s3.allow;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import flare.access.AccessRequest;
 import flare.access.Caller;
-import flare.access.Facts;
-import flare.access.Question;
+import flare.access.RequestContext;
 import flare.s3.route.ObjectRoute;
-import flare.s3.route.Route;
+import flare.s3.route.S3Route;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -14,7 +14,7 @@ class BucketRightsTest {
 
     @ParameterizedTest
     @MethodSource("flare.s3.route.RouterTest#routes")
-    void everyActionOfTheRouteTableIsOneThatPoliciesKnow(Route route) {
+    void everyActionOfTheRouteTableIsOneThatPoliciesKnow(S3Route route) {
         isKnown(route.rule().action());
         if (route instanceof ObjectRoute && route.rule().parameters().contains("versionId")) {
             isKnown(BucketRights.action(route, true));
@@ -22,7 +22,7 @@ class BucketRightsTest {
     }
 
     private static void isKnown(String action) {
-        assertThatCode(() -> new Question(Caller.ANONYMOUS, action, "arn:aws:s3:::b", Facts.NONE))
+        assertThatCode(() -> new AccessRequest(Caller.ANONYMOUS, action, "arn:aws:s3:::b", RequestContext.NONE))
                 .doesNotThrowAnyException();
     }
 }

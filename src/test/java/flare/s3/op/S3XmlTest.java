@@ -16,9 +16,9 @@ import flare.model.ObjectKey;
 import flare.object.ObjectService.Listing;
 import flare.s3.MemoryObjectService;
 import flare.s3.TestPort;
-import flare.s3.wire.Asked;
 import flare.s3.wire.ErrorMapping;
 import flare.s3.wire.Owners;
+import flare.s3.wire.RequestInfo;
 import flare.s3.wire.S3Xml;
 import flare.s3.wire.XmlWriter;
 import flare.testing.Seed;
@@ -58,8 +58,8 @@ class S3XmlTest {
                 S3Xml.error("NoSuchKey", "no <key> & more", Map.of("Key", "a <1>"), asked("/object/a?x-id=GetObject")));
     }
 
-    private static Asked asked(String target) {
-        return new Asked(
+    private static RequestInfo asked(String target) {
+        return new RequestInfo(
                 "4442587FB7D0A2F9",
                 "0123456789ABCDEF",
                 "GET",

@@ -23,14 +23,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 public class RouterTest {
 
-    public static Stream<Route> routes() {
+    public static Stream<S3Route> routes() {
         return Stream.of(ServiceRoute.values(), BucketRoute.values(), ObjectRoute.values())
                 .flatMap(Stream::of);
     }
 
     @ParameterizedTest
     @MethodSource("routes")
-    void findsEachRouteByItsRule(Route route) {
+    void findsEachRouteByItsRule(S3Route route) {
         assertThat(routed(route, "").route()).isEqualTo(route);
         assertThat(routed(route, "x-id=Any&X-Amz-Signature=0").route()).isEqualTo(route);
         for (String known : route.rule().parameters()) {
@@ -44,7 +44,7 @@ public class RouterTest {
 
     @ParameterizedTest
     @MethodSource("routes")
-    void refusesAParameterItDoesNotKnow(Route route) {
+    void refusesAParameterItDoesNotKnow(S3Route route) {
         assertThatThrownBy(() -> routed(route, "torrent"))
                 .isInstanceOfSatisfying(
                         FlareException.class,
@@ -79,7 +79,7 @@ public class RouterTest {
                         route.rule().copies())))
                 .as(route.operation())
                 .isTrue());
-        assertThat(routes().map(Route::operation).distinct().count()).isEqualTo(routes().count());
+        assertThat(routes().map(S3Route::operation).distinct().count()).isEqualTo(routes().count());
     }
 
     @ParameterizedTest
@@ -132,7 +132,7 @@ public class RouterTest {
         }
     }
 
-    private static Operation routed(Route route, String more) {
+    private static Operation routed(S3Route route, String more) {
         List<String> query = new ArrayList<>();
         route.rule().selector().ifPresent(query::add);
         if (!more.isEmpty()) {

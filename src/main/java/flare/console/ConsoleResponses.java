@@ -1,0 +1,112 @@
+package flare.console;
+
+import flare.admin.json.AdminJson;
+import flare.admin.json.Refusal;
+import flare.model.FlareException;
+import flare.model.PercentCode;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.ResponseEntity;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/** What answers of the console say, beside the page's files. Nothing of them is kept, shown as a page, or run as a script. */
+final class ConsoleResponses {
+
+    private static final String TYPE = "content-type";
+
+    /** Headers of a stored object that would have a browser keep or show it. Told under another name. */
+    private static final Map<String, String> RENAMED = Map.of(
+            TYPE,
+            "X-Flare-Content-Type",
+            "content-disposition",
+            "X-Flare-Content-Disposition",
+            "cache-control",
+            "X-Flare-Cache-Control");
+
+    /** What a page can show and never run. */
+    private static final Pattern SHOWN =
+            Pattern.compile("image/(png|jpeg|gif|webp|avif)|(audio|video)/[a-z0-9][a-z0-9.+-]{0,60}");
+
+    private static final Pattern TEXT = Pattern.compile(
+            "text/(?!html|xml)[a-z0-9.+-]+|application/(json|x-ndjson|yaml|x-yaml|toml|x-sh|sql|javascript)");
+
+    private static final ContentType PLAIN = ContentTypes.parse("text/plain; charset=UTF-8");
+
+    private static final List<HttpHeader> SEALS = List.of(
+            RawHeader.create("Cache-Control", "no-store"),
+            RawHeader.create("X-Content-Type-Options", "nosniff"),
+            RawHeader.create("Referrer-Policy", "no-referrer"),
+            RawHeader.create("Content-Security-Policy", "sandbox; default-src 'none'"));
+
+    private ConsoleResponses() {}
+
+    static HttpResponse json(int status, Object value) {
+        return HttpResponse.create()
+                .withStatus(status)
+                .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, AdminJson.bytes(value)));
+    }
+
+    static HttpResponse refusal(int status, String sentence) {
+        return json(status, new Refusal(sentence));
+    }
+
+    /** The last step of every answer but the page's files. */
+    static HttpResponse sealed(HttpResponse response) {
+        return response.addHeaders(SEALS);
+    }
+
+    /**
+     * An answer of the object port. Bytes that somebody stored must not act as the console, whatever they say they are: they come
+     * as a file to save, with a type that no browser runs. What HEAD tells of them has no bytes and keeps the stored type.
+     *
+     * @param rawPath of the request, whose end names the file
+     */
+    static HttpResponse ofObjects(HttpResponse response, boolean head, String rawPath) {
+        List<HttpHeader> kept = StreamSupport.stream(response.getHeaders().spliterator(), false)
+                .filter(header -> !header.lowercaseName().startsWith("access-control-"))
+                .filter(header -> (head && header.is(TYPE)) || !RENAMED.containsKey(header.lowercaseName()))
+                .toList();
+        HttpResponse answer = response.withHeaders(kept)
+                .addHeader(RawHeader.create("Content-Disposition", "attachment" + fileName(rawPath)));
+        for (Map.Entry<String, String> renamed : RENAMED.entrySet()) {
+            Optional<HttpHeader> stored = response.getHeader(renamed.getKey());
+            if (stored.isPresent()) {
+                answer = answer.addHeader(
+                        RawHeader.create(renamed.getValue(), stored.get().value()));
+            }
+        }
+        Optional<HttpHeader> type = response.getHeader(TYPE);
+        return type.isEmpty() || head
+                ? answer
+                : answer.withEntity((ResponseEntity)
+                        answer.entity().withContentType(harmless(type.get().value())));
+    }
+
+    /** RFC 8187. Empty for a path that no key can be read from, which is answered by a refusal. */
+    private static String fileName(String rawPath) {
+        try {
+            String path = PercentCode.decodePath(rawPath);
+            String name = path.substring(path.lastIndexOf('/') + 1);
+            return name.isEmpty() ? "" : "; filename*=UTF-8''" + PercentCode.encodePath(name);
+        } catch (FlareException e) {
+            return "";
+        }
+    }
+
+    private static ContentType harmless(String stored) {
+        String type = stored.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+        if (SHOWN.matcher(type).matches()) {
+            return ContentTypes.parse(type);
+        }
+        return TEXT.matcher(type).matches() ? PLAIN : ContentTypes.APPLICATION_OCTET_STREAM;
+    }
+}

@@ -1,0 +1,67 @@
+package flare.http.server;
+
+import java.util.function.LongConsumer;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.stage.AbstractInHandler;
+import org.apache.pekko.stream.stage.AbstractOutHandler;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Passes an answer's body on, and tells how many bytes that were once it has ended, however it ends. A stage because {@code
+ * watchTermination} wakes a thread of the JVM's common pool to tell it.
+ */
+public final class ResponseCompletion extends GraphStage<FlowShape<ByteString, ByteString>> {
+
+    private final Inlet<ByteString> in = Inlet.create("AnswerEnd.in");
+    private final Outlet<ByteString> out = Outlet.create("AnswerEnd.out");
+    private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
+    private final LongConsumer ended;
+
+    /** @param ended called on the stream's thread */
+    public ResponseCompletion(LongConsumer ended) {
+        this.ended = ended;
+    }
+
+    @Override
+    public FlowShape<ByteString, ByteString> shape() {
+        return shape;
+    }
+
+    @Override
+    public GraphStageLogic createLogic(Attributes attributes) {
+        return new Logic();
+    }
+
+    private final class Logic extends GraphStageLogic {
+
+        private long passed;
+
+        Logic() {
+            super(shape);
+            setHandler(in, new AbstractInHandler() {
+                @Override
+                public void onPush() {
+                    ByteString piece = grab(in);
+                    passed += piece.size();
+                    push(out, piece);
+                }
+            });
+            setHandler(out, new AbstractOutHandler() {
+                @Override
+                public void onPull() {
+                    pull(in);
+                }
+            });
+        }
+
+        @Override
+        public void postStop() {
+            ended.accept(passed);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package flare.metadata.peer;
+
+import flare.backup.BackupSource;
+import flare.metadata.FsckReport;
+import flare.metadata.Referent;
+import flare.metadata.audit.CheckpointHeader;
+import flare.metadata.audit.ChunkUsers;
+import flare.metadata.audit.Fsck;
+import flare.metadata.files.MetaDirectory;
+import flare.metadata.raft.LiveState;
+import flare.metadata.rows.CheckpointRows;
+import flare.metadata.rows.RowReader;
+import flare.model.ChunkId;
+import flare.model.DurableFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/** What reads all of the state, and takes long: over a checkpoint, while the state itself goes on. */
+final class FullScans {
+
+    private final LiveState live;
+    private final MetaDirectory directory;
+
+    FullScans(LiveState live, MetaDirectory directory) {
+        this.live = live;
+        this.directory = directory;
+    }
+
+    /** Checks the rows against each other. */
+    FsckReport fsck() throws IOException {
+        return walk(rows -> new Fsck(rows, Fsck.BLOBS_A_PASS).run());
+    }
+
+    /** What refers to chunks. */
+    List<Referent> referents(Set<ChunkId> chunks, int limit) throws IOException {
+        return walk(rows -> new ChunkUsers(rows, limit).of(chunks));
+    }
+
+    /** A backup of the state as of now, which is deleted once that is closed. One at a time. */
+    BackupSource export(Instant now) throws IOException {
+        Path scratch = directory.exported();
+        DurableFiles.deleteTree(scratch);
+        try {
+            Path state = scratch.resolve("state");
+            Path notes = Files.createDirectories(scratch.resolve("notes"));
+            checkpoint(state);
+            return new BackupSource(
+                    CheckpointHeader.read(state, notes, now), state, () -> DurableFiles.deleteTree(scratch));
+        } catch (IOException | RuntimeException e) {
+            DurableFiles.deleteTree(scratch);
+            throw e;
+        }
+    }
+
+    private <T> T walk(Function<RowReader, T> walk) throws IOException {
+        Path scratch = directory.scratch();
+        DurableFiles.deleteTree(scratch);
+        try {
+            checkpoint(scratch);
+            try (CheckpointRows rows = CheckpointRows.open(scratch)) {
+                return walk.apply(rows);
+            }
+        } finally {
+            DurableFiles.deleteTree(scratch);
+        }
+    }
+
+    private void checkpoint(Path target) {
+        live.read(state -> {
+            try {
+                state.checkpoint(target);
+                return true;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+}

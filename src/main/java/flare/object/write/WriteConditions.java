@@ -1,0 +1,48 @@
+package flare.object.write;
+
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.ObjectInfo;
+import flare.model.ObjectKey;
+import flare.model.WriteCondition;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An early look at a write's condition, so that a body that has no chance is not asked for. The decision is made in the
+ * log, when the command applies.
+ */
+final class WriteConditions {
+
+    private static final String ANY = "*";
+
+    private WriteConditions() {}
+
+    /** RFC 9110 sections 13.1.1 and 13.1.2, strong comparison. */
+    static boolean hold(WriteCondition condition, Optional<ObjectInfo> current) {
+        return matches(condition, current) && !names(condition.ifNoneMatch(), current);
+    }
+
+    private static boolean matches(WriteCondition condition, Optional<ObjectInfo> current) {
+        return condition.ifMatch().isEmpty() || names(condition.ifMatch(), current);
+    }
+
+    /** As the log will put it. */
+    static FlareException refusal(WriteCondition condition, Optional<ObjectInfo> current, ObjectKey key) {
+        boolean missing = current.isEmpty() && !condition.ifMatch().isEmpty();
+        FlareException refusal = new FlareException(
+                missing ? Fault.NO_SUCH_KEY : Fault.PRECONDITION_FAILED,
+                "the condition does not hold for key " + key
+                        + (current.isEmpty()
+                                ? ", which does not exist"
+                                : " with ETag " + current.get().etag()));
+        return missing
+                ? refusal.with("Key", key.text())
+                : refusal.with("Condition", matches(condition, current) ? "If-None-Match" : "If-Match");
+    }
+
+    private static boolean names(List<String> etags, Optional<ObjectInfo> current) {
+        return current.isPresent()
+                && (etags.contains(ANY) || etags.contains(current.get().etag()));
+    }
+}

@@ -1,0 +1,70 @@
+package flare.repair.heal;
+
+import flare.config.RepairSettings;
+import flare.repair.work.Worker;
+import java.util.Optional;
+
+/**
+ * Lets healing and rebalancing plan copies one at a time: each step ends the pulls it began, so a PENDING row that healing
+ * finds is nobody's. Rebalancing waits while healing has work.
+ */
+public final class CopyPlanningLock {
+
+    private final RepairSettings settings;
+    private boolean healing = true;
+
+    public CopyPlanningLock(RepairSettings settings) {
+        this.settings = settings;
+    }
+
+    public Worker first(Worker heal) {
+        return new Taking(heal) {
+            @Override
+            public Step step() {
+                synchronized (CopyPlanningLock.this) {
+                    Step step = worker.step();
+                    healing = step instanceof Step.Busy;
+                    return step;
+                }
+            }
+        };
+    }
+
+    public Worker second(Worker rebalance) {
+        return new Taking(rebalance) {
+            private boolean waits;
+
+            @Override
+            public Step step() {
+                synchronized (CopyPlanningLock.this) {
+                    waits = healing;
+                    return waits ? new Step.Idle(settings.interval()) : worker.step();
+                }
+            }
+
+            @Override
+            public Tally tally() {
+                Tally tally = worker.tally();
+                return waits ? new Tally(tally.done(), tally.left(), "waits for healing", Optional.empty()) : tally;
+            }
+        };
+    }
+
+    private abstract static class Taking implements Worker {
+        final Worker worker;
+
+        Taking(Worker worker) {
+            this.worker = worker;
+        }
+
+        @Override
+        public String name() {
+            return worker.name();
+        }
+
+        @Override
+        public Tally tally() {
+            return worker.tally();
+        }
+    }
+}

@@ -1,0 +1,282 @@
+package flare.s3;
+
+import flare.config.S3Settings;
+import flare.config.Settings;
+import flare.http.ClientAddressResolver;
+import flare.http.GuardHeaders;
+import flare.http.Headers;
+import flare.http.RawTarget;
+import flare.http.server.HttpServer;
+import flare.model.BucketName;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.Origin;
+import flare.object.UserService;
+import flare.s3.allow.Authorization;
+import flare.s3.allow.AuthorizedRequest;
+import flare.s3.allow.Rights;
+import flare.s3.op.MinioAdminApi;
+import flare.s3.op.VirtualHostCheck;
+import flare.s3.route.AmzHeaders;
+import flare.s3.route.BucketHosts;
+import flare.s3.route.BucketRoute;
+import flare.s3.route.Operation;
+import flare.s3.route.Router;
+import flare.s3.sign.Accounts;
+import flare.s3.sign.AuthenticatedRequest;
+import flare.s3.sign.Authenticator;
+import flare.s3.sign.Forms;
+import flare.s3.sign.LoginAuthenticator;
+import flare.s3.sign.OpenAuthenticator;
+import flare.s3.sign.OpenForms;
+import flare.s3.sign.RootAccount;
+import flare.s3.sign.SignatureAuthenticator;
+import flare.s3.sign.SignedForms;
+import flare.s3.sign.UserAccounts;
+import flare.s3.wire.Principal;
+import flare.s3.wire.RequestBody;
+import flare.s3.wire.RequestInfo;
+import flare.s3.wire.Responses;
+import flare.s3.wire.S3Errors;
+import flare.s3.wire.S3Request;
+import flare.s3.wire.Services;
+import flare.sigv4.Verifier;
+import flare.telemetry.RequestIds;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
+import org.apache.pekko.stream.Materializer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
+
+/**
+ * The object port, {@code /object/{key}} and S3 being one: every request goes the same way, and every refusal leaves it
+ * through the same door.
+ *
+ * <pre>
+ *   HttpRequest → RawTarget → Operation (Router) → AuthenticatedRequest (Authenticator) → Authorizer → Handlers → HttpResponse
+ *                      └────────────┴─────────────────────┴──────── FlareException ─────────┴───────────┴──► error document
+ * </pre>
+ *
+ * Nothing reads the body before the handler does, so that a refusal comes before "100 Continue". Needs the server settings
+ * of {@link S3EndpointSettings}.
+ */
+public final class S3Endpoint implements Function<HttpRequest, CompletionStage<HttpResponse>> {
+
+    /** What a browser says of the page that asks, and of nothing that S3 knows; by a host's name no bucket is meant there. */
+    private static final Set<String> OF_THE_CONSOLE =
+            Set.of("host", GuardHeaders.HOST, "origin", "cookie", "authorization");
+
+    private static final Logger LOG = LoggerFactory.getLogger(S3Endpoint.class);
+
+    private final Settings settings;
+    private final ClientAddressResolver origins;
+    private final BucketHosts hosts;
+    private final AmzHeaders amzHeaders;
+    private final Access access;
+    private final Handlers handlers;
+    private final RequestTelemetry telemetry;
+    private final Materializer materializer;
+
+    /** @param root empty: everybody may do everything */
+    public S3Endpoint(
+            Services services,
+            Settings settings,
+            Optional<RootAccount> root,
+            RequestTelemetry telemetry,
+            Materializer materializer) {
+        this(
+                settings,
+                access(settings.s3(), root, services.users(), telemetry.clock()),
+                access -> new Handlers(services, access, settings, telemetry.clock(), materializer),
+                telemetry,
+                materializer);
+    }
+
+    S3Endpoint(
+            Settings settings,
+            Access access,
+            Function<Access, Handlers> handlers,
+            RequestTelemetry telemetry,
+            Materializer materializer) {
+        this.settings = settings;
+        this.origins = new ClientAddressResolver(settings.http());
+        this.hosts = new BucketHosts(settings.s3().domain());
+        this.amzHeaders =
+                new AmzHeaders(settings.s3().ignoredHeaders(), settings.s3().storageClasses());
+        if (!amzHeaders.learnt().isEmpty()) {
+            LOG.warn(
+                    "flare.s3.ignored-headers names {}, which this version acts on: they are no longer ignored",
+                    String.join(", ", amzHeaders.learnt()));
+        }
+        this.access = access;
+        this.handlers = handlers.apply(access);
+        this.telemetry = telemetry;
+        this.materializer = materializer;
+    }
+
+    /**
+     * Who is let in, with requests and with forms.
+     *
+     * @param open everybody may do everything
+     */
+    record Access(Authenticator requests, Forms forms, boolean open) {
+
+        static Access open(Clock clock) {
+            return new Access(new OpenAuthenticator(), new OpenForms(clock), true);
+        }
+
+        static Access signed(Verifier verifier, Accounts accounts, Clock clock) {
+            return new Access(
+                    new SignatureAuthenticator(verifier, accounts, clock),
+                    new SignedForms(verifier, accounts, clock),
+                    false);
+        }
+    }
+
+    private static Access access(S3Settings settings, Optional<RootAccount> root, UserService users, Clock clock) {
+        return root.isEmpty()
+                ? Access.open(clock)
+                : Access.signed(
+                        new Verifier(
+                                new Verifier.Rules(settings.region(), settings.clockSkew(), settings.presignedV2())),
+                        new UserAccounts(root.get(), users),
+                        clock);
+    }
+
+    @Override
+    public CompletionStage<HttpResponse> apply(HttpRequest received) {
+        HttpRequest request = ConsoleCookies.removeFrom(received);
+        return answer(request, Headers.of(request.getHeaders()), access.requests());
+    }
+
+    /**
+     * Answers a request of the console: as every other, but for who asks, and without a word to pages of other origins.
+     *
+     * @param target in path style, as it would be sent here
+     */
+    public CompletionStage<HttpResponse> answer(HttpRequest request, String target, Login login) {
+        Headers headers = Headers.of(request.getHeaders())
+                .only(name -> !OF_THE_CONSOLE.contains(name))
+                .with(GuardHeaders.RAW_TARGET, target);
+        return answer(request, headers, new LoginAuthenticator(login.principal()));
+    }
+
+    private CompletionStage<HttpResponse> answer(HttpRequest request, Headers headers, Authenticator who) {
+        RequestBody body = new RequestBody(
+                request.entity(),
+                headers,
+                settings.http(),
+                settings.object().maxObjectSize().bytes(),
+                handlers::isCrowded);
+        Exchange exchange = new Exchange(telemetry, origins.of(peer(request), headers), request, headers, body);
+        return handled(exchange, headers, who)
+                .exceptionally(failure -> refused(exchange, failure))
+                .thenCompose(exchange::withAdded)
+                .thenCompose(response -> body.settle(materializer).thenApply(done -> exchange.finish(response)));
+    }
+
+    private Origin peer(HttpRequest request) {
+        return new Origin(
+                request.getAttribute(AttributeKeys.remoteAddress)
+                        .flatMap(RemoteAddress::getAddress)
+                        .orElseThrow(() -> new IllegalStateException("the port does not tell who connected")),
+                request.getAttribute(HttpServer.SECURE).orElse(false),
+                request.getAttribute(HttpServer.TLS_VERSION).orElse(null));
+    }
+
+    private CompletionStage<HttpResponse> handled(Exchange exchange, Headers headers, Authenticator who) {
+        return step(exchange, () -> {
+            if (hosts.isBelowDomain(headers)) {
+                exchange.isAt(headers.first(GuardHeaders.HOST).orElseThrow());
+            }
+            RequestFraming.check(headers);
+            RawTarget target = RawTarget.parse(exchange.target());
+            Optional<BucketName> hostBucket = hosts.bucket(headers);
+            if (hostBucket.isEmpty() && MinioAdminApi.matches(target)) {
+                return handlers.minioAdminApi()
+                        .requireObjectRequest(target, headers)
+                        .thenCompose(passed -> step(exchange, () -> route(exchange, target, hostBucket, who)));
+            }
+            return route(exchange, target, hostBucket, who);
+        });
+    }
+
+    private CompletionStage<HttpResponse> route(
+            Exchange exchange, RawTarget target, Optional<BucketName> hostBucket, Authenticator who) {
+        RequestInfo asked = exchange.asked();
+        String method = asked.method();
+        Headers headers = asked.headers();
+        Operation operation = Router.route(method, target, headers, hostBucket);
+        exchange.isA(operation, settings.s3().region());
+        RequestFraming.requireLength(operation, headers);
+        RequestFraming.requireWhole(operation, headers, exchange.body().announced());
+        if (operation instanceof Operation.OfPreflight preflight) {
+            return handlers.cors().preflight(preflight.bucket(), headers);
+        }
+        operation.inBucket().ifPresent(bucket -> exchange.adds(handlers.cors().headers(bucket, method, headers)));
+        S3Request head = new S3Request(
+                exchange.asked(), exchange.origin(), exchange.arrived(), method, target, headers, hostBucket);
+        VirtualHostCheck.requireKey(operation, head);
+        return who.authenticate(operation, head, exchange.body()).thenCompose(request -> {
+            amzHeaders.check(request.head().headers(), operation.route());
+            return authorized(exchange, operation, request);
+        });
+    }
+
+    /** A form says who signed it in its body: its handler has that authorised, as the object it stores. */
+    private CompletionStage<HttpResponse> authorized(
+            Exchange exchange, Operation operation, AuthenticatedRequest request) {
+        if (operation.route() == BucketRoute.POST_OBJECT) {
+            return step(exchange, () -> handlers.handle(operation, AuthorizedRequest.of(request, Rights.ALL)));
+        }
+        return step(
+                exchange,
+                () -> handlers.authorizer()
+                        .authorize(request.principal(), operation, request.head())
+                        .thenCompose(rights -> step(
+                                        exchange,
+                                        () -> handlers.handle(operation, AuthorizedRequest.of(request, rights)))
+                                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                                        hidden(S3Errors.of(failure), operation, request.principal(), rights)))));
+    }
+
+    /** That a key is not there learns only who may list; that a delete marker stands there, too. */
+    private static FlareException hidden(FlareException refusal, Operation operation, Principal who, Rights rights) {
+        boolean tells = refusal.fault() == Fault.NO_SUCH_KEY || refusal.fault() == Fault.NO_SUCH_VERSION;
+        if (tells && !rights.mayList()) {
+            return Authorization.denied(who, operation.name());
+        }
+        // A marker in the place of a copy's source is not what the answer's headers speak of.
+        return operation.route().rule().copies() && refusal.deleteMarker().isPresent()
+                ? new FlareException(refusal.fault(), String.valueOf(refusal.getMessage()), refusal)
+                : refusal;
+    }
+
+    /** What is logged on the way tells of which request; what is thrown fails the stage. */
+    private static CompletionStage<HttpResponse> step(Exchange exchange, Supplier<CompletionStage<HttpResponse>> act) {
+        MDC.put(RequestIds.MDC_KEY, exchange.id());
+        try {
+            return act.get();
+        } catch (RuntimeException failure) {
+            return CompletableFuture.failedFuture(failure);
+        } finally {
+            MDC.remove(RequestIds.MDC_KEY);
+        }
+    }
+
+    private static HttpResponse refused(Exchange exchange, Throwable failure) {
+        FlareException refusal = S3Errors.of(failure);
+        S3Errors.log(exchange.id(), refusal);
+        return Responses.error(refusal, exchange.asked(), Optional.empty());
+    }
+}

@@ -1,0 +1,85 @@
+package flare.s3.op;
+
+import flare.http.Timeouts;
+import flare.model.FlareException;
+import flare.s3.wire.Responses;
+import flare.s3.wire.S3Errors;
+import flare.s3.wire.S3Request;
+import flare.s3.wire.XmlWriter;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers of work that may take longer than a connection waits. Done in time, it has the status it deserves. Else 200 goes out
+ * with the document's first line, then white space each so often, and its document once there is one: a refusal then stands
+ * in the body, as <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_CompleteMultipartUpload.html">S3</a> has it.
+ * Headers that only the end knows, such as a version's id, are missing from a late answer.
+ */
+public final class KeepAliveResponses {
+
+    private static final Logger LOG = LoggerFactory.getLogger(KeepAliveResponses.class);
+    private static final ByteString SPACE = ByteString.fromString("\n");
+    private static final String DECLARATION_END = "?>";
+
+    private final Duration patience;
+    private final Materializer materializer;
+
+    /** @param patience how long work may take before the answer begins, and then how long nothing is sent */
+    public KeepAliveResponses(Duration patience, Materializer materializer) {
+        this.patience = patience;
+        this.materializer = materializer;
+    }
+
+    /** @param work its answer is an XML document in memory */
+    public CompletionStage<HttpResponse> answer(S3Request request, CompletionStage<HttpResponse> work) {
+        return Timeouts.within(patience, work, () -> begun(request, work), materializer.system());
+    }
+
+    private HttpResponse begun(S3Request request, CompletionStage<HttpResponse> work) {
+        String document = new String(XmlWriter.document(out -> out.open("Any")), StandardCharsets.UTF_8);
+        ByteString declaration = ByteString.fromString(document.substring(0, afterDeclaration(document)));
+        CompletableFuture<String> code = new CompletableFuture<>();
+        CompletionStage<ByteString> rest = work.handle((response, failure) -> {
+            HttpResponse known = response != null ? response : late(request, failure);
+            known.getAttribute(Responses.CODE).ifPresent(refused -> code.complete(refused.text()));
+            return rest(known);
+        });
+        // Only the rest is kept alive: white space before the declaration would make it none.
+        Source<ByteString, ?> bytes =
+                Source.single(declaration).concat(Source.completionStage(rest).keepAlive(patience, () -> SPACE));
+        return Responses.empty(200)
+                .withEntity(
+                        HttpEntities.createChunked(MediaTypes.APPLICATION_XML.toContentTypeWithMissingCharset(), bytes))
+                .addAttribute(Responses.CODE, () -> code.getNow(""));
+    }
+
+    private static ByteString rest(HttpResponse response) {
+        String document = ((HttpEntity.Strict) response.entity()).getData().utf8String();
+        return ByteString.fromString(document.substring(afterDeclaration(document)));
+    }
+
+    private static HttpResponse late(S3Request request, @Nullable Throwable failure) {
+        FlareException refusal = S3Errors.of(
+                failure == null ? new IllegalStateException("work ended with neither answer nor failure") : failure);
+        S3Errors.log(request.id(), refusal);
+        LOG.info("Request {} was refused in the body of a 200: {}", request.id(), refusal.getMessage());
+        return Responses.error(refusal, request.asked(), Optional.empty());
+    }
+
+    private static int afterDeclaration(String document) {
+        return document.indexOf(DECLARATION_END) + DECLARATION_END.length();
+    }
+}

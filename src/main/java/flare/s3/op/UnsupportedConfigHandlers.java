@@ -1,0 +1,113 @@
+package flare.s3.op;
+
+import flare.config.HttpSettings;
+import flare.model.BucketRef;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.s3.allow.AuthorizedRequest;
+import flare.s3.route.BucketRoute;
+import flare.s3.wire.Responses;
+import flare.s3.wire.XmlElement;
+import flare.s3.wire.XmlWriter;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.Materializer;
+
+/**
+ * Settings that S3's buckets can have and Flare's can't. Many tools read all of them, remove some, and write empty ones: they are
+ * answered as S3 answers for a bucket where nobody set anything, which is true here. What would set something is refused.
+ */
+public final class UnsupportedConfigHandlers {
+
+    private record Missing(Fault fault, String what) {}
+
+    private static final Map<BucketRoute, Missing> MISSING = Map.of(
+            BucketRoute.GET_REPLICATION, new Missing(Fault.NO_REPLICATION, "replication configuration"),
+            BucketRoute.GET_WEBSITE, new Missing(Fault.NO_WEBSITE, "website configuration"));
+
+    /** The root of the document, which is otherwise empty. */
+    private static final Map<BucketRoute, String> EMPTY = Map.of(
+            BucketRoute.GET_LOGGING, "BucketLoggingStatus",
+            BucketRoute.PUT_LOGGING, "BucketLoggingStatus",
+            BucketRoute.GET_NOTIFICATION, "NotificationConfiguration",
+            BucketRoute.PUT_NOTIFICATION, "NotificationConfiguration",
+            BucketRoute.GET_ACCELERATE, "AccelerateConfiguration");
+
+    /** The root of the list of all, where one can be asked for by its id. */
+    private static final Map<BucketRoute, String> LISTS = Map.of(
+            BucketRoute.GET_INVENTORY, "ListInventoryConfigurationsResult",
+            BucketRoute.GET_ANALYTICS, "ListBucketAnalyticsConfigurationResult",
+            BucketRoute.GET_METRICS, "ListMetricsConfigurationsResult",
+            BucketRoute.GET_TIERING, "ListBucketIntelligentTieringConfigurationsOutput");
+
+    private final BucketHandlers buckets;
+    private final HttpSettings limits;
+    private final Materializer materializer;
+
+    public UnsupportedConfigHandlers(BucketHandlers buckets, HttpSettings limits, Materializer materializer) {
+        this.buckets = buckets;
+        this.limits = limits;
+        this.materializer = materializer;
+    }
+
+    /** Whether nothing can be set by the route. */
+    public static boolean answers(BucketRoute route) {
+        return MISSING.containsKey(route) || EMPTY.containsKey(route) || LISTS.containsKey(route);
+    }
+
+    public CompletionStage<HttpResponse> get(BucketRoute route, BucketRef bucket, AuthorizedRequest request) {
+        return buckets.with(
+                bucket,
+                found -> CompletableFuture.completedFuture(Responses.xml(
+                        200, document(route, bucket, request.head().target().parameter("id")))));
+    }
+
+    private static byte[] document(BucketRoute route, BucketRef bucket, Optional<String> id) {
+        Missing missing = MISSING.get(route);
+        if (missing != null) {
+            throw new FlareException(missing.fault(), "bucket " + bucket + " has no " + missing.what());
+        }
+        String list = LISTS.get(route);
+        if (list != null && id.isPresent()) {
+            throw new FlareException(
+                    Fault.NO_SUCH_CONFIGURATION, "bucket " + bucket + " has no configuration with the id " + id.get());
+        }
+        return XmlWriter.document(out -> {
+            if (list == null) {
+                out.root(root(route));
+            } else {
+                out.root(list);
+                out.element("IsTruncated", "false");
+            }
+        });
+    }
+
+    private static String root(BucketRoute route) {
+        String root = EMPTY.get(route);
+        if (root == null) {
+            throw new IllegalStateException("there is no answer for " + route);
+        }
+        return root;
+    }
+
+    /** One that says nothing changes nothing. */
+    public CompletionStage<HttpResponse> put(BucketRoute route, BucketRef bucket, AuthorizedRequest request) {
+        return DocumentBody.read(request, limits, materializer)
+                .thenCompose(document -> buckets.with(bucket, found -> {
+                    XmlElement root = XmlElement.parse(document, root(route));
+                    if (!root.children().isEmpty()) {
+                        throw new FlareException(
+                                Fault.NOT_IMPLEMENTED,
+                                route.operation() + " is not implemented: only an empty " + root.name() + " is taken");
+                    }
+                    return CompletableFuture.completedFuture(Responses.empty(200));
+                }));
+    }
+
+    public CompletionStage<HttpResponse> delete(BucketRef bucket) {
+        return buckets.with(bucket, found -> CompletableFuture.completedFuture(Responses.empty(204)));
+    }
+}

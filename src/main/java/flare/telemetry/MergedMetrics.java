@@ -1,0 +1,93 @@
+package flare.telemetry;
+
+import flare.telemetry.MetricsHistory.Told;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The figures of several processes as one: a load balancer leads a browser to another one each time. What they did adds up; of what does
+ * not, such as times, it is the mean. Each has points at times of its own, which fall into steps of the longest step.
+ */
+public final class MergedMetrics {
+
+    private static final Set<String> MEANS = Set.of("requestMillis", "commitMillis", "processor");
+
+    private final long stepSeconds;
+    private final Instant end;
+
+    private MergedMetrics(long stepSeconds, Instant end) {
+        this.stepSeconds = stepSeconds;
+        this.end = end;
+    }
+
+    /** @param all one at least */
+    public static Told of(List<Told> all) {
+        List<Told> begun = all.stream().filter(told -> told.end() != null).toList();
+        if (begun.size() < 2) {
+            return begun.isEmpty() ? all.get(0) : begun.get(0);
+        }
+        long step = begun.stream().mapToLong(Told::stepSeconds).max().orElseThrow();
+        Instant end =
+                begun.stream().map(MergedMetrics::end).max(Instant::compareTo).orElseThrow();
+        MergedMetrics joined = new MergedMetrics(step, end);
+        Map<String, List<@Nullable Float>> figures = new LinkedHashMap<>();
+        for (String name : begun.get(0).figures().keySet()) {
+            figures.put(name, joined.figure(name, begun));
+        }
+        return new Told(end.toString(), step, figures);
+    }
+
+    private static Instant end(Told told) {
+        return Instant.parse(Objects.requireNonNull(told.end()));
+    }
+
+    private List<@Nullable Float> figure(String name, List<Told> all) {
+        List<double[]> sums = new ArrayList<>();
+        for (Told told : all) {
+            double[] means = steps(told, told.figures().getOrDefault(name, List.of()));
+            for (int i = 0; i < means.length; i++) {
+                if (i == sums.size()) {
+                    sums.add(new double[2]);
+                }
+                if (!Double.isNaN(means[i])) {
+                    sums.get(i)[0] += means[i];
+                    sums.get(i)[1]++;
+                }
+            }
+        }
+        List<@Nullable Float> points = new ArrayList<>();
+        for (double[] sum : sums) {
+            points.add(sum[1] == 0 ? null : (Float) (float) (MEANS.contains(name) ? sum[0] / sum[1] : sum[0]));
+        }
+        Collections.reverse(points);
+        return points;
+    }
+
+    /** A process's mean in each step, the newest first; NaN where it has none. */
+    private double[] steps(Told told, List<@Nullable Float> points) {
+        long late = Duration.between(end(told), end).toSeconds();
+        long oldest = late + Math.max(0, points.size() - 1) * told.stepSeconds();
+        double[] sums = new double[points.isEmpty() ? 0 : (int) (oldest / stepSeconds) + 1];
+        int[] counts = new int[sums.length];
+        for (int i = 0; i < points.size(); i++) {
+            Float point = points.get(points.size() - 1 - i);
+            if (point != null) {
+                int step = (int) ((late + i * told.stepSeconds()) / stepSeconds);
+                sums[step] += point;
+                counts[step]++;
+            }
+        }
+        for (int i = 0; i < sums.length; i++) {
+            sums[i] = counts[i] == 0 ? Double.NaN : sums[i] / counts[i];
+        }
+        return sums;
+    }
+}

@@ -1,0 +1,188 @@
+package flare.telemetry;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A process's own memory of its last day, for operators without monitoring: some figures, taken at a fixed pace, and lost with the
+ * process. It takes 1 MB at most.
+ */
+public final class MetricsHistory {
+
+    public static final Duration PACE = Duration.ofSeconds(10);
+    static final int MAX_SAMPLES = (int) (Duration.ofDays(1).toMillis() / PACE.toMillis());
+
+    /** As many as a chart has room for: of more, neighbours are told as their mean. */
+    static final int MAX_POINTS = 720;
+
+    private enum Kind {
+        /** As it is. */
+        LEVEL,
+        /** How much it grew a second. */
+        RATE,
+        /** How much it grew for each that was counted. */
+        MEAN
+    }
+
+    /** @param count of a MEAN */
+    private record Figure(String name, Kind kind, DoubleSupplier value, DoubleSupplier count) {}
+
+    /** What was read, before it is compared with what was read then. */
+    private record Reading(Instant at, double[] values, double[] counts) {}
+
+    private record Sample(Instant at, float[] values) {}
+
+    /**
+     * The answer about the last hours.
+     *
+     * @param end when the last point was taken; null where there is none yet
+     * @param stepSeconds between two points
+     * @param figures by name: a value for each point, oldest first; null where nothing was to be measured
+     */
+    public record Told(@Nullable String end, long stepSeconds, Map<String, List<@Nullable Float>> figures) {}
+
+    private final MeterRegistry registry;
+    private final List<Figure> figures;
+    private final Deque<Sample> samples = new ArrayDeque<>();
+    private @Nullable Reading last;
+
+    MetricsHistory(MeterRegistry registry) {
+        this.registry = registry;
+        this.figures = List.of(
+                rate("requestsPerSecond", () -> counted("flare.requests", "")),
+                rate("refusedPerSecond", () -> counted("flare.requests", "4")),
+                rate("failedPerSecond", () -> counted("flare.requests", "5")),
+                rate("bytesInPerSecond", () -> counted("flare.request.in", "")),
+                rate("bytesOutPerSecond", () -> counted("flare.response.out", "")),
+                mean("requestMillis", "flare.request"),
+                mean("commitMillis", "flare.metadata.commit"),
+                level("commandsPending", "flare.metadata.commands.pending"),
+                level("uploads", "flare.uploads.active"),
+                level("downloads", "flare.reads.active"),
+                rate("copyFailuresPerSecond", () -> counted("flare.copy.failures", "")),
+                rate("damagedCopiesPerSecond", () -> counted("flare.damaged.copies", "")),
+                level("repairLeft", "flare.repair.left"),
+                level("processor", "process.cpu.usage"),
+                level("heapBytes", "jvm.memory.used", "area", "heap"),
+                level("openFiles", "process.files.open"));
+    }
+
+    private static Figure rate(String name, DoubleSupplier value) {
+        return new Figure(name, Kind.RATE, value, () -> 0);
+    }
+
+    private Figure mean(String name, String timer) {
+        return new Figure(
+                name,
+                Kind.MEAN,
+                () -> timers(timer).stream()
+                        .mapToDouble(each -> each.totalTime(TimeUnit.MILLISECONDS))
+                        .sum(),
+                () -> timers(timer).stream().mapToDouble(Timer::count).sum());
+    }
+
+    private Figure level(String name, String gauge, String... tags) {
+        return new Figure(name, Kind.LEVEL, () -> gauge(gauge, tags), () -> 0);
+    }
+
+    private Collection<Timer> timers(String name) {
+        return registry.find(name).timers();
+    }
+
+    /** @param status how it begins */
+    private double counted(String name, String status) {
+        return registry.find(name).counters().stream()
+                .filter(counter -> Optional.ofNullable(counter.getId().getTag("status"))
+                        .orElse("")
+                        .startsWith(status))
+                .mapToDouble(Counter::count)
+                .sum();
+    }
+
+    /** The sum of all of that name, but for those that say -1 for unknown; NaN where there is none. */
+    private double gauge(String name, String... tags) {
+        Collection<Gauge> found = registry.find(name).tags(tags).gauges();
+        return found.isEmpty()
+                ? Double.NaN
+                : found.stream()
+                        .mapToDouble(Gauge::value)
+                        .filter(value -> value >= 0)
+                        .sum();
+    }
+
+    /** Takes a sample. The first one only begins: rates need two. */
+    public synchronized void take(Instant now) {
+        Reading reading = new Reading(
+                now,
+                figures.stream()
+                        .mapToDouble(figure -> figure.value().getAsDouble())
+                        .toArray(),
+                figures.stream()
+                        .mapToDouble(figure -> figure.count().getAsDouble())
+                        .toArray());
+        Reading before = last;
+        last = reading;
+        if (before == null || !now.isAfter(before.at())) {
+            return;
+        }
+        double seconds = Duration.between(before.at(), now).toMillis() / 1000.0;
+        float[] values = new float[figures.size()];
+        for (int i = 0; i < values.length; i++) {
+            double grown = reading.values()[i] - before.values()[i];
+            values[i] = (float)
+                    switch (figures.get(i).kind()) {
+                        case LEVEL -> reading.values()[i];
+                        case RATE -> grown / seconds;
+                        case MEAN -> grown / (reading.counts()[i] - before.counts()[i]);
+                    };
+        }
+        samples.addLast(new Sample(now, values));
+        if (samples.size() > MAX_SAMPLES) {
+            samples.removeFirst();
+        }
+    }
+
+    /** @param since nothing older is told */
+    public synchronized Told since(Instant since) {
+        List<Sample> wanted =
+                samples.stream().filter(sample -> sample.at().isAfter(since)).toList();
+        int step = Math.max(1, (wanted.size() + MAX_POINTS - 1) / MAX_POINTS);
+        Map<String, List<@Nullable Float>> told = new LinkedHashMap<>();
+        for (int i = 0; i < figures.size(); i++) {
+            told.put(figures.get(i).name(), points(wanted, i, step));
+        }
+        return new Told(
+                wanted.isEmpty() ? null : wanted.get(wanted.size() - 1).at().toString(), step * PACE.toSeconds(), told);
+    }
+
+    /** From the newest on, so that the last point is a whole one. */
+    private static List<@Nullable Float> points(List<Sample> wanted, int figure, int step) {
+        List<@Nullable Float> points = new ArrayList<>();
+        for (int end = wanted.size(); end > 0; end -= step) {
+            double mean = wanted.subList(Math.max(0, end - step), end).stream()
+                    .mapToDouble(sample -> sample.values()[figure])
+                    .filter(Double::isFinite)
+                    .average()
+                    .orElse(Double.NaN);
+            points.add(Double.isNaN(mean) ? null : (Float) (float) mean);
+        }
+        Collections.reverse(points);
+        return points;
+    }
+}

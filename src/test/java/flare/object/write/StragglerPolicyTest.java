@@ -1,0 +1,143 @@
+package flare.object.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class StragglerPolicyTest {
+
+    private static final long LIMIT_BYTES = 100;
+    private static final long TIME = 1_000;
+
+    private static StragglerPolicy race(int copies, int quorum) {
+        StragglerPolicy race = new StragglerPolicy(quorum, LIMIT_BYTES, TIME);
+        for (int i = 0; i < copies; i++) {
+            race.join(0);
+        }
+        return race;
+    }
+
+    private static List<Integer> tooLate(StragglerPolicy race, long nowNanos) {
+        return race.tooLate(nowNanos, copy -> false);
+    }
+
+    @Test
+    void aCopyBehindTheQuorumForTheWholeTimeIsTooLate() {
+        StragglerPolicy race = race(3, 2);
+        race.took(0, 500);
+        race.took(1, 201);
+        race.took(2, 100);
+        assertThat(tooLate(race, 0)).isEmpty();
+        assertThat(tooLate(race, TIME - 1)).isEmpty();
+        assertThat(tooLate(race, TIME)).containsExactly(2);
+    }
+
+    @Test
+    void oneLeaderMakesNobodyLate() {
+        StragglerPolicy race = race(3, 2);
+        race.took(0, 1_000_000);
+        tooLate(race, 0);
+        assertThat(tooLate(race, 10 * TIME)).isEmpty();
+    }
+
+    @Test
+    void aCopyThatCatchesUpStartsAfresh() {
+        StragglerPolicy race = race(3, 2);
+        race.took(0, 500);
+        race.took(1, 500);
+        tooLate(race, 0);
+        race.took(2, 400);
+        assertThat(tooLate(race, TIME)).isEmpty();
+        race.took(0, 500);
+        race.took(1, 500);
+        race.took(2, 1);
+        assertThat(tooLate(race, TIME + 1)).isEmpty();
+        assertThat(tooLate(race, 2 * TIME)).isEmpty();
+        assertThat(tooLate(race, 2 * TIME + 1)).containsExactly(2);
+    }
+
+    @Test
+    void aCopyIsLateThatTakesTwiceAsLongFromTheLastByteOn() {
+        long ms = 1_000_000;
+        StragglerPolicy race = race(2, 2);
+        race.good(0, 1_150 * ms);
+        assertThat(race.paces(1_000 * ms)).isEqualTo(Map.of(0, false));
+        race.good(1, 1_310 * ms);
+        race.good(race.join(1_300 * ms), 1_440 * ms);
+        assertThat(race.paces(1_000 * ms)).isEqualTo(Map.of(0, false, 1, true, 2, false));
+    }
+
+    @Test
+    void onceAQuorumIsDurableTheRestHaveTheSameTimeLeft() {
+        StragglerPolicy race = race(3, 2);
+        race.good(0, 0);
+        race.good(1, 500);
+        assertThat(tooLate(race, 500 + TIME - 1)).isEmpty();
+        assertThat(tooLate(race, 500 + TIME)).containsExactly(2);
+    }
+
+    @Test
+    void oneThatTookAnothersPlaceHasAsMuchTimeAsTheOthersHad() {
+        StragglerPolicy race = race(3, 2);
+        race.good(0, 0);
+        race.good(1, 0);
+        assertThat(tooLate(race, TIME)).containsExactly(2);
+        race.out(2);
+        race.join(TIME);
+        assertThat(tooLate(race, 2 * TIME - 1)).isEmpty();
+        assertThat(tooLate(race, 2 * TIME)).containsExactly(3);
+    }
+
+    @Test
+    void withAsManyCopiesAsTheQuorumNoneIsDropped() {
+        StragglerPolicy race = race(2, 2);
+        race.took(0, 1_000_000);
+        race.good(0, 0);
+        tooLate(race, 0);
+        assertThat(tooLate(race, 100 * TIME)).isEmpty();
+    }
+
+    @Test
+    void copiesThatAreOutSetNoPace() {
+        StragglerPolicy race = race(3, 2);
+        race.took(0, 1_000);
+        race.took(1, 1_000);
+        race.out(0);
+        tooLate(race, 0);
+        assertThat(tooLate(race, TIME)).isEmpty();
+        assertThat(race.runningCopies()).isEqualTo(2);
+        assertThat(race.goodCopies()).isZero();
+    }
+
+    /** However few bytes it is behind: more may never come, for want of memory. */
+    @Test
+    void aCopyThatStandsStillWhileAQuorumGoesOnIsTooLate() {
+        StragglerPolicy race = race(3, 2);
+        race.took(0, 2);
+        race.took(1, 2);
+        race.took(2, 1);
+        assertThat(tooLate(race, 0)).isEmpty();
+        assertThat(tooLate(race, TIME - 1)).isEmpty();
+        assertThat(tooLate(race, TIME)).containsExactly(2);
+    }
+
+    @Test
+    void aCopyThatStandsStillOnASilentNodeIsTooLateHoweverManyThereAre() {
+        for (int copies = 1; copies <= 3; copies++) {
+            StragglerPolicy race = race(copies, copies);
+            race.took(0, 50);
+            assertThat(race.tooLate(0, copy -> true)).isEmpty();
+            assertThat(race.tooLate(TIME - 1, copy -> true)).isEmpty();
+            race.took(0, 1);
+            if (copies > 1) {
+                assertThat(race.tooLate(TIME, copy -> copy == 1)).containsExactly(1);
+            }
+            assertThat(race.tooLate(TIME, copy -> copy == 0)).isEmpty();
+            assertThat(race.tooLate(2 * TIME - 1, copy -> copy == 0)).isEmpty();
+            assertThat(race.tooLate(2 * TIME, copy -> copy == 0)).containsExactly(0);
+            assertThat(tooLate(race, 2 * TIME)).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package flare.repair.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.metadata.Command;
+import flare.model.ChunkRecord;
+import flare.model.NodeId;
+import flare.model.NodeState;
+import flare.repair.World;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class RestartCheckTest {
+
+    private static final int CHUNKS = 10;
+    private static final int BATCH = 3;
+    private static final NodeId SECOND = new NodeId(2);
+
+    private final World world = new World(3, 1);
+    private final RestartCheck check = world.startCheck(BATCH);
+
+    @BeforeEach
+    void storeAndCheck() {
+        world.put("key", CHUNKS, 2, 1, 2);
+        World.untilIdle(check);
+    }
+
+    /** Also of an image from the start before, after which it counts as many starts as were recorded. */
+    @Test
+    void givesUpWhatADiskThatWasPutBackLacks() {
+        world.put("since", CHUNKS, 2, 2, 3);
+        loseSince();
+        restart();
+        World.untilIdle(check);
+        assertThat(onSecond()).isEqualTo(CHUNKS);
+        assertThat(check.tally().alarm()).isEmpty();
+        World.untilIdle(world.heal(world.metadata, world.placement()));
+        assertThat(world.records()).allMatch(chunk -> world.good(chunk).count() == 2);
+    }
+
+    @Test
+    void looksAlsoAtWhatWasWrittenBesideASlowUpload() {
+        world.metadata.session().newBlob();
+        world.put("since", CHUNKS, 2, 2, 3);
+        loseSince();
+        restart();
+        World.untilIdle(check);
+        assertThat(onSecond()).isEqualTo(CHUNKS);
+    }
+
+    @Test
+    void looksOnceForEachStartWhoeverLeads() {
+        world.put("since", CHUNKS, 2, 2, 3);
+        loseSince();
+        World.untilIdle(check);
+        World.untilIdle(world.startCheck(BATCH));
+        assertThat(onSecond()).as("left to scrubbing").isEqualTo(2 * CHUNKS);
+    }
+
+    @Test
+    void keepsWhatIsGoodNowhereElseAndTellsOfIt() {
+        world.put("since", CHUNKS, 2, 2, 3);
+        loseSince();
+        world.node(3).copies.clear();
+        restart();
+        World.untilIdle(check);
+        assertThat(onSecond()).isEqualTo(2 * CHUNKS);
+        assertThat(check.tally().alarm())
+                .hasValueSatisfying(alarm -> assertThat(alarm).startsWith(CHUNKS + " chunks have no good copy"));
+    }
+
+    @Test
+    void looksAgainAtANodeThatWentAwayMeanwhile() {
+        world.put("since", CHUNKS, 2, 2, 3);
+        loseSince();
+        restart();
+        check.step();
+        world.node(2).up = false;
+        World.untilIdle(check);
+        assertThat(onSecond()).isEqualTo(2 * CHUNKS);
+        world.node(2).up = true;
+        waitOnce();
+        assertThat(onSecond()).isEqualTo(CHUNKS);
+    }
+
+    /** As after a power cut, when this node is back first. */
+    @Test
+    void looksAgainOnceTheOtherCopiesAnswer() {
+        world.put("since", CHUNKS, 2, 2, 3);
+        loseSince();
+        restart();
+        world.node(3).up = false;
+        World.untilIdle(check);
+        assertThat(onSecond()).isEqualTo(2 * CHUNKS);
+        assertThat(check.tally().left()).isEqualTo(1);
+        world.node(3).up = true;
+        waitOnce();
+        assertThat(onSecond()).isEqualTo(CHUNKS);
+        assertThat(check.tally().left()).isZero();
+    }
+
+    /** Its copies count again when it returns, and then this one is missed. */
+    @Test
+    void looksAgainOnceTheNodeWithTheOtherCopiesIsNoLongerLost() {
+        world.put("since", CHUNKS, 2, 2, 3);
+        loseSince();
+        restart();
+        world.ask.submit(new Command.SetNodeState(new NodeId(3), NodeState.LOST));
+        World.untilIdle(check);
+        assertThat(onSecond()).isEqualTo(2 * CHUNKS);
+        world.ask.submit(new Command.SetNodeState(new NodeId(3), NodeState.ACTIVE));
+        waitOnce();
+        assertThat(onSecond()).isEqualTo(CHUNKS);
+        assertThat(check.tally().alarm()).isEmpty();
+    }
+
+    private void waitOnce() {
+        for (int look = 0; look <= RestartCheck.OPEN_INTERVALS; look++) {
+            World.untilIdle(check);
+        }
+    }
+
+    private void loseSince() {
+        List<ChunkRecord> since = world.records().stream()
+                .filter(chunk -> chunk.nodes().contains(new NodeId(3)))
+                .toList();
+        since.forEach(chunk -> world.node(2).copies.remove(chunk.id()));
+    }
+
+    private void restart() {
+        world.node(2).process = UUID.randomUUID();
+    }
+
+    private long onSecond() {
+        return world.records().stream()
+                .filter(chunk -> chunk.nodes().contains(SECOND))
+                .count();
+    }
+}

@@ -1,0 +1,41 @@
+package flare.repair.copies;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.metadata.Command;
+import flare.model.ChunkRecord;
+import flare.model.NodeId;
+import flare.model.NodeState;
+import flare.repair.MemoryNode;
+import flare.repair.World;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class BadCopyHandlerTest {
+
+    private final World world = new World(3, 2);
+
+    /** Its record was read before: the node it was on has none any more, and nobody has asked the one that has. */
+    @Test
+    void callsNoChunkDamagedWhoseGoodCopyHasMovedAway() {
+        world.put("key", 1, 2, 1, 2);
+        List<ChunkRecord> read = world.records();
+        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
+        World.untilIdle(world.heal(
+                world.metadata, (chunk, copies, barred) -> CompletableFuture.completedStage(List.of(new NodeId(3)))));
+        world.metadata.renew();
+        world.metadata.renew();
+        World.untilIdle(world.reclaim(world.metadata));
+        assertThat(world.node(2).copies).isEmpty();
+        world.node(1).copies.put(read.get(0).id(), new MemoryNode.Copy(0, World.CHUNK_BYTES, 0));
+
+        ScrubPass found = world.judge().judge(read, Set.of()).get(0).found();
+
+        assertThat(found.corrupt()).isEqualTo(1);
+        assertThat(found.missing()).isZero();
+        assertThat(found.damaged()).isZero();
+        assertThat(found.kept()).as("no other copy is known to be good").isEqualTo(1);
+    }
+}

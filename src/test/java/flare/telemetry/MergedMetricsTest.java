@@ -1,0 +1,57 @@
+package flare.telemetry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.telemetry.MetricsHistory.Told;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class MergedMetricsTest {
+
+    private static Told told(String end, long step, String name, @Nullable Float... points) {
+        return new Told("2026-01-31T12:" + end + "Z", step, Map.of(name, Arrays.asList(points)));
+    }
+
+    @Test
+    void addWhatProcessesDidAtTheSameTime() {
+        Told joined = MergedMetrics.of(List.of(
+                told("00:37", 10, "requestsPerSecond", 1f, 2f, 3f),
+                told("00:41", 10, "requestsPerSecond", 10f, null, 30f, 40f)));
+
+        assertThat(joined.end()).isEqualTo("2026-01-31T12:00:41Z");
+        assertThat(joined.stepSeconds()).isEqualTo(10);
+        assertThat(joined.figures().get("requestsPerSecond")).containsExactly(10f, 1f, 32f, 43f);
+    }
+
+    @Test
+    void takeTheMeanOfTimes() {
+        Told joined = MergedMetrics.of(List.of(
+                told("00:40", 10, "requestMillis", null, null, 4f), told("00:40", 10, "requestMillis", null, 7f, 8f)));
+
+        assertThat(joined.figures().get("requestMillis")).containsExactly(null, 7f, 6f);
+    }
+
+    @Test
+    void haveTheLongestStep() {
+        Told joined = MergedMetrics.of(List.of(
+                told("01:00", 30, "uploads", 5f, 6f), told("00:59", 10, "uploads", 1f, 1f, 1f, 2f, 2f, 2f, 3f)));
+
+        assertThat(joined.stepSeconds()).isEqualTo(30);
+        assertThat(joined.figures().get("uploads"))
+                .hasSize(3)
+                .last()
+                .satisfies(point -> assertThat(point).isBetween(8f, 8.5f));
+    }
+
+    @Test
+    void areThoseOfTheOnlyOneThatHasAny() {
+        Told young = new Told(null, 10, Map.of("uploads", List.of()));
+        Told old = told("00:40", 10, "uploads", 1f);
+
+        assertThat(MergedMetrics.of(List.of(young, old))).isEqualTo(old);
+        assertThat(MergedMetrics.of(List.of(young))).isEqualTo(young);
+    }
+}
