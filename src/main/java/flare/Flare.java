@@ -2,6 +2,10 @@ package flare;
 
 import flare.cli.FlareCommand;
 import flare.config.Settings;
+import flare.node.Await;
+import flare.node.Node;
+import flare.node.ServerCommand;
+import flare.node.ShutdownStack;
 import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -22,11 +22,11 @@ public final class StartFailedException extends RuntimeException {
     }
 
     /** For a failure that repeats at every start until an operator corrects a setting or a file. */
-    static StartFailedException misconfigured(String message, @Nullable Throwable cause) {
+    public static StartFailedException misconfigured(String message, @Nullable Throwable cause) {
         return new StartFailedException(message, cause, true);
     }
 
-    boolean isMisconfiguration() {
+    public boolean isMisconfiguration() {
         return misconfiguration;
     }
 }

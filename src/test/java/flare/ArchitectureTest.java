@@ -25,13 +25,17 @@ import java.nio.file.Path;
 @AnalyzeClasses(packages = "flare", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
-    private static final String[] COMMON = {"flare.model..", "flare.config..", "flare.telemetry.."};
+    private static final String[] COMMON = {
+        "flare.model..", "flare.config..", "flare.telemetry..", "flare.io..", "flare.memory.."
+    };
     private static final String[] JDK_AND_NULLNESS = {"java..", "org.jspecify.."};
 
     @ArchTest
     static final ArchRule PACKAGES_FOLLOW_THE_DIAGRAM = classes()
             .that()
-            .resideOutsideOfPackages("flare", "flare.model..", "flare.config..", "flare.telemetry..")
+            .resideOutsideOfPackages(COMMON)
+            .and()
+            .resideOutsideOfPackages("flare", "flare.node")
             .should(adhereToPlantUmlDiagram(
                             Path.of("docs", "architecture.puml"), consideringOnlyDependenciesInAnyPackage("flare.."))
                     .ignoreDependenciesWithTarget(resideInAnyPackage(COMMON)));
@@ -79,11 +83,12 @@ class ArchitectureTest {
                     "flare.access..", "flare.model..", "java..", "com.fasterxml.jackson..", "org.jspecify.."));
 
     @ArchTest
-    static final ArchRule CONFIG_KNOWS_ONLY_MODEL = noClasses()
+    static final ArchRule CONFIG_USES_ONLY_MODEL_AND_IO = noClasses()
             .that()
             .resideInAPackage("flare.config..")
             .should()
-            .dependOnClassesThat(resideInAPackage("flare..").and(resideOutsideOf("flare.config..", "flare.model..")));
+            .dependOnClassesThat(
+                    resideInAPackage("flare..").and(resideOutsideOf("flare.config..", "flare.model..", "flare.io..")));
 
     @ArchTest
     static final ArchRule TELEMETRY_KNOWS_ONLY_MODEL_AND_CONFIG = noClasses()
@@ -128,15 +133,11 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackage("flare.repair..")
             .should()
-            .dependOnClassesThat(
-                    resideInAPackage("flare.repair..")
-                            .and(resideOutsideOf("flare.repair"))
-                            .and(
-                                    DescribedPredicate.not(
-                                            nameMatching(
-                                                    ".*\\.("
-                                                            + "Progress|RepairOrders|ReclaimReport|Rebalance|RebalanceReport"
-                                                            + "|Scrub|ScrubReport|ScrubPass|DiskCheck|DiskReport|NodeMapFeed|Lifecycle|LifecycleReport)(\\$.*)?"))));
+            .dependOnClassesThat(resideInAPackage("flare.repair..")
+                    .and(resideOutsideOf("flare.repair"))
+                    .and(DescribedPredicate.not(nameMatching(".*\\.("
+                            + "ReclaimReport|Rebalance|RebalanceReport"
+                            + "|Scrub|ScrubReport|ScrubPass|DiskFsck|DiskReport|NodeMapFeed)(\\$.*)?"))));
 
     @ArchTest
     static final ArchRule RATIS_CARRIES_THE_LOG_ONLY =
@@ -159,7 +160,7 @@ class ArchitectureTest {
             "flare.metadata.codec",
             "flare.metadata.rows",
             "flare.metadata.state",
-            "flare.metadata.audit");
+            "flare.metadata.fsck");
 
     @ArchTest
     static final ArchRule ACTORS_STAND_IN_FRONT_OF_THE_METADATA = noClasses()
@@ -174,7 +175,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule HOCON_IS_READ_IN_CONFIG = noClasses()
             .that()
-            .resideOutsideOfPackages("flare.config..", "flare")
+            .resideOutsideOfPackages("flare.config..", "flare", "flare.node")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("com.typesafe.config..");
@@ -189,10 +190,12 @@ class ArchitectureTest {
                     "flare.cluster..",
                     "flare.placement..",
                     "flare.repair..",
+                    "flare.worker..",
+                    "flare.housekeeping..",
                     "flare.chunk..",
                     "flare.object..",
-                    "flare.s3.allow",
-                    "flare.s3.sign",
+                    "flare.s3.authz",
+                    "flare.s3.authn",
                     "flare.s3.route")
             .should()
             .dependOnClassesThat()
@@ -210,7 +213,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_THE_COMMAND_LINE_PRINTS = noClasses()
             .that()
-            .resideOutsideOfPackages("flare", "flare.cli..")
+            .resideOutsideOfPackages("flare", "flare.node", "flare.cli..")
             .should()
             .accessField(System.class, "out")
             .orShould()

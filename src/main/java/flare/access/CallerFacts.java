@@ -1,7 +1,7 @@
 package flare.access;
 
 import flare.model.Origin;
-import flare.model.UserInfo;
+import flare.model.user.UserInfo;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package flare.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.access.Principals.Named;
-import flare.model.UserName;
+import flare.model.user.UserName;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

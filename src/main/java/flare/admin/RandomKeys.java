@@ -1,7 +1,7 @@
 package flare.admin;
 
-import flare.model.AccessCredentials;
 import flare.model.CanonicalId;
+import flare.model.user.AccessCredentials;
 import java.security.SecureRandom;
 
 /** Makes ids and key pairs that nobody can guess, of letters and digits only: they are pasted everywhere. */

@@ -4,7 +4,7 @@ import flare.access.BuiltinPolicy;
 import flare.access.Policy;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.PolicyName;
+import flare.model.user.PolicyName;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

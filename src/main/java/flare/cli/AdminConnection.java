@@ -3,7 +3,7 @@ package flare.cli;
 import flare.admin.json.AdminJson;
 import flare.admin.json.Refusal;
 import flare.admin.json.Status;
-import flare.model.SecretFile;
+import flare.io.SecretFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

@@ -1,6 +1,6 @@
 package flare.cli;
 
-import flare.model.DurableFiles;
+import flare.io.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;

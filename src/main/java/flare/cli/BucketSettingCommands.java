@@ -1,7 +1,7 @@
 package flare.cli;
 
 import flare.admin.json.BucketSettings;
-import flare.model.IoReason;
+import flare.io.IoReason;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package flare.cli;
 import flare.config.InvalidSettingException;
 import flare.config.S3Settings;
 import flare.config.Settings;
-import flare.model.SecretFile;
+import flare.io.SecretFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;

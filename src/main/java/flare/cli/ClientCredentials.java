@@ -1,7 +1,7 @@
 package flare.cli;
 
-import flare.model.IoReason;
-import flare.model.SecretFile;
+import flare.io.IoReason;
+import flare.io.SecretFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

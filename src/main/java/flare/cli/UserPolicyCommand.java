@@ -2,7 +2,7 @@ package flare.cli;
 
 import flare.admin.json.UserStatus;
 import flare.cli.AdminConnection.Order;
-import flare.model.IoReason;
+import flare.io.IoReason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

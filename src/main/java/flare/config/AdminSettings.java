@@ -1,6 +1,6 @@
 package flare.config;
 
-import flare.model.SecretFile;
+import flare.io.SecretFile;
 import java.util.Optional;
 
 /**

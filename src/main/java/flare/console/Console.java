@@ -1,7 +1,7 @@
 package flare.console;
 
+import flare.admin.http.ClusterAnswers;
 import flare.admin.json.Refusal;
-import flare.admin.port.ClusterAnswers;
 import flare.config.Settings;
 import flare.http.ClientAddressResolver;
 import flare.http.GuardHeaders;

@@ -9,7 +9,7 @@ import flare.access.PolicyEvaluator;
 import flare.access.RequestContext;
 import flare.model.BucketInfo.Document;
 import flare.model.Origin;
-import flare.model.UserInfo;
+import flare.model.user.UserInfo;
 import flare.s3.Login;
 import flare.s3.Logins;
 import java.time.InstantSource;

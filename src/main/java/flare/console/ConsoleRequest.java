@@ -1,6 +1,6 @@
 package flare.console;
 
-import flare.admin.port.AdminAccess;
+import flare.admin.http.AdminAccess;
 import flare.http.ClientAddressResolver;
 import flare.http.GuardHeaders;
 import flare.http.Headers;

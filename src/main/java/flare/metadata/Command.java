@@ -1,6 +1,5 @@
 package flare.metadata;
 
-import flare.model.AccessCredentials;
 import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.BucketInfo.Document;
@@ -14,7 +13,6 @@ import flare.model.ChecksumAlgorithm;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
 import flare.model.Deletion;
-import flare.model.LifecycleRules;
 import flare.model.MasterKey;
 import flare.model.NodeId;
 import flare.model.NodeState;
@@ -23,17 +21,19 @@ import flare.model.ObjectExtras;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.PartInfo;
-import flare.model.PolicyName;
 import flare.model.Quota;
 import flare.model.Salt;
 import flare.model.UploadId;
 import flare.model.UploadRef;
-import flare.model.UserProfile;
 import flare.model.VersionId;
 import flare.model.VersionLock;
 import flare.model.VersionLock.Retention;
 import flare.model.WrappedKey;
 import flare.model.WriteCondition;
+import flare.model.lifecycle.LifecycleRules;
+import flare.model.user.AccessCredentials;
+import flare.model.user.PolicyName;
+import flare.model.user.UserProfile;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -550,7 +550,7 @@ public sealed interface Command<R> {
     /** NO_SUCH_USER. */
     record EnableUser(CanonicalId user, boolean enabled) implements Command<Done> {}
 
-    /** NO_SUCH_USER, ACCESS_KEY_ALREADY_EXISTS; LIMIT_EXCEEDED past {@link flare.model.UserInfo#MAX_KEYS}. */
+    /** NO_SUCH_USER, ACCESS_KEY_ALREADY_EXISTS; LIMIT_EXCEEDED past {@link flare.model.user.UserInfo#MAX_KEYS}. */
     record AddUserKey(CanonicalId user, AccessCredentials key) implements Command<Done> {}
 
     /** NO_SUCH_USER, NO_SUCH_ACCESS_KEY. */

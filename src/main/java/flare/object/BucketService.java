@@ -7,7 +7,7 @@ import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketLock;
 import flare.model.BucketName;
 import flare.model.BucketRef;
-import flare.model.LifecycleRules;
+import flare.model.lifecycle.LifecycleRules;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

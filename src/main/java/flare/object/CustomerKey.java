@@ -3,7 +3,7 @@ package flare.object;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.WrappedKey;
-import flare.object.crypt.SecretKey256;
+import flare.object.crypto.SecretKey256;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;

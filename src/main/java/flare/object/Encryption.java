@@ -1,7 +1,7 @@
 package flare.object;
 
 import flare.model.WrappedKey;
-import flare.object.crypt.CipherWarmUp;
+import flare.object.crypto.CipherWarmUp;
 import java.util.Optional;
 
 /**

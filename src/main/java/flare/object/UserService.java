@@ -1,12 +1,12 @@
 package flare.object;
 
-import flare.model.AccessCredentials;
 import flare.model.CanonicalId;
-import flare.model.PolicyName;
-import flare.model.UserInfo;
-import flare.model.UserKey;
-import flare.model.UserName;
-import flare.model.UserProfile;
+import flare.model.user.AccessCredentials;
+import flare.model.user.PolicyName;
+import flare.model.user.UserInfo;
+import flare.model.user.UserKey;
+import flare.model.user.UserName;
+import flare.model.user.UserProfile;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

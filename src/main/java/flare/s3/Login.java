@@ -1,6 +1,6 @@
 package flare.s3;
 
-import flare.model.UserInfo;
+import flare.model.user.UserInfo;
 import flare.s3.wire.Principal;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;

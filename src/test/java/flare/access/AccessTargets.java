@@ -2,7 +2,7 @@ package flare.access;
 
 import flare.fuzz.Target;
 import flare.model.FlareException;
-import flare.model.UserName;
+import flare.model.user.UserName;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -6,7 +6,7 @@ import flare.metadata.Command;
 import flare.model.ChunkId;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.repair.work.BlockingMetadata;
+import flare.worker.BlockingMetadata;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.repair.work.Worker;
+import flare.worker.Worker;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

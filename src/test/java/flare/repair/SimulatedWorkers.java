@@ -1,6 +1,7 @@
 package flare.repair;
 
 import flare.config.SessionSettings;
+import flare.housekeeping.SessionExpiry;
 import flare.metadata.Metadata;
 import flare.model.ByteSize;
 import flare.model.ChunkId;
@@ -11,9 +12,8 @@ import flare.repair.check.ReclaimWorker;
 import flare.repair.heal.HealWorker;
 import flare.repair.heal.RebalanceWorker;
 import flare.repair.nodes.NodeWatch;
-import flare.repair.upkeep.SessionExpiry;
-import flare.repair.work.BlockingMetadata;
-import flare.repair.work.Worker;
+import flare.worker.BlockingMetadata;
+import flare.worker.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

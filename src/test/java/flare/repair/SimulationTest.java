@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Query;
 import flare.repair.check.ReclaimWorker;
-import flare.repair.work.BlockingMetadata;
 import flare.testing.Results;
 import flare.testing.Seed;
+import flare.worker.BlockingMetadata;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import flare.model.BucketName;
 import flare.model.BucketRef;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.LifecycleRules;
+import flare.model.lifecycle.LifecycleRules;
 import flare.object.BucketService;
 import java.util.HashMap;
 import java.util.List;

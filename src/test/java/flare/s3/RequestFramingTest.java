@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.s3.sign.Authenticator;
-import flare.s3.sign.OpenForms;
+import flare.s3.authn.Authenticator;
+import flare.s3.authn.OpenForms;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

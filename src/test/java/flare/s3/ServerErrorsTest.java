@@ -10,7 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import flare.data.DataNodeException;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.object.base.Failures;
+import flare.object.common.Failures;
 import flare.s3.wire.ErrorMapping;
 import flare.s3.wire.S3Errors;
 import java.io.IOException;

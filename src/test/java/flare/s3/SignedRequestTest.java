@@ -2,12 +2,12 @@ package flare.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.s3.authn.RootAccount;
 import flare.s3.route.BucketRoute;
 import flare.s3.route.Router;
 import flare.s3.route.RouterTest;
 import flare.s3.route.S3Route;
 import flare.s3.route.ServiceRoute;
-import flare.s3.sign.RootAccount;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.Payload;
 import flare.sigv4.SecretKey;

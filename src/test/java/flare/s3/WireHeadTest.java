@@ -2,10 +2,10 @@ package flare.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.s3.authn.AuthenticatedRequest;
+import flare.s3.authn.OpenForms;
+import flare.s3.authn.WireHead;
 import flare.s3.route.Operation;
-import flare.s3.sign.AuthenticatedRequest;
-import flare.s3.sign.OpenForms;
-import flare.s3.sign.WireHead;
 import flare.s3.wire.RequestBody;
 import flare.s3.wire.S3Request;
 import flare.sigv4.ChunkedBody;

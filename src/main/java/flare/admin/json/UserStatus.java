@@ -1,8 +1,8 @@
 package flare.admin.json;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import flare.model.PolicyName;
-import flare.model.UserInfo;
+import flare.model.user.PolicyName;
+import flare.model.user.UserInfo;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package flare.data.disk;
 
-import flare.model.LockFile;
+import flare.io.LockFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

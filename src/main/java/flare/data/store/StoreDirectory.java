@@ -5,7 +5,7 @@ import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
 import flare.data.disk.FailStopDisk;
 import flare.data.store.StoreIdentity.Expected;
-import flare.model.IoReason;
+import flare.io.IoReason;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

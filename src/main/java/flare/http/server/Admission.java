@@ -1,6 +1,6 @@
 package flare.http.server;
 
-import flare.model.HeapBudget;
+import flare.memory.HeapBudget;
 import java.util.Optional;
 
 /** How many connections a port takes: as many as are allowed, and as the heap has room for beside the transfers. Thread-safe. */

@@ -1,7 +1,7 @@
 package flare.http.tls;
 
-import flare.model.IoReason;
-import flare.model.SecretFile;
+import flare.io.IoReason;
+import flare.io.SecretFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package flare.http.token;
 
 import flare.config.NodeSettings;
-import flare.model.SecretFile;
+import flare.io.SecretFile;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;

@@ -1,7 +1,7 @@
 package flare.http.token;
 
 import flare.http.tls.FileStamp;
-import flare.model.SecretFile;
+import flare.io.SecretFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

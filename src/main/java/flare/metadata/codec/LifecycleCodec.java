@@ -2,12 +2,12 @@ package flare.metadata.codec;
 
 import flare.metadata.wire.LifecycleRuleValue;
 import flare.metadata.wire.LifecycleValue;
-import flare.model.LifecycleRule;
-import flare.model.LifecycleRule.Expiration;
-import flare.model.LifecycleRule.Filter;
-import flare.model.LifecycleRule.Form;
-import flare.model.LifecycleRule.Noncurrent;
-import flare.model.LifecycleRules;
+import flare.model.lifecycle.LifecycleRule;
+import flare.model.lifecycle.LifecycleRule.Expiration;
+import flare.model.lifecycle.LifecycleRule.Filter;
+import flare.model.lifecycle.LifecycleRule.Form;
+import flare.model.lifecycle.LifecycleRule.Noncurrent;
+import flare.model.lifecycle.LifecycleRules;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;

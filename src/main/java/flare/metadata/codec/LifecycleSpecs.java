@@ -8,7 +8,7 @@ import flare.metadata.wire.Operation;
 import flare.metadata.wire.Operation.CommandCase;
 import flare.metadata.wire.PassMidnightOrder;
 import flare.metadata.wire.SetLifecycleOrder;
-import flare.model.LifecycleRules;
+import flare.model.lifecycle.LifecycleRules;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@ package flare.metadata.codec;
 
 import flare.metadata.wire.KeyPairValue;
 import flare.metadata.wire.UserProfileValue;
-import flare.model.AccessCredentials;
 import flare.model.CanonicalId;
-import flare.model.UserName;
-import flare.model.UserProfile;
+import flare.model.user.AccessCredentials;
+import flare.model.user.UserName;
+import flare.model.user.UserProfile;
 import java.util.Optional;
 
 /** What users are made of, to and from Protocol Buffers. */

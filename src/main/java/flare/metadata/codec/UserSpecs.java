@@ -9,8 +9,8 @@ import flare.metadata.wire.Operation.CommandCase;
 import flare.metadata.wire.SetUserPolicyOrder;
 import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
-import flare.model.PolicyName;
-import flare.model.UserInfo;
+import flare.model.user.PolicyName;
+import flare.model.user.UserInfo;
 import java.util.List;
 import java.util.Optional;
 

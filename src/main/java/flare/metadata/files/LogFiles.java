@@ -1,8 +1,8 @@
 package flare.metadata.files;
 
+import flare.io.DurableFiles;
 import flare.metadata.files.MetaDirectory.Identity;
 import flare.metadata.state.ReplicatedState.Position;
-import flare.model.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package flare.metadata.files;
 
-import flare.model.DurableFiles;
-import flare.model.LockFile;
+import flare.io.DurableFiles;
+import flare.io.LockFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;

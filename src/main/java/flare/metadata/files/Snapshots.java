@@ -1,9 +1,9 @@
 package flare.metadata.files;
 
+import flare.io.DurableFiles;
 import flare.metadata.rows.DamagedStateException;
 import flare.metadata.state.ReplicatedState;
 import flare.metadata.state.ReplicatedState.Position;
-import flare.model.DurableFiles;
 import flare.telemetry.CrashPoint;
 import java.io.IOException;
 import java.nio.file.Files;

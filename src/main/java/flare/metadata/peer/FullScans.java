@@ -1,17 +1,17 @@
 package flare.metadata.peer;
 
 import flare.backup.BackupSource;
+import flare.io.DurableFiles;
 import flare.metadata.FsckReport;
 import flare.metadata.Referent;
-import flare.metadata.audit.CheckpointHeader;
-import flare.metadata.audit.ChunkUsers;
-import flare.metadata.audit.Fsck;
 import flare.metadata.files.MetaDirectory;
+import flare.metadata.fsck.CheckpointHeader;
+import flare.metadata.fsck.ChunkUsers;
+import flare.metadata.fsck.Fsck;
 import flare.metadata.raft.LiveState;
 import flare.metadata.rows.CheckpointRows;
 import flare.metadata.rows.RowReader;
 import flare.model.ChunkId;
-import flare.model.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package flare.metadata.state;
 
+import flare.io.DurableFiles;
 import flare.metadata.FeatureLevel;
 import flare.metadata.Query;
 import flare.metadata.codec.EntryCodec;
@@ -15,7 +16,6 @@ import flare.metadata.rows.Store;
 import flare.metadata.rows.TableCheck;
 import flare.metadata.wire.ClusterValue;
 import flare.metadata.wire.PositionRow;
-import flare.model.DurableFiles;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.io.IOException;

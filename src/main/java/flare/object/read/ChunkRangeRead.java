@@ -7,7 +7,7 @@ import flare.model.ChunkRecord;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
-import flare.object.base.ObjectMetrics;
+import flare.object.common.ObjectMetrics;
 import flare.object.read.CopyReader.OpenCopy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

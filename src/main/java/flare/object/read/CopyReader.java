@@ -12,7 +12,7 @@ import flare.model.ChunkId;
 import flare.model.ChunkRecord;
 import flare.model.FlareException;
 import flare.model.NodeId;
-import flare.object.base.ObjectEnvironment;
+import flare.object.common.ObjectEnvironment;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

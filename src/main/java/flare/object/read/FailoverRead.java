@@ -3,7 +3,7 @@ package flare.object.read;
 import flare.data.DataNodeException;
 import flare.model.Durations;
 import flare.model.NodeId;
-import flare.object.base.ObjectEnvironment;
+import flare.object.common.ObjectEnvironment;
 import flare.object.read.CopyReader.OpenCopy;
 import java.time.Duration;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package flare.object.read;
 
 import flare.model.NodeId;
-import flare.object.base.ObjectEnvironment;
-import flare.object.base.ObjectMetrics;
+import flare.object.common.ObjectEnvironment;
+import flare.object.common.ObjectMetrics;
 import flare.placement.SlowNodeTracker;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import flare.config.SessionSettings;
 import flare.model.Durations;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.object.base.ObjectMetrics;
+import flare.object.common.ObjectMetrics;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.stream.Attributes;

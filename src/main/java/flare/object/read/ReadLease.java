@@ -1,8 +1,8 @@
 package flare.object.read;
 
 import flare.metadata.Session.Pin;
-import flare.object.base.DownloadBudget;
-import flare.object.base.ObjectMetrics;
+import flare.object.common.DownloadBudget;
+import flare.object.common.ObjectMetrics;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -9,7 +9,7 @@ import flare.model.ObjectInfo;
 import flare.model.WrappedKey;
 import flare.object.Encryption;
 import flare.object.ObjectService.CopySource;
-import flare.object.base.KeyRing;
+import flare.object.common.KeyRing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import flare.data.DataNodeException.Kind;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
-import flare.object.base.ObjectMetrics;
+import flare.object.common.ObjectMetrics;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

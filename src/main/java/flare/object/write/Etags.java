@@ -1,7 +1,7 @@
 package flare.object.write;
 
 import flare.model.BlobId;
-import flare.object.crypt.SecretKey256;
+import flare.object.crypto.SecretKey256;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;

@@ -5,7 +5,7 @@ import flare.metadata.Query;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeState;
-import flare.object.base.ObjectEnvironment;
+import flare.object.common.ObjectEnvironment;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

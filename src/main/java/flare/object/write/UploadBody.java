@@ -2,7 +2,7 @@ package flare.object.write;
 
 import flare.model.WrappedKey;
 import flare.object.BodyChecks;
-import flare.object.crypt.SecretKey256;
+import flare.object.crypto.SecretKey256;
 import java.util.Optional;
 
 /**

@@ -2,9 +2,9 @@ package flare.object.write;
 
 import flare.model.CiphertextSize;
 import flare.model.Salt;
-import flare.object.crypt.CipherFlows;
-import flare.object.crypt.FrameCipher;
-import flare.object.crypt.SecretKey256;
+import flare.object.crypto.CipherFlows;
+import flare.object.crypto.FrameCipher;
+import flare.object.crypto.SecretKey256;
 import java.security.SecureRandom;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;

@@ -11,7 +11,7 @@ import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.repair.copies.CopyVerifier;
 import flare.repair.copies.CopyVerifier.Verdict;
-import flare.repair.work.BlockingMetadata;
+import flare.worker.BlockingMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

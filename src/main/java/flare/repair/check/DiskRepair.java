@@ -5,7 +5,7 @@ import flare.model.ChunkId;
 import flare.model.ChunkRecord;
 import flare.model.NodeId;
 import flare.repair.copies.BadCopyHandler;
-import flare.repair.work.BlockingMetadata;
+import flare.worker.BlockingMetadata;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -7,7 +7,7 @@ import flare.model.ChunkId;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeState;
-import flare.repair.work.BlockingMetadata;
+import flare.worker.BlockingMetadata;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

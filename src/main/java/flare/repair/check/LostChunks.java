@@ -3,7 +3,7 @@ package flare.repair.check;
 import flare.metadata.Referent;
 import flare.model.ChunkId;
 import flare.model.FlareException;
-import flare.repair.work.BlockingMetadata;
+import flare.worker.BlockingMetadata;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

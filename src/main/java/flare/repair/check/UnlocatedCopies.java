@@ -7,7 +7,7 @@ import flare.model.ChunkRecord;
 import flare.model.NodeId;
 import flare.repair.copies.CopyVerifier.Verdict;
 import flare.repair.heal.Copier;
-import flare.repair.work.BlockingMetadata;
+import flare.worker.BlockingMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

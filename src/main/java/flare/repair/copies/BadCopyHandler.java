@@ -6,7 +6,7 @@ import flare.model.ChunkId;
 import flare.model.ChunkRecord;
 import flare.model.NodeId;
 import flare.repair.copies.CopyVerifier.Verdict;
-import flare.repair.work.BlockingMetadata;
+import flare.worker.BlockingMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

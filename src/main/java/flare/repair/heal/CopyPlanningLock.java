@@ -1,7 +1,7 @@
 package flare.repair.heal;
 
 import flare.config.RepairSettings;
-import flare.repair.work.Worker;
+import flare.worker.Worker;
 import java.util.Optional;
 
 /**

@@ -8,7 +8,7 @@ import flare.model.NodeId;
 import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.repair.copies.CopyRemoval;
-import flare.repair.work.BlockingMetadata;
+import flare.worker.BlockingMetadata;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -5,7 +5,7 @@ import flare.metadata.Query;
 import flare.metadata.Query.RepairItem;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
-import flare.repair.work.BlockingMetadata;
+import flare.worker.BlockingMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

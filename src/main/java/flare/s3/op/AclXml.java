@@ -6,7 +6,7 @@ import flare.access.Grantee;
 import flare.access.Permission;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.s3.allow.AclHeaders;
+import flare.s3.authz.AclHeaders;
 import flare.s3.wire.Owners;
 import flare.s3.wire.XmlElement;
 import flare.s3.wire.XmlWriter;

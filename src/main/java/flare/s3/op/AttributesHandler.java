@@ -10,7 +10,7 @@ import flare.object.CustomerKey;
 import flare.object.ObjectService;
 import flare.object.ObjectService.PartsPage;
 import flare.object.ObjectService.VersionRef;
-import flare.s3.allow.AuthorizedRequest;
+import flare.s3.authz.AuthorizedRequest;
 import flare.s3.route.HeaderList;
 import flare.s3.wire.EncryptionHeaders;
 import flare.s3.wire.ObjectHeaders;

@@ -6,7 +6,7 @@ import flare.model.BucketRef;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.object.BucketService;
-import flare.s3.allow.AuthorizedRequest;
+import flare.s3.authz.AuthorizedRequest;
 import flare.s3.wire.Responses;
 import flare.s3.wire.S3Xml;
 import flare.s3.wire.TagSet;

@@ -17,7 +17,7 @@ import flare.object.CustomerKey;
 import flare.object.Encryption;
 import flare.object.ObjectService;
 import flare.object.ObjectService.Copied;
-import flare.s3.allow.AuthorizedRequest;
+import flare.s3.authz.AuthorizedRequest;
 import flare.s3.route.CopySource;
 import flare.s3.route.HeaderList;
 import flare.s3.route.Router;

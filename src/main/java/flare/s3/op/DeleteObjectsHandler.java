@@ -9,7 +9,7 @@ import flare.model.ObjectKey;
 import flare.model.VersionId;
 import flare.model.WriteCondition;
 import flare.object.ObjectService;
-import flare.s3.allow.AuthorizedRequest;
+import flare.s3.authz.AuthorizedRequest;
 import flare.s3.wire.ErrorMapping;
 import flare.s3.wire.Responses;
 import flare.s3.wire.S3Errors;

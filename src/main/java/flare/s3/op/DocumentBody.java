@@ -5,7 +5,7 @@ import flare.http.Headers;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.object.BodyChecks;
-import flare.s3.allow.AuthorizedRequest;
+import flare.s3.authz.AuthorizedRequest;
 import flare.s3.wire.ChecksumHeaders;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.RequestBody;

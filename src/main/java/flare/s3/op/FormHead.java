@@ -2,10 +2,10 @@ package flare.s3.op;
 
 import flare.http.Headers;
 import flare.model.FlareException;
-import flare.s3.allow.AclHeaders;
+import flare.s3.authn.SignatureAuthenticator;
+import flare.s3.authz.AclHeaders;
 import flare.s3.route.ExpectedOwner;
 import flare.s3.route.HeaderList;
-import flare.s3.sign.SignatureAuthenticator;
 import flare.s3.wire.TagSet;
 import java.util.Map;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import flare.http.RawTarget;
 import flare.model.BucketRef;
 import flare.model.ObjectInfo;
 import flare.object.ObjectService;
-import flare.s3.allow.AuthorizedRequest;
+import flare.s3.authz.AuthorizedRequest;
 import flare.s3.wire.Owners;
 import flare.s3.wire.Responses;
 import flare.s3.wire.XmlWriter;

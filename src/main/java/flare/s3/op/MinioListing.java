@@ -2,7 +2,7 @@ package flare.s3.op;
 
 import flare.http.RawTarget;
 import flare.model.ObjectInfo;
-import flare.s3.allow.Rights;
+import flare.s3.authz.Rights;
 import flare.s3.wire.EncryptionHeaders;
 import flare.s3.wire.TagSet;
 import flare.s3.wire.XmlWriter;

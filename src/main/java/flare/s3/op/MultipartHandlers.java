@@ -25,7 +25,7 @@ import flare.object.Encryption;
 import flare.object.MultipartService;
 import flare.object.MultipartService.CompletedPart;
 import flare.object.MultipartService.PartsPage;
-import flare.s3.allow.AuthorizedRequest;
+import flare.s3.authz.AuthorizedRequest;
 import flare.s3.route.CopySource;
 import flare.s3.route.HeaderList;
 import flare.s3.route.Router;

@@ -13,7 +13,7 @@ import flare.model.VersionLock.Retention;
 import flare.object.BucketService;
 import flare.object.ObjectService;
 import flare.object.ObjectService.VersionRef;
-import flare.s3.allow.AuthorizedRequest;
+import flare.s3.authz.AuthorizedRequest;
 import flare.s3.route.HeaderList;
 import flare.s3.wire.LockHeaders;
 import flare.s3.wire.ObjectHeaders;

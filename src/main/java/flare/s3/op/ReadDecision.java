@@ -6,7 +6,7 @@ import flare.http.RangeHeader;
 import flare.model.ByteRange;
 import flare.model.ObjectInfo;
 import flare.object.CustomerKey;
-import flare.s3.allow.AuthorizedRequest;
+import flare.s3.authz.AuthorizedRequest;
 import flare.s3.wire.EncryptionHeaders;
 import java.time.Instant;
 import java.util.Optional;

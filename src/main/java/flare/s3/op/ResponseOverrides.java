@@ -5,7 +5,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
-import flare.s3.allow.AuthorizedRequest;
+import flare.s3.authz.AuthorizedRequest;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.Principal;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package flare.s3.op;
 import flare.config.HttpSettings;
 import flare.object.ObjectService;
 import flare.object.ObjectService.VersionRef;
-import flare.s3.allow.AuthorizedRequest;
+import flare.s3.authz.AuthorizedRequest;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.Responses;
 import flare.s3.wire.S3Xml;

@@ -4,7 +4,7 @@ import flare.config.HttpSettings;
 import flare.model.BucketRef;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.s3.allow.AuthorizedRequest;
+import flare.s3.authz.AuthorizedRequest;
 import flare.s3.route.BucketRoute;
 import flare.s3.wire.Responses;
 import flare.s3.wire.XmlElement;

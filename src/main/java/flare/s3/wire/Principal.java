@@ -1,6 +1,6 @@
 package flare.s3.wire;
 
-import flare.model.UserInfo;
+import flare.model.user.UserInfo;
 import java.util.Optional;
 
 /** Who asks. */

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import flare.http.GuardHeaders;
+import flare.memory.HeapBudget;
 import flare.model.ByteSize;
-import flare.model.HeapBudget;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -1,12 +1,12 @@
 package flare.metadata.codec;
 
 import flare.metadata.Command;
-import flare.model.AccessCredentials;
 import flare.model.BucketInfo.Document;
 import flare.model.CanonicalId;
-import flare.model.PolicyName;
-import flare.model.UserName;
-import flare.model.UserProfile;
+import flare.model.user.AccessCredentials;
+import flare.model.user.PolicyName;
+import flare.model.user.UserName;
+import flare.model.user.UserProfile;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

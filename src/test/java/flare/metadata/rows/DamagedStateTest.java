@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import flare.io.DurableFiles;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.Query;
@@ -16,7 +17,6 @@ import flare.metadata.state.RocksState;
 import flare.metadata.state.States;
 import flare.model.BucketId;
 import flare.model.BucketName;
-import flare.model.DurableFiles;
 import flare.model.FlareException;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;

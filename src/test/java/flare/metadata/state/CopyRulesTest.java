@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.metadata.Command;
 import flare.metadata.CopyStatus;
 import flare.metadata.Query;
-import flare.metadata.audit.Restore;
+import flare.metadata.fsck.Restore;
 import flare.metadata.state.ReplicatedState.Position;
 import flare.model.BlobId;
 import flare.model.ChunkId;

@@ -2,11 +2,11 @@ package flare.metadata.state;
 
 import flare.metadata.Command;
 import flare.metadata.state.ModelBucket.Version;
-import flare.model.LifecycleRule;
-import flare.model.LifecycleRule.Expiration;
-import flare.model.LifecycleRule.Filter;
-import flare.model.LifecycleRule.Noncurrent;
-import flare.model.LifecycleRules;
+import flare.model.lifecycle.LifecycleRule;
+import flare.model.lifecycle.LifecycleRule.Expiration;
+import flare.model.lifecycle.LifecycleRule.Filter;
+import flare.model.lifecycle.LifecycleRule.Noncurrent;
+import flare.model.lifecycle.LifecycleRules;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

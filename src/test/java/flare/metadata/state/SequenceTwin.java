@@ -2,6 +2,7 @@ package flare.metadata.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.io.DurableFiles;
 import flare.metadata.FsckReport;
 import flare.metadata.Query;
 import flare.metadata.codec.EntryBytes;
@@ -11,7 +12,6 @@ import flare.metadata.codec.LogTime;
 import flare.metadata.codec.Outcome;
 import flare.metadata.rows.Replica;
 import flare.metadata.state.ReplicatedState.Position;
-import flare.model.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

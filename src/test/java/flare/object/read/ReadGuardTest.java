@@ -9,7 +9,7 @@ import flare.model.ByteSize;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.object.ObjectFixture;
-import flare.object.base.ObjectMetrics;
+import flare.object.common.ObjectMetrics;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

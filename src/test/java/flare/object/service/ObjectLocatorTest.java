@@ -20,7 +20,7 @@ import flare.model.NodeId;
 import flare.model.ObjectKey;
 import flare.model.VersionId;
 import flare.object.ObjectFixture;
-import flare.object.base.Buckets;
+import flare.object.common.Buckets;
 import flare.object.service.ObjectLocator.Page;
 import flare.object.service.ObjectLocator.Piece;
 import flare.object.service.ObjectLocator.Question;

@@ -16,7 +16,7 @@ import flare.model.NodeState;
 import flare.repair.MemoryNode;
 import flare.repair.World;
 import flare.repair.copies.ScrubPass;
-import flare.repair.work.Worker.Step;
+import flare.worker.Worker.Step;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import flare.model.ChunkRecord;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.repair.World;
-import flare.repair.work.Worker;
+import flare.worker.Worker;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.repair.World;
-import flare.repair.work.Worker;
+import flare.worker.Worker;
 import org.junit.jupiter.api.Test;
 
 class ReturnWatchTest {

@@ -7,7 +7,7 @@ import flare.metadata.Query;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.repair.World;
-import flare.repair.work.Worker;
+import flare.worker.Worker;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashSet;

@@ -2,7 +2,7 @@ package flare.s3.op;
 
 import flare.fuzz.Target;
 import flare.model.FlareException;
-import flare.model.LifecycleRules;
+import flare.model.lifecycle.LifecycleRules;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

@@ -1,0 +1,43 @@
+package flare.admin.http;
+
+import flare.admin.json.Refusal;
+import flare.http.Timeouts;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Orders whose answer may take longer than a connection may be idle. After a while 200 goes out, then an empty line each so
+ * often, and the JSON once it is there: that of a {@link Refusal} if it came to one.
+ */
+final class SlowResponses {
+
+    private static final ByteString LINE = ByteString.fromString("\n");
+
+    private final Duration patience;
+    private final ActorSystem system;
+
+    SlowResponses(Duration patience, ActorSystem system) {
+        this.patience = patience;
+        this.system = system;
+    }
+
+    /** @param work never fails, and its entity is in memory */
+    CompletionStage<HttpResponse> answer(CompletionStage<HttpResponse> work) {
+        return Timeouts.within(patience, work, () -> begun(work), system);
+    }
+
+    private HttpResponse begun(CompletionStage<HttpResponse> work) {
+        CompletionStage<ByteString> json =
+                work.thenApply(response -> ((HttpEntity.Strict) response.entity()).getData());
+        Source<ByteString, ?> bytes =
+                Source.single(LINE).concat(Source.completionStage(json).keepAlive(patience, () -> LINE));
+        return HttpResponse.create().withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, bytes));
+    }
+}

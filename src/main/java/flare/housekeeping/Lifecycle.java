@@ -1,0 +1,98 @@
+package flare.housekeeping;
+
+import flare.config.LifecycleSettings;
+import flare.metadata.Command.OrderWorker;
+import flare.metadata.Command.WorkerOrder;
+import flare.metadata.CommitLimit;
+import flare.metadata.Metadata;
+import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
+import flare.model.BucketId;
+import flare.model.lifecycle.LifecycleDays;
+import flare.worker.BlockingMetadata;
+import flare.worker.Worker;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The door to what expires by buckets' rules: makes the worker, tells how far it is, orders it about. */
+public final class Lifecycle {
+
+    /** What is due by one age may be many versions of a key; all of a step's must fit into a command. */
+    private static final int MAX_BATCH = 1000;
+
+    /** Buckets read at a time. */
+    private static final int PAGE = 1000;
+    /** Buckets that a report names. */
+    private static final int MAX_NAMED = 10;
+
+    private final Metadata metadata;
+    private final LifecycleSettings settings;
+    private final LifecycleDays days;
+    private final LifecycleMetrics figures;
+
+    public Lifecycle(Metadata metadata, LifecycleSettings settings, MeterRegistry metrics) {
+        this.metadata = metadata;
+        this.settings = settings;
+        this.days = new LifecycleDays(settings.day());
+        this.figures = new LifecycleMetrics(metrics);
+    }
+
+    public Worker worker(BlockingMetadata ask, int batch, long term) {
+        return new LifecycleWorker(ask, settings, Math.min(batch, MAX_BATCH), figures, term);
+    }
+
+    /** Reads all buckets that have rules. */
+    public CompletionStage<LifecycleReport> report() {
+        return metadata.read(new Query.GetWorker(LifecycleWorker.NAME))
+                .thenCombine(
+                        metadata.read(new Query.GetWorker(WorkerCursor.RECLAIM)),
+                        (own, deleting) -> new Standing(own, deleting.paused()))
+                .thenCompose(standing -> count(standing, Optional.empty(), 0, new ArrayList<>()));
+    }
+
+    private record Standing(Query.WorkerState own, boolean restored) {}
+
+    private CompletionStage<LifecycleReport> count(
+            Standing standing, Optional<BucketId> after, long before, List<String> waiting) {
+        return metadata.read(new Query.ListAgedBuckets(after, PAGE)).thenCompose(page -> {
+            Instant midnight = days.midnight(page.now());
+            long ruled = page.buckets().stream()
+                    .filter(bucket -> bucket.rules() != 0)
+                    .count();
+            page.buckets().stream()
+                    .filter(bucket -> bucket.rules() != 0
+                            && bucket.handled().map(midnight::isAfter).orElse(true))
+                    .limit(MAX_NAMED - waiting.size())
+                    .forEach(bucket -> waiting.add(bucket.name().value()));
+            return page.next().isPresent()
+                    ? count(standing, page.next(), before + ruled, waiting)
+                    : CompletableFuture.completedFuture(new LifecycleReport(
+                            state(standing, waiting),
+                            before + ruled,
+                            waiting,
+                            days.after(page.now(), 0),
+                            LifecycleReport.Pass.of(standing.own.cursor())));
+        });
+    }
+
+    private static LifecycleReport.State state(Standing standing, List<String> waiting) {
+        if (standing.restored) {
+            return LifecycleReport.State.RESTORED;
+        } else if (standing.own.paused()) {
+            return LifecycleReport.State.PAUSED;
+        }
+        return waiting.isEmpty() ? LifecycleReport.State.WAITING : LifecycleReport.State.EXPIRING;
+    }
+
+    /** The order is kept, whoever leads. */
+    public CompletionStage<LifecycleReport> pause(boolean paused) {
+        WorkerOrder order = paused ? WorkerOrder.PAUSE : WorkerOrder.RESUME;
+        return CommitLimit.order(metadata, new OrderWorker(LifecycleWorker.NAME, order))
+                .thenCompose(done -> report());
+    }
+}

@@ -1,0 +1,261 @@
+package flare.housekeeping;
+
+import flare.config.LifecycleSettings;
+import flare.housekeeping.LifecycleMetrics.Kind;
+import flare.metadata.Command;
+import flare.metadata.Query;
+import flare.metadata.Query.AgedBucket;
+import flare.model.BucketId;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.ObjectKey;
+import flare.model.lifecycle.LifecycleDays;
+import flare.worker.BlockingMetadata;
+import flare.worker.Worker;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Acts on buckets' lifecycle rules: at each midnight on what became due since the one before, on new rules at once. What is due is
+ * found by ages, and decided again by the command that removes it. Begun anew by the next leader, a pass finds less.
+ */
+final class LifecycleWorker implements Worker {
+
+    /** Of whom operators' orders speak. */
+    public static final String NAME = "lifecycle";
+
+    /** One line for each version and upload that a rule removed. */
+    private static final Logger EXPIRED = LoggerFactory.getLogger("flare.lifecycle");
+
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cntrl}\\u2028\\u2029]");
+
+    /** New rules wait no longer than that, nor than this share of a day. */
+    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+
+    private static final int PAUSES_A_DAY = 20;
+
+    private final BlockingMetadata ask;
+    private final LifecycleSettings settings;
+    private final LifecycleDays days;
+    private final int batch;
+    private final LifecycleMetrics metrics;
+    private final long term;
+    private final Deque<AgedBucket> waiting = new ArrayDeque<>();
+    /** Of these, where nothing was due. */
+    private final List<Command.RuledBucket> quiet = new ArrayList<>();
+
+    private Instant now = Instant.EPOCH;
+    private Optional<BucketId> after = Optional.empty();
+    private boolean acted;
+    private @Nullable Pass pass;
+    private long expired;
+    /** Since the last time when nothing was left to do. */
+    private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
+
+    LifecycleWorker(BlockingMetadata ask, LifecycleSettings settings, int batch, LifecycleMetrics metrics, long term) {
+        this.ask = ask;
+        this.settings = settings;
+        this.days = new LifecycleDays(settings.day());
+        this.batch = batch;
+        this.metrics = metrics;
+        this.term = term;
+    }
+
+    /** Over one bucket, for one midnight. */
+    private static final class Pass {
+
+        /** Versions by their age; then markers that are alone since others went; then uploads. */
+        private enum Part {
+            VERSIONS,
+            LEFT_ALONE,
+            UPLOADS
+        }
+
+        private final AgedBucket bucket;
+        private final Instant midnight;
+        private Part part = Part.VERSIONS;
+        /** Whether no version could have become due. */
+        private boolean quiet;
+
+        private Optional<byte[]> after = Optional.empty();
+
+        private Pass(AgedBucket bucket, Instant midnight) {
+            this.bucket = bucket;
+            this.midnight = midnight;
+        }
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public Step step() {
+        try {
+            return advance();
+        } catch (FlareException e) {
+            if (e.fault() == Fault.UNAVAILABLE) {
+                // The midnight may not have come yet. Read the time again, because an operator can set it back.
+                pass = null;
+                waiting.clear();
+                quiet.clear();
+                after = Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private Step advance() {
+        Pass going = pass;
+        if (going != null) {
+            return going.part == Pass.Part.UPLOADS ? uploads(going) : versions(going);
+        }
+        // What fails is found again by the next look.
+        AgedBucket next = waiting.poll();
+        if (next == null) {
+            return quiet.isEmpty() ? look() : passQuiet();
+        }
+        if (!next.complete() && ask.submit(new Command.IndexAges(next.id(), batch, term))) {
+            waiting.addFirst(next);
+        } else if (next.rules() != 0) {
+            pass = new Pass(next, days.midnight(now));
+        }
+        return new Step.Busy(0);
+    }
+
+    /** One command for all buckets where nothing was due: mostly these are nearly all. */
+    private Step passQuiet() {
+        List<Command.RuledBucket> buckets = List.copyOf(quiet);
+        quiet.clear();
+        ask.submit(new Command.PassMidnight(buckets, days.midnight(now), term));
+        return new Step.Busy(0);
+    }
+
+    /** For buckets where there is something to do. */
+    private Step look() {
+        Query.AgedBuckets page = ask.read(new Query.ListAgedBuckets(after, batch));
+        now = page.now();
+        Instant midnight = days.midnight(now);
+        for (AgedBucket bucket : page.buckets()) {
+            if (!bucket.complete() || bucket.handled().map(midnight::isAfter).orElse(true)) {
+                waiting.add(bucket);
+            }
+        }
+        acted |= !waiting.isEmpty();
+        after = page.next();
+        if (after.isPresent() || !waiting.isEmpty()) {
+            return new Step.Busy(0);
+        }
+        if (acted) {
+            ask.submit(new Command.SaveCursor(NAME, LifecycleReport.Pass.cursor(now, counts), term));
+            acted = false;
+            counts.clear();
+            metrics.ended(now.toEpochMilli());
+        }
+        Duration share = settings.day().dividedBy(PAUSES_A_DAY);
+        return new Step.Idle(share.compareTo(LONGEST_PAUSE) < 0 ? share : LONGEST_PAUSE);
+    }
+
+    private Step versions(Pass going) {
+        BucketId bucket = going.bucket.id();
+        Query.DueVersions page = ask.read(new Query.ListDueVersions(bucket, going.midnight, days, going.after, batch));
+        if (page.rules() != going.bucket.rules()) {
+            return end();
+        }
+        metrics.read(page.read());
+        boolean last = page.next().isEmpty();
+        going.quiet = going.part == Pass.Part.VERSIONS && last && going.after.isEmpty() && page.read() == 0;
+        int removed = 0;
+        if (!going.quiet && (going.part == Pass.Part.VERSIONS || page.read() > 0)) {
+            List<Command.Expiry> expiries =
+                    page.due().stream().map(Query.DueVersion::expiry).toList();
+            Command.Expired done = ask.submit(new Command.ExpireVersions(
+                    bucket, page.rules(), going.midnight, expiries, page.looks(), last, term));
+            done.places().forEach(place -> tell(going, page.due().get(place)));
+            removed = done.places().size();
+        }
+        going.after = page.next();
+        if (last) {
+            boolean again = going.part == Pass.Part.VERSIONS && !going.quiet;
+            going.part = again ? Pass.Part.LEFT_ALONE : Pass.Part.UPLOADS;
+            if (!again && !page.uploads()) {
+                end();
+            }
+        }
+        return paced(removed);
+    }
+
+    private Step uploads(Pass going) {
+        List<Query.DueUpload> due = ask.read(new Query.ListDueUploads(going.bucket.id(), going.midnight, days, batch));
+        for (Query.DueUpload upload : due) {
+            if (upload.rules() != going.bucket.rules()) {
+                return end();
+            }
+            // Each may have thousands of parts to give back.
+            ask.submit(
+                    new Command.ExpireUploads(List.of(upload.id()), upload.beganBeforeMillis(), term, upload.rules()));
+            tell(going, Kind.UPLOAD, upload.key(), upload.id().toString(), upload.rule());
+        }
+        return due.size() < batch ? end() : paced(due.size());
+    }
+
+    private Step end() {
+        Pass ended = pass;
+        if (ended != null && ended.quiet) {
+            quiet.add(new Command.RuledBucket(ended.bucket.id(), ended.bucket.rules()));
+        }
+        pass = null;
+        return new Step.Busy(0);
+    }
+
+    private Step paced(int removed) {
+        return removed == 0
+                ? new Step.Busy(0)
+                : new Step.Paced(Duration.ofNanos((long) (1e9 * removed / settings.rate())));
+    }
+
+    private void tell(Pass going, Query.DueVersion version) {
+        Command.Expiry expiry = version.expiry();
+        Kind kind = version.deleteMarker() ? Kind.MARKER : expiry.successor() == 0 ? Kind.OBJECT : Kind.NONCURRENT;
+        tell(going, kind, expiry.key(), version.id().toString(), version.rule());
+    }
+
+    private void tell(Pass going, Kind kind, ObjectKey key, String version, String rule) {
+        expired++;
+        counts.merge(kind, 1L, Long::sum);
+        metrics.expired(kind);
+        EXPIRED.info(
+                "expired {} {}/{} version={} rule={}",
+                kind.label,
+                going.bucket.name(),
+                printable(key.text()),
+                version,
+                printable(rule));
+    }
+
+    /** What could end a line, or forge one. */
+    private static String printable(String text) {
+        return UNPRINTABLE
+                .matcher(text)
+                .replaceAll(found -> String.format("%%%02X", (int) found.group().charAt(0)));
+    }
+
+    @Override
+    public Tally tally() {
+        Pass going = pass;
+        String note = going == null ? "" : "bucket " + going.bucket.name();
+        return new Tally(expired, -1, note, Optional.empty());
+    }
+}

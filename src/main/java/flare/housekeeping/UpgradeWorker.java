@@ -1,0 +1,150 @@
+package flare.housekeeping;
+
+import flare.metadata.ClusterState;
+import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
+import flare.metadata.Query;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.worker.BlockingMetadata;
+import flare.worker.Worker;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends an upgrade: raises the cluster's feature level once all API processes have supported a higher one for the set time, in
+ * which the way back to the older version stays open. An operator may be faster ({@code flare settings set feature-level=…}).
+ * On this process's monotonic clock, counted from its own election.
+ */
+public final class UpgradeWorker implements Worker {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UpgradeWorker.class);
+
+    private static final Duration UNTIL_THE_NEXT_VERSION = Duration.ofDays(1);
+
+    private final BlockingMetadata ask;
+    private final Supplier<Set<String>> voters;
+    private final Duration interval;
+    private final Duration finishAfter;
+    private final LongSupplier nanoTime;
+    /** By feature level: a cluster that is several behind waits for all of them at once. */
+    private final Map<Integer, Long> supportedSinceNanos = new HashMap<>();
+
+    private long done;
+    private String note = "";
+
+    /**
+     * @param voters peer ids of the Raft group's voters
+     * @param finishAfter zero for a new cluster, which has no upgrade to wait for or to log
+     */
+    public UpgradeWorker(
+            BlockingMetadata ask,
+            Supplier<Set<String>> voters,
+            Duration interval,
+            Duration finishAfter,
+            LongSupplier nanoTime) {
+        this.ask = ask;
+        this.voters = voters;
+        this.interval = interval;
+        this.finishAfter = finishAfter;
+        this.nanoTime = nanoTime;
+    }
+
+    @Override
+    public String name() {
+        return "upgrade";
+    }
+
+    @Override
+    public Step step() {
+        int level =
+                ask.read(new Query.GetCluster()).map(ClusterState::featureLevel).orElse(FeatureLevel.SUPPORTED);
+        note = "";
+        if (level == FeatureLevel.SUPPORTED) {
+            return new Step.Idle(UNTIL_THE_NEXT_VERSION);
+        }
+        List<Query.SessionInfo> live = ask.read(new Query.ListSessions()).live();
+        long now = nanoTime.getAsLong();
+        for (int newer = level + 1; newer <= FeatureLevel.SUPPORTED; newer++) {
+            if (lacking(newer, live) == 0) {
+                supportedSinceNanos.putIfAbsent(newer, now);
+            } else {
+                supportedSinceNanos.remove(newer);
+            }
+        }
+        int next = level + 1;
+        while (next <= FeatureLevel.SUPPORTED && isDue(next, now) && raise(next)) {
+            next++;
+        }
+        if (next <= FeatureLevel.SUPPORTED && note.isEmpty()) {
+            note = awaited(next, live, now);
+        }
+        return new Step.Idle(interval);
+    }
+
+    /** Processes that do not support the level, or have not said so since they were stopped. */
+    private long lacking(int level, List<Query.SessionInfo> live) {
+        long older =
+                live.stream().filter(session -> session.featureLevel() < level).count();
+        return Math.max(
+                older, FeatureLevel.votersWithout(level, voters.get(), live).size());
+    }
+
+    private boolean isDue(int level, long now) {
+        Long since = supportedSinceNanos.get(level);
+        return since != null && now - since >= finishAfter.toNanos();
+    }
+
+    private String awaited(int level, List<Query.SessionInfo> live, long now) {
+        Long since = supportedSinceNanos.get(level);
+        if (since == null) {
+            // A process that was killed and started again has two for a while.
+            Set<String> able = live.stream()
+                    .filter(session -> session.featureLevel() >= level)
+                    .map(Query.SessionInfo::process)
+                    .collect(Collectors.toSet());
+            return able.size() + " of " + (able.size() + lacking(level, live)) + " API processes support feature level "
+                    + level;
+        }
+        return "all API processes support feature level " + level + ", which ends the way back to older versions in "
+                + finishAfter.minusNanos(now - since).toMinutes()
+                + " min, or at once by 'flare settings set feature-level="
+                + level + "'";
+    }
+
+    /** Whether the cluster is of the level now. */
+    private boolean raise(int next) {
+        try {
+            ask.submit(new Command.RaiseFeatureLevel(next));
+            if (!finishAfter.isZero()) {
+                LOG.info(
+                        "Raised the cluster's feature level to {}. Versions that don't support it can no longer start.",
+                        next);
+            }
+            done++;
+            return true;
+        } catch (FlareException e) {
+            if (e.fault() != Fault.CONFLICT) {
+                throw e;
+            }
+            // A process of an older version came in between, or an operator was faster: the next look tells.
+            supportedSinceNanos.remove(next);
+            note = String.valueOf(e.getMessage());
+            return false;
+        }
+    }
+
+    @Override
+    public Tally tally() {
+        return new Tally(done, 0, note, Optional.empty());
+    }
+}

@@ -1,0 +1,54 @@
+package flare.housekeeping;
+
+import flare.config.RepairSettings;
+import flare.metadata.Command;
+import flare.metadata.Query;
+import flare.model.UploadId;
+import flare.worker.BlockingMetadata;
+import flare.worker.Worker;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Aborts multipart uploads that were begun too long ago, by the log's time, or whose bucket is gone, and forgets how those ended that ended long
+ * ago. Where a lifecycle rule of the bucket is about an upload, that alone decides: {@link LifecycleWorker}. Aborts one at a time: each may have thousands of parts to give back.
+ */
+public final class UploadExpiry implements Worker {
+
+    private static final Duration PAUSE = Duration.ofMinutes(10);
+
+    private final BlockingMetadata ask;
+    private final RepairSettings settings;
+    private final long term;
+    private Optional<UploadId> after = Optional.empty();
+    private long expired;
+
+    public UploadExpiry(BlockingMetadata ask, RepairSettings settings, long term) {
+        this.ask = ask;
+        this.settings = settings;
+        this.term = term;
+    }
+
+    @Override
+    public String name() {
+        return "upload-expiry";
+    }
+
+    @Override
+    public Step step() {
+        Query.OldUploads old = ask.read(new Query.ListOldUploads(after, settings.uploadMaxAge(), settings.batch()));
+        for (Query.OldUpload upload : old.due()) {
+            ask.submit(
+                    new Command.ExpireUploads(List.of(upload.id()), old.createdBeforeMillis(), term, upload.rules()));
+            expired++;
+        }
+        after = old.next();
+        return after.isPresent() ? new Step.Busy(0) : new Step.Idle(PAUSE);
+    }
+
+    @Override
+    public Tally tally() {
+        return new Tally(expired, -1, "", Optional.empty());
+    }
+}

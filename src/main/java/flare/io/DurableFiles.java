@@ -1,0 +1,120 @@
+package flare.io;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemLoopException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Files and names that survive a power loss once a method returns. */
+public final class DurableFiles {
+
+    /** The limit of Linux for a chain of symbolic links. */
+    private static final int MAX_LINKS = 40;
+
+    private DurableFiles() {}
+
+    /** Replaces a file atomically. A symbolic link stays, and its target is replaced. */
+    public static void replace(Path file, byte[] content) throws IOException {
+        replaceTarget(file, content);
+    }
+
+    /** Like {@link #replace}, and only the owner can read the new file. */
+    public static void replacePrivate(Path file, byte[] content) throws IOException {
+        replaceTarget(
+                file, content, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+
+    /** Throws for a symbolic link without a target: the target's disk may not be mounted, so the file must not be created. */
+    public static void refuseDanglingLink(Path file) throws IOException {
+        if (Files.isSymbolicLink(file) && Files.notExists(file)) {
+            throw new IOException(file + " is a symbolic link to " + linkTarget(file) + ", which does not exist");
+        }
+    }
+
+    /** Unlike {@link Path#toRealPath}, also works if the target does not exist. */
+    private static Path linkTarget(Path file) throws IOException {
+        Path target = file;
+        for (int links = 0; Files.isSymbolicLink(target); links++) {
+            if (links == MAX_LINKS) {
+                throw new FileSystemLoopException(file.toString());
+            }
+            target = target.resolveSibling(Files.readSymbolicLink(target));
+        }
+        return target;
+    }
+
+    private static void replaceTarget(Path file, byte[] content, FileAttribute<?>... attributes) throws IOException {
+        Path target = linkTarget(file);
+        Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
+        Files.deleteIfExists(temporary);
+        try (FileChannel channel = FileChannel.open(
+                temporary, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
+            ByteBuffer buffer = ByteBuffer.wrap(content);
+            while (buffer.hasRemaining()) {
+                channel.write(buffer);
+            }
+            channel.force(true);
+        }
+        rename(temporary, target);
+    }
+
+    /** Both in one directory, which is synced. */
+    public static void rename(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        sync(parent(to));
+    }
+
+    /** A file's bytes, or a directory's names. */
+    public static void sync(Path path) throws IOException {
+        StandardOpenOption mode = Files.isDirectory(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE;
+        try (FileChannel channel = FileChannel.open(path, mode)) {
+            channel.force(true);
+        }
+    }
+
+    /** Everything below {@code root} and itself; nothing if it does not exist. */
+    public static void syncTree(Path root) throws IOException {
+        for (Path path : tree(root)) {
+            sync(path);
+        }
+    }
+
+    public static void deleteTree(Path root) throws IOException {
+        for (Path path : tree(root)) {
+            Files.delete(path);
+        }
+    }
+
+    /** Regular files below {@code root}, in name order. */
+    public static List<Path> files(Path root) throws IOException {
+        return tree(root).stream().filter(Files::isRegularFile).sorted().toList();
+    }
+
+    private static Path parent(Path path) {
+        Path parent = path.toAbsolutePath().getParent();
+        if (parent == null) {
+            throw new IllegalArgumentException(path + " has no directory");
+        }
+        return parent;
+    }
+
+    /** Children before their directory. */
+    private static List<Path> tree(Path root) throws IOException {
+        if (!Files.exists(root)) {
+            return List.of();
+        }
+        try (Stream<Path> paths = Files.walk(root)) {
+            return paths.sorted(Comparator.reverseOrder()).toList();
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package flare.io;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A file that one caller in one process holds, until it is closed. Asked of this process first, and without opening the file:
+ * closing any of a process's descriptors of a file gives up the POSIX locks the process has on it.
+ */
+public final class LockFile implements Closeable {
+
+    private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+
+    private final Path key;
+    private final FileChannel channel;
+
+    private LockFile(Path key, FileChannel channel) {
+        this.key = key;
+        this.channel = channel;
+    }
+
+    /** Creates the file if there is none; empty if another holds it, in this process or another. */
+    public static Optional<LockFile> take(Path file) throws IOException {
+        Path absolute = file.toAbsolutePath();
+        Path parent = absolute.getParent();
+        Path key = parent == null ? absolute : parent.toRealPath().resolve(parent.relativize(absolute));
+        if (!HELD.add(key)) {
+            return Optional.empty();
+        }
+        Optional<LockFile> taken = Optional.empty();
+        try {
+            taken = lock(key, FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+            return taken;
+        } finally {
+            if (taken.isEmpty()) {
+                HELD.remove(key);
+            }
+        }
+    }
+
+    private static Optional<LockFile> lock(Path key, FileChannel channel) throws IOException {
+        boolean locked = false;
+        try {
+            locked = channel.tryLock() != null;
+            return locked ? Optional.of(new LockFile(key, channel)) : Optional.empty();
+        } finally {
+            if (!locked) {
+                channel.close();
+            }
+        }
+    }
+
+    /** Closed twice it gives up nothing that another has taken since. */
+    @Override
+    public synchronized void close() throws IOException {
+        if (channel.isOpen()) {
+            try {
+                channel.close();
+            } finally {
+                HELD.remove(key);
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package flare.metadata.fsck;
+
+import flare.metadata.rows.EntryBatch;
+import flare.metadata.rows.Family;
+import flare.metadata.rows.Keys;
+import flare.metadata.rows.RowReader;
+import flare.metadata.rows.RowScan;
+import flare.metadata.state.LifecycleQueries;
+import flare.metadata.state.VersionRows;
+import flare.metadata.wire.BucketRow;
+import flare.metadata.wire.LifecycleRow;
+import flare.metadata.wire.ObjectRow;
+import flare.model.BucketId;
+import flare.model.ObjectKey;
+import org.jspecify.annotations.Nullable;
+
+/** Ages of versions in buckets with lifecycle rules: one for each version, and none without. */
+final class FsckAges {
+
+    private final RowReader rows;
+    private final FsckFindings findings;
+    private final VersionRows versions;
+
+    FsckAges(RowReader rows, FsckFindings findings) {
+        this.rows = rows;
+        this.findings = findings;
+        this.versions = new VersionRows(rows);
+    }
+
+    void check() {
+        long found = 0;
+        try (RowScan scan = rows.scan(Family.BUCKET, Keys.FIRST, Keys.LAST)) {
+            while (scan.next()) {
+                BucketRow bucket = EntryBatch.parse(Family.BUCKET, scan.value(), BucketRow.parser());
+                found += bucket.getAged() ? bucket(bucket) : 0;
+            }
+        }
+        long all = 0;
+        try (RowScan scan = rows.scan(Family.AGE, Keys.FIRST, Keys.LAST)) {
+            while (scan.next()) {
+                all++;
+            }
+        }
+        findings.same("ages in buckets that keep them", all, found);
+    }
+
+    /** How many rows it has. */
+    private long bucket(BucketRow bucket) {
+        BucketId id = new BucketId(bucket.getId());
+        String name = "bucket " + bucket.getName();
+        byte[] place = Keys.agedBucket(id);
+        byte @Nullable [] kept = rows.get(Family.AGE, place);
+        LifecycleRow row = kept == null
+                ? LifecycleRow.getDefaultInstance()
+                : EntryBatch.parse(Family.AGE, kept, LifecycleRow.parser());
+        if (kept == null || row.getRules() != bucket.getRules()) {
+            // Begun anew, the rules find what is due again.
+            findings.problem(
+                    name + " has lifecycle rules " + bucket.getRules() + ", its ages are kept for " + row.getRules(),
+                    batch -> batch.put(
+                            Family.AGE,
+                            place,
+                            LifecycleRow.newBuilder()
+                                    .setRules(bucket.getRules())
+                                    .build()));
+        }
+        if (bucket.getRules() != 0 && rows.get(Family.DOCUMENT, LifecycleQueries.document(id)) == null) {
+            findings.problem("the lifecycle rules of " + name + " are lost");
+        }
+        long ages = 0;
+        long looks = 0;
+        byte[] from = Keys.bucket(id);
+        try (RowScan scan = rows.scan(Family.AGE, from, Keys.behind(from))) {
+            while (scan.next()) {
+                findings.row();
+                if (Keys.isLook(scan.key())) {
+                    looks++;
+                } else {
+                    ages++;
+                }
+                version(bucket, scan.key());
+            }
+        }
+        long counted = bucket.getObjects() + bucket.getVersions();
+        if (LifecycleQueries.isComplete(row) && ages != counted) {
+            findings.same(
+                    "ages of versions of " + name,
+                    ages,
+                    counted,
+                    batch -> batch.put(
+                            Family.AGE,
+                            place,
+                            row.toBuilder().clearWalked().clearPosition().build()));
+        }
+        return ages + looks + (kept == null ? 0 : 1);
+    }
+
+    private void version(BucketRow bucket, byte[] aged) {
+        ObjectKey key = ObjectKey.of(Keys.keyOfAged(aged));
+        long number = Keys.versionOfAged(aged);
+        ObjectRow row = versions.numbered(new BucketId(bucket.getId()), key, number);
+        if (row == null || (!Keys.isLook(aged) && row.getModifiedMillis() != Keys.millisOfAged(aged))) {
+            findings.problem(
+                    "version " + number + " of " + bucket.getName() + "/" + key + " has an age, and is not there or of"
+                            + " another",
+                    batch -> batch.delete(Family.AGE, aged));
+        }
+    }
+}

@@ -1,0 +1,229 @@
+package flare.metadata.fsck;
+
+import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.EntryBatch;
+import flare.metadata.rows.Family;
+import flare.metadata.rows.Keys;
+import flare.metadata.rows.RowReader;
+import flare.metadata.rows.RowScan;
+import flare.metadata.rows.SpaceTally;
+import flare.metadata.rows.StoredBytes;
+import flare.metadata.wire.BlobRow;
+import flare.metadata.wire.ChunkRow;
+import flare.metadata.wire.CountersRow;
+import flare.metadata.wire.ExtentsRow;
+import flare.metadata.wire.PartRow;
+import flare.metadata.wire.SliceRow;
+import flare.model.BlobId;
+import flare.model.ChunkId;
+import flare.model.NodeId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * Whether each blob is counted on as often as contents and parts refer to it (I2), and holds the bytes they want of it. Blobs
+ * are taken in passes by a hash of their ids, so that the table of a pass is bounded.
+ */
+final class FsckReferences {
+
+    private final RowReader rows;
+    private final FsckFindings findings;
+    private final int blobsAPass;
+    private long blobBytes;
+    private long deadBytes;
+    private long heldBytes;
+
+    FsckReferences(RowReader rows, FsckFindings findings, int blobsAPass) {
+        this.rows = rows;
+        this.findings = findings;
+        this.blobsAPass = blobsAPass;
+    }
+
+    /**
+     * @param end of the bytes that are wanted
+     * @param bytes of all slices
+     */
+    private record Wanted(long references, long end, long bytes) {
+
+        static final Wanted NOTHING = new Wanted(0, 0, 0);
+
+        Wanted and(Wanted other) {
+            return new Wanted(references + other.references, Math.max(end, other.end), bytes + other.bytes);
+        }
+    }
+
+    void check(CountersRow counters) {
+        deadBlobs();
+        boolean counted = SpaceTally.isComplete(counters);
+        int passes = (int) (counters.getBlobs() / blobsAPass) + 1;
+        for (int pass = 0; pass < passes; pass++) {
+            check(wanted(pass, passes), counted, pass, passes);
+        }
+        if (counted) {
+            findings.same(
+                    "bytes of blobs in use",
+                    counters.getBlobBytes(),
+                    blobBytes,
+                    batch -> batch.counters().setBlobBytes(blobBytes));
+            findings.same(
+                    "bytes of blobs that nothing refers to",
+                    counters.getDeadBytes(),
+                    deadBytes,
+                    batch -> batch.counters().setDeadBytes(deadBytes));
+            findings.same(
+                    "bytes held by slices",
+                    counters.getHeldBytes(),
+                    heldBytes,
+                    batch -> batch.counters().setHeldBytes(heldBytes));
+        }
+    }
+
+    /** Reclaim would try to free one that does not exist, again and again. */
+    private void deadBlobs() {
+        try (RowScan scan = rows.scan(Family.DEAD, Keys.FIRST, Keys.LAST)) {
+            while (scan.next()) {
+                byte[] key = scan.key();
+                if (rows.get(Family.BLOB, key) == null) {
+                    findings.problem(
+                            "blob " + Keys.blobOf(key) + " is dead, and does not exist",
+                            batch -> batch.delete(Family.DEAD, key));
+                }
+            }
+        }
+    }
+
+    private Map<BlobId, Wanted> wanted(int pass, int passes) {
+        Map<BlobId, Wanted> wanted = new HashMap<>();
+        try (RowScan scan = rows.scan(Family.EXTENTS, Keys.FIRST, Keys.LAST)) {
+            while (scan.next()) {
+                if (pass == 0) {
+                    findings.row();
+                }
+                add(EntryBatch.parse(Family.EXTENTS, scan.value(), ExtentsRow.parser()), wanted, pass, passes);
+            }
+        }
+        try (RowScan scan = rows.scan(Family.PART, Keys.FIRST, Keys.LAST)) {
+            while (scan.next()) {
+                add(
+                        EntryBatch.parse(Family.PART, scan.value(), PartRow.parser())
+                                .getExtents(),
+                        wanted,
+                        pass,
+                        passes);
+            }
+        }
+        return wanted;
+    }
+
+    private static void add(ExtentsRow extents, Map<BlobId, Wanted> wanted, int pass, int passes) {
+        for (SliceRow slice : extents.getSlicesList()) {
+            if (!slice.hasInline()) {
+                BlobId blob = new BlobId(slice.getSession(), slice.getCounter());
+                if (isOf(blob, pass, passes)) {
+                    wanted.merge(blob, new Wanted(1, StoredBytes.end(slice), StoredBytes.length(slice)), Wanted::and);
+                }
+            }
+        }
+    }
+
+    private void check(Map<BlobId, Wanted> wanted, boolean counted, int pass, int passes) {
+        try (RowScan scan = rows.scan(Family.BLOB, Keys.FIRST, Keys.LAST)) {
+            while (scan.next()) {
+                BlobId id = Keys.blobOf(scan.key());
+                if (!isOf(id, pass, passes)) {
+                    continue;
+                }
+                BlobRow blob = EntryBatch.parse(Family.BLOB, scan.value(), BlobRow.parser());
+                Wanted any = wanted.remove(id);
+                Wanted found = any == null ? Wanted.NOTHING : any;
+                long references = findings.references(blob.getReferences(), found.references());
+                findings.same(
+                        "references to blob " + id,
+                        blob.getReferences(),
+                        found.references(),
+                        references == blob.getReferences() ? null : count(id, blob, references));
+                if (counted) {
+                    findings.same(
+                            "bytes referred to of blob " + id,
+                            blob.getReferredBytes(),
+                            found.bytes(),
+                            change(id, row -> row.setReferredBytes(found.bytes())));
+                    add(blob, references, found.bytes());
+                }
+                if (found.end() > blob.getSize()) {
+                    findings.problem("blob " + id + " has " + blob.getSize() + " bytes, and one up to " + found.end()
+                            + " is referred to");
+                }
+            }
+        }
+        wanted.forEach((id, found) -> {
+            BlobRow blob = LostContent.blob(rows, id, found.references(), counted ? found.bytes() : 0, found.end());
+            findings.problem(
+                    "blob " + id + " does not exist, and " + found.references() + " contents or parts refer to it",
+                    batch -> batch.put(Family.BLOB, Keys.blob(id), blob));
+            if (counted && findings.repairs()) {
+                add(blob, found.references(), found.bytes());
+            }
+        });
+    }
+
+    private static Consumer<EntryBatch> count(BlobId id, BlobRow blob, long references) {
+        Consumer<EntryBatch> count = change(id, row -> row.setReferences(references));
+        return blob.getReferences() > 0 ? count : count.andThen(batch -> takeBack(id, blob.getChunks(), batch));
+    }
+
+    /**
+     * Nobody counted on the blob, so its copies may be FREED: those not yet deleted are located where they were. Left as they
+     * are, they would go with the next reclaim.
+     */
+    private static void takeBack(BlobId id, int chunks, EntryBatch batch) {
+        for (int ordinal = 0; ordinal < chunks; ordinal++) {
+            byte[] key = Keys.chunk(id, ordinal);
+            byte[] row = batch.get(Family.CHUNK, key);
+            if (row == null) {
+                continue;
+            }
+            ChunkRow.Builder chunk = EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser()).toBuilder();
+            for (NodeId node : ValueCodec.nodes(chunk.getFreedNodesList())) {
+                byte[] copy = Keys.copy(node, new ChunkId(id, ordinal));
+                if (batch.get(Family.FREED, copy) != null) {
+                    batch.delete(Family.FREED, copy);
+                    chunk.addNodes(node.value());
+                }
+            }
+            batch.put(Family.CHUNK, key, chunk.clearFreedNodes().build());
+        }
+    }
+
+    /** Changes the blob's row as it is by then. */
+    static Consumer<EntryBatch> change(BlobId id, Consumer<BlobRow.Builder> change) {
+        return batch -> {
+            byte[] key = Keys.blob(id);
+            BlobRow before = EntryBatch.parse(
+                    Family.BLOB, Objects.requireNonNull(batch.get(Family.BLOB, key)), BlobRow.parser());
+            BlobRow.Builder row = before.toBuilder();
+            change.accept(row);
+            BlobRow after = row.build();
+            batch.put(Family.BLOB, key, after);
+            // Once all bytes are counted, their sums are compared with the rows.
+            if (!SpaceTally.isComplete(batch.counters())) {
+                batch.space().blob(key, before, after);
+            }
+        };
+    }
+
+    private void add(BlobRow blob, long references, long referred) {
+        if (references > 0) {
+            blobBytes += blob.getSize();
+            heldBytes += Math.max(0, blob.getSize() - referred);
+        } else {
+            deadBytes += blob.getSize();
+        }
+    }
+
+    private static boolean isOf(BlobId blob, int pass, int passes) {
+        return Math.floorMod(blob.hashCode() * 0x9E3779B1, passes) == pass;
+    }
+}

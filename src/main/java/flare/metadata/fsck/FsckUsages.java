@@ -1,0 +1,84 @@
+package flare.metadata.fsck;
+
+import flare.metadata.rows.EntryBatch;
+import flare.metadata.rows.Family;
+import flare.metadata.rows.Keys;
+import flare.metadata.rows.RowReader;
+import flare.metadata.rows.RowScan;
+import flare.metadata.wire.CountersRow;
+import flare.metadata.wire.UsageRow;
+import flare.model.NodeId;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
+
+/** What each node holds, as the rows of copies come to, against what is kept count of. */
+final class FsckUsages {
+
+    static final class Usage {
+        long copies;
+        long bytes;
+        long freed;
+        long freedBytes;
+        long pending;
+    }
+
+    private final RowReader rows;
+    private final FsckFindings findings;
+    private final Map<NodeId, Usage> usages = new TreeMap<>();
+
+    FsckUsages(RowReader rows, FsckFindings findings) {
+        this.rows = rows;
+        this.findings = findings;
+    }
+
+    Usage of(NodeId node) {
+        return usages.computeIfAbsent(node, id -> new Usage());
+    }
+
+    /** Once all copies are counted. */
+    void check(CountersRow counters) {
+        Usage all = new Usage();
+        try (RowScan scan = rows.scan(Family.USAGE, Keys.FIRST, Keys.LAST)) {
+            while (scan.next()) {
+                findings.row();
+                of(Keys.nodeOf(scan.key()));
+            }
+        }
+        usages.forEach((node, counted) -> {
+            byte[] row = rows.get(Family.USAGE, Keys.node(node));
+            UsageRow kept = row == null
+                    ? UsageRow.getDefaultInstance()
+                    : EntryBatch.parse(Family.USAGE, row, UsageRow.parser());
+            same("copies", node, kept.getCopies(), counted.copies, UsageRow.Builder::setCopies);
+            same("bytes", node, kept.getBytes(), counted.bytes, UsageRow.Builder::setBytes);
+            same("copies to be deleted", node, kept.getFreed(), counted.freed, UsageRow.Builder::setFreed);
+            same(
+                    "bytes to be deleted",
+                    node,
+                    kept.getFreedBytes(),
+                    counted.freedBytes,
+                    UsageRow.Builder::setFreedBytes);
+            same("copies being made", node, kept.getPending(), counted.pending, UsageRow.Builder::setPending);
+            if (rows.get(Family.NODE, Keys.node(node)) == null) {
+                findings.problem("node " + node + " holds copies and is not in the node map");
+            }
+            all.freed += counted.freed;
+            all.pending += counted.pending;
+        });
+        findings.same(
+                "copies to be deleted",
+                counters.getFreed(),
+                all.freed,
+                batch -> batch.counters().setFreed(all.freed));
+        findings.same(
+                "copies being made",
+                counters.getPending(),
+                all.pending,
+                batch -> batch.counters().setPending(all.pending));
+    }
+
+    private void same(String what, NodeId node, long kept, long counted, ObjLongConsumer<UsageRow.Builder> keep) {
+        findings.same(what + " on node " + node, kept, counted, batch -> keep.accept(batch.usage(node), counted));
+    }
+}

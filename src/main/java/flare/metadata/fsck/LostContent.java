@@ -1,0 +1,103 @@
+package flare.metadata.fsck;
+
+import flare.metadata.codec.ValueCodec;
+import flare.metadata.rows.EntryBatch;
+import flare.metadata.rows.Family;
+import flare.metadata.rows.Keys;
+import flare.metadata.rows.RowReader;
+import flare.metadata.rows.RowScan;
+import flare.metadata.wire.BlobRow;
+import flare.metadata.wire.ChunkRow;
+import flare.metadata.wire.ClusterValue;
+import flare.metadata.wire.ExtentsRow;
+import flare.metadata.wire.ObjectRow;
+import flare.metadata.wire.SliceRow;
+import flare.model.BlobId;
+import flare.model.ChunkId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * What a repair puts where rows are gone that every version has: commands count on them, and one that met a gap would stop each peer, at
+ * each start again. What is read of it is an error; the version can be overwritten, copied and deleted like any other.
+ */
+final class LostContent {
+
+    /** Of blobs that no process ever wrote. */
+    private static final long NO_SESSION = 0;
+
+    private LostContent() {}
+
+    /** All of the version's bytes, in a blob that has none. */
+    static ExtentsRow of(ObjectRow version) {
+        ExtentsRow.Builder extents = ExtentsRow.newBuilder();
+        return version.getSize() == 0
+                ? extents.setInline(com.google.protobuf.ByteString.EMPTY).build()
+                : extents.addSlices(SliceRow.newBuilder()
+                                .setSession(NO_SESSION)
+                                .setCounter(version.getVersion())
+                                .setLength(version.getSize()))
+                        .build();
+    }
+
+    static boolean is(ExtentsRow extents) {
+        return extents.getSlicesList().stream()
+                .anyMatch(slice -> !slice.hasInline() && slice.getSession() == NO_SESSION);
+    }
+
+    /** Of all chunks but the last, as this one tells; 0 if it does not. */
+    static long fullLength(BlobRow blob, ChunkId chunk, long length) {
+        boolean last = chunk.ordinal() == blob.getChunks() - 1;
+        return !last ? length : chunk.ordinal() == 0 ? 0 : (blob.getSize() - length) / chunk.ordinal();
+    }
+
+    /**
+     * Rows of chunks that have none: copies of such a chunk are orphans, which are deleted. They name no copy. What the bytes were to come
+     * to, and with that whether a copy is good, nobody knows any more.
+     *
+     * @param full length of all but the last; 0: not known
+     */
+    static Map<ChunkId, ChunkRow> chunks(BlobId id, BlobRow blob, int from, int to, long full) {
+        Map<ChunkId, ChunkRow> chunks = new LinkedHashMap<>();
+        long each = full > 0 ? full : blob.getSize() / Math.max(1, blob.getChunks());
+        for (int ordinal = from; ordinal < to; ordinal++) {
+            boolean last = ordinal == blob.getChunks() - 1;
+            long length = last ? Math.max(0, blob.getSize() - ordinal * each) : each;
+            chunks.put(
+                    new ChunkId(id, ordinal),
+                    ChunkRow.newBuilder().setLength(length).build());
+        }
+        return chunks;
+    }
+
+    /**
+     * A blob's row, from its chunks as far as there are any.
+     *
+     * @param end of the bytes that are referred to
+     */
+    static BlobRow blob(RowReader rows, BlobId id, long references, long referredBytes, long end) {
+        int chunks = 0;
+        long size = 0;
+        byte[] from = Keys.blob(id);
+        try (RowScan scan = rows.scan(Family.CHUNK, from, Keys.behind(from))) {
+            while (scan.next()) {
+                chunks = Keys.chunkOf(scan.key()).ordinal() + 1;
+                size += EntryBatch.parse(Family.CHUNK, scan.value(), ChunkRow.parser())
+                        .getLength();
+            }
+        }
+        byte[] cluster = rows.get(Family.META, Keys.CLUSTER);
+        int wanted = cluster == null
+                ? 1
+                : ValueCodec.decode(EntryBatch.parse(Family.META, cluster, ClusterValue.parser()))
+                        .settings()
+                        .wantedCopies();
+        return BlobRow.newBuilder()
+                .setSize(chunks == 0 ? 0 : Math.max(size, end))
+                .setChunks(chunks)
+                .setWantedCopies(wanted)
+                .setReferences(references)
+                .setReferredBytes(referredBytes)
+                .build();
+    }
+}

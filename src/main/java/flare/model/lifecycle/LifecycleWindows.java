@@ -1,0 +1,82 @@
+package flare.model.lifecycle;
+
+import flare.model.lifecycle.LifecycleRule.Expiration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * When versions were written that became due between two midnights. Each number of days that a rule names is one window, as wide as
+ * the time since the last look: so each midnight a day's versions are read for each such number, and never all.
+ */
+public final class LifecycleWindows {
+
+    /** Versions written from the one time on and before the other. */
+    public record Window(long fromMillis, long toMillis) {
+
+        private boolean isEmpty() {
+            return fromMillis >= toMillis;
+        }
+    }
+
+    private LifecycleWindows() {}
+
+    /**
+     * In order, and apart from each other.
+     *
+     * @param handled the midnight up to which these very rules have been acted on; empty: never
+     */
+    public static List<Window> of(
+            LifecycleRules rules, Optional<Instant> handled, Instant midnight, LifecycleDays days) {
+        List<Window> windows = new ArrayList<>();
+        for (LifecycleRule rule : rules.rules()) {
+            if (rule.enabled()) {
+                rule.expiration().ifPresent(expiration -> windows.add(of(expiration, handled, midnight, days)));
+                rule.noncurrent().ifPresent(noncurrent -> {
+                    windows.add(of(noncurrent.days().orElse(0), handled, midnight, days));
+                    // One version more may push out another that is old enough since long.
+                    noncurrent.newerKept().ifPresent(kept -> windows.add(of(0, handled, midnight, days)));
+                });
+            }
+        }
+        return joined(windows);
+    }
+
+    private static Window of(Expiration expiration, Optional<Instant> handled, Instant midnight, LifecycleDays days) {
+        if (expiration.date().isEmpty()) {
+            return of(expiration.days().orElse(0), handled, midnight, days);
+        }
+        Instant date = expiration.date().get();
+        if (date.isAfter(midnight)) {
+            return new Window(0, 0);
+        }
+        return of(0, handled.filter(last -> !last.isBefore(date)), midnight, days);
+    }
+
+    private static Window of(int number, Optional<Instant> handled, Instant midnight, LifecycleDays days) {
+        return new Window(
+                handled.map(last -> Math.max(0, days.dueBefore(last, number).toEpochMilli()))
+                        .orElse(0L),
+                days.dueBefore(midnight, number).toEpochMilli());
+    }
+
+    private static List<Window> joined(List<Window> windows) {
+        List<Window> joined = new ArrayList<>();
+        List<Window> ordered = windows.stream()
+                .filter(window -> !window.isEmpty())
+                .sorted(Comparator.comparingLong(Window::fromMillis))
+                .toList();
+        for (Window window : ordered) {
+            Window last = joined.isEmpty() ? null : joined.get(joined.size() - 1);
+            if (last != null && window.fromMillis() <= last.toMillis()) {
+                joined.set(
+                        joined.size() - 1, new Window(last.fromMillis(), Math.max(last.toMillis(), window.toMillis())));
+            } else {
+                joined.add(window);
+            }
+        }
+        return joined;
+    }
+}

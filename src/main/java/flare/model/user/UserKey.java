@@ -1,0 +1,17 @@
+package flare.model.user;
+
+import java.time.Instant;
+import java.util.Objects;
+
+/** A key pair of a user. */
+public record UserKey(AccessCredentials pair, Instant created, boolean enabled) {
+
+    public UserKey {
+        Objects.requireNonNull(pair);
+        Objects.requireNonNull(created);
+    }
+
+    public String accessKey() {
+        return pair.accessKey();
+    }
+}

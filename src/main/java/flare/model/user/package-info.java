@@ -1,0 +1,5 @@
+/** Users and their access keys, as the metadata stores them. */
+@NullMarked
+package flare.model.user;
+
+import org.jspecify.annotations.NullMarked;

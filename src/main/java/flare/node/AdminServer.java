@@ -1,0 +1,161 @@
+package flare.node;
+
+import flare.admin.AdminOperations;
+import flare.admin.PeerCalls;
+import flare.admin.doctor.Doctor;
+import flare.admin.http.AdminAccess;
+import flare.admin.http.AdminPort;
+import flare.admin.http.ClusterAnswers;
+import flare.admin.http.Scrape;
+import flare.config.Settings;
+import flare.console.Console;
+import flare.console.UnreadableRequests;
+import flare.http.server.HttpServer;
+import flare.http.server.OptionalTls;
+import flare.http.tls.ServedCertificate;
+import flare.http.token.ClusterSecret;
+import flare.s3.S3EndpointSettings;
+import flare.telemetry.Metrics;
+import flare.telemetry.MetricsHistory;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The admin port of this process. Opened before anything that may have to wait for other processes, so that it tells what
+ * for, and closed after everything it tells of: while transfers end it answers that the process is stopping.
+ */
+final class AdminServer {
+
+    private static final Duration BIND_LIMIT = Duration.ofSeconds(20);
+    /** Proxies and monitors keep some each, and nobody may find a healthy process down for want of one. */
+    private static final int CONNECTIONS = 2048;
+
+    private static final Duration SILENCE = Duration.ofSeconds(10);
+    /** An answer that takes long keeps its connection by itself. */
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
+
+    private final ActorSystem<?> system;
+    private final Settings settings;
+    private final Metrics metrics;
+    private final AtomicReference<@Nullable AdminPort> port = new AtomicReference<>();
+    private Optional<HttpServer> server = Optional.empty();
+    private Cancellable history = Cancellable.alreadyCancelled();
+    private volatile @Nullable Scrape scrape;
+    private volatile @Nullable Console console;
+    private volatile @Nullable PeerCalls others;
+
+    AdminServer(ActorSystem<?> system, Settings settings, Metrics metrics) {
+        this.system = system;
+        this.settings = settings;
+        this.metrics = metrics;
+    }
+
+    /** @param certificate with it the port speaks HTTPS as well */
+    URI open(AdminOperations operations, Doctor doctor, LocalDisks disks, Optional<ServedCertificate> certificate) {
+        // One for good: a metric is what it was registered as first.
+        scrape = new Scrape(metrics, settings.admin().bucketMetrics(), disks::status);
+        serve(operations, doctor);
+        String bind = settings.node().bind();
+        HttpServer bound = ListenPort.ADMIN.bound(
+                settings.admin().port(),
+                HttpServer.bind(
+                        system,
+                        new HttpServer.Listening(
+                                new InetSocketAddress(bind, settings.admin().port()),
+                                new HttpServer.Limits(CONNECTIONS, IDLE_TIMEOUT, SILENCE),
+                                S3EndpointSettings.asSent(ServerSettings.create(system.classicSystem()))
+                                        .withParsingErrorHandler(UnreadableRequests.class.getName()),
+                                certificate.map(OptionalTls::new)),
+                        this::answer),
+                BIND_LIMIT);
+        server = Optional.of(bound);
+        history = system.scheduler()
+                .scheduleWithFixedDelay(
+                        Duration.ZERO,
+                        MetricsHistory.PACE,
+                        () -> metrics.history().take(Instant.now()),
+                        system.dispatchers().lookup(DispatcherSelector.blocking()));
+        return URI.create("http://" + Hosts.reachable(bind) + ":" + bound.port());
+    }
+
+    /** From now on the port tells of these. */
+    void serve(AdminOperations operations, Doctor doctor) {
+        port.set(new AdminPort(
+                system,
+                new AdminAccess(
+                        settings.admin().token(),
+                        Hosts.isLoopback(settings.node().bind())),
+                operations,
+                doctor::examine,
+                Objects.requireNonNull(scrape)));
+    }
+
+    /** From now on the port has the console, too, unless that is switched off. */
+    void serveConsole(ApiRole.Started api, Supplier<UUID> cluster, ClusterSecret secret, ShutdownStack closing) {
+        PeerCalls peers = new PeerCalls(secret, cluster, api.peer());
+        others = peers;
+        if (settings.console().enabled()) {
+            Console made = new Console(
+                    system,
+                    settings,
+                    new Console.Server(
+                            api.objects(),
+                            new ClusterAnswers(system, routes(), peers),
+                            api.logins(),
+                            cluster,
+                            api.objectPort()));
+            Duration limit = settings.node().shutdownLimit();
+            closing.add("console", () -> Await.stopped(made.stop(limit), limit.plus(limit)));
+            console = made;
+        }
+    }
+
+    private CompletionStage<HttpResponse> answer(HttpRequest request) {
+        PeerCalls peers = others;
+        if (peers != null && PeerCalls.isOne(request)) {
+            Optional<HttpResponse> refusal = peers.refusal(request);
+            return refusal.isPresent()
+                    ? CompletableFuture.completedStage(refusal.get())
+                    : routes().handleAllowed(request);
+        }
+        Console open = console;
+        if (open == null && settings.console().enabled() && settings.node().isApi() && Console.isAsked(request)) {
+            request.discardEntityBytes(system);
+            return CompletableFuture.completedStage(Console.starting());
+        }
+        return open != null && Console.isAsked(request) ? open.handle(request) : routes().handle(request);
+    }
+
+    private AdminPort routes() {
+        return Objects.requireNonNull(port.get());
+    }
+
+    /** From now on the process is not ready. */
+    void stopping() {
+        routes().stopping();
+    }
+
+    void close() throws Exception {
+        history.cancel();
+        if (server.isPresent()) {
+            Duration limit = settings.node().shutdownLimit();
+            Await.stopped(server.get().stop(limit), limit.plus(limit));
+        }
+    }
+}

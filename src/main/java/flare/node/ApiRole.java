@@ -1,0 +1,337 @@
+package flare.node;
+
+import flare.admin.ApiProcess;
+import flare.admin.BucketDocuments;
+import flare.admin.DiskLossRisk;
+import flare.admin.KeyAdministration;
+import flare.admin.PeerCalls;
+import flare.admin.UserAdministration;
+import flare.admin.doctor.CheckedDirectory;
+import flare.admin.doctor.Doctor;
+import flare.admin.json.NodeHealth;
+import flare.config.Settings;
+import flare.data.wire.ConnectedDataNodes;
+import flare.data.wire.DataNodeClients;
+import flare.http.server.HttpServer;
+import flare.http.tls.ServedCertificate;
+import flare.memory.HeapBudget;
+import flare.metadata.ClusterState;
+import flare.metadata.Metadata;
+import flare.object.EncryptionKeys;
+import flare.object.EncryptionSource;
+import flare.object.UserService;
+import flare.object.common.ObjectEnvironment;
+import flare.object.service.MetadataBucketService;
+import flare.object.service.MetadataUserService;
+import flare.object.service.ObjectLocator;
+import flare.object.service.StreamingObjectService;
+import flare.repair.Repair;
+import flare.s3.Logins;
+import flare.s3.OwnRequests;
+import flare.s3.RequestTelemetry;
+import flare.s3.S3Endpoint;
+import flare.s3.S3EndpointSettings;
+import flare.s3.authn.RootAccount;
+import flare.s3.wire.Services;
+import flare.telemetry.AccessLog;
+import flare.telemetry.FinishedRequest;
+import flare.telemetry.Metrics;
+import flare.telemetry.RequestIds;
+import flare.telemetry.RequestMetrics;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.pattern.Patterns;
+import org.apache.pekko.stream.Materializer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The API node of this process: metadata, placement, the object port, and the coordinator while it leads. */
+final class ApiRole {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ApiRole.class);
+    private static final Duration START_LIMIT = Duration.ofSeconds(60);
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
+    private static final Duration READY_LIMIT = Duration.ofSeconds(15);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(20);
+    private static final Duration KEYS_LIMIT = Duration.ofSeconds(10);
+    private static final Duration KEYS_PERIOD = Duration.ofMinutes(1);
+    private static final Duration KEY_FILE_PERIOD = Duration.ofSeconds(1);
+
+    private final ActorSystem<?> system;
+    private final Settings settings;
+    private final Metrics metrics;
+    private final Https https;
+    private final NodesTls nodesTls;
+    private final ShutdownStack closing;
+    private final OpenedMetadata opened;
+
+    ApiRole(ActorSystem<?> system, Settings settings, Metrics metrics, NodesTls nodesTls, ShutdownStack closing) {
+        this.nodesTls = nodesTls;
+        this.system = system;
+        this.settings = settings;
+        this.metrics = metrics;
+        this.closing = closing;
+        this.https = Https.start(system, settings, metrics, closing);
+        this.opened = new OpenedMetadata(system, settings, metrics, nodesTls, closing);
+    }
+
+    /**
+     * What the rest of the process needs of a started API node.
+     *
+     * @param level whether the cluster has the feature level that it begins with
+     */
+    record Started(
+            String peer,
+            int objectPort,
+            S3Endpoint objects,
+            Optional<RootAccount> root,
+            Optional<Logins> logins,
+            ApiProcess admin,
+            Doctor doctor,
+            BooleanSupplier level) {
+
+        /** Returns when writes are possible; goes on with a warning where they are not, since nodes may come later. */
+        void awaitReady() {
+            long deadline = System.nanoTime() + READY_LIMIT.toNanos();
+            List<String> obstacles = obstacles();
+            while (!obstacles.isEmpty() && System.nanoTime() < deadline) {
+                Await.pause(RETRY_PAUSE);
+                obstacles = obstacles();
+            }
+            if (!obstacles.isEmpty()) {
+                LOG.warn("Started, but not ready: {}", String.join("; ", obstacles));
+            }
+        }
+
+        /** Of what works and is at risk: said once at the start, and in each status. */
+        void warn() {
+            List<String> warnings =
+                    Await.started("status", admin.status(), START_LIMIT).warnings();
+            if (warnings != null) {
+                // A single disk is the default setup, so only the status reports that risk.
+                warnings.stream()
+                        .filter(warning -> !DiskLossRisk.isSubjectOf(warning))
+                        .forEach(LOG::warn);
+            }
+        }
+
+        private List<String> obstacles() {
+            List<String> obstacles = Await.started("readiness", admin.obstacles(), START_LIMIT);
+            return obstacles.isEmpty() && !level.getAsBoolean()
+                    ? List.of("the new store has not got its feature level yet")
+                    : obstacles;
+        }
+    }
+
+    Started start(
+            DataRole local,
+            Secrets.Loaded secret,
+            ClusterIdentity cluster,
+            DataNodeClients clients,
+            Consumer<Throwable> onFailure) {
+        ClusterState state = opened.open(cluster.known(), onFailure);
+        Metadata metadata = opened.metadata();
+        cluster.learn(state.clusterId());
+        cluster.learnLevel(state.featureLevel());
+        local.adoptCluster(state.clusterId());
+
+        KnownNodes nodes = new KnownNodes(
+                system, settings, metadata, new ConnectedDataNodes(local.nodes(), clients), state.settings());
+        Repair repair = repair(local, clients, nodes);
+        nodes.tellLevel(level -> {
+            cluster.learnLevel(level);
+            local.adoptLevel(level);
+        });
+        nodes.refresh();
+
+        HeapBudget heap = new HeapBudget(settings.object().roomForClients());
+        ObjectEnvironment environment = environment(local, secret, cluster, nodes, heap);
+        StreamingObjectService objects = new StreamingObjectService(environment);
+        followKeys(objects.keys());
+        UserService users = new MetadataUserService(metadata, settings.object().commitTimeout());
+        RequestTelemetry telemetry = telemetry();
+        Optional<RootAccount> root = Secrets.root(settings.s3());
+        settings.s3().rootSecretKeyFile().ifPresent(Secrets::warnOfUnexpectedContent);
+        S3Endpoint port = new S3Endpoint(
+                new Services(objects, new MetadataBucketService(environment), objects.multipart(), users),
+                settings,
+                root,
+                telemetry,
+                Materializer.matFromSystem(system.classicSystem()));
+        int bound = bind(port, telemetry, heap);
+        ApiProcess admin = admin(
+                metadata,
+                nodes::health,
+                repair,
+                users,
+                new S3Documents(new OwnRequests(system, port)),
+                new KeyAdministration(objects.keys(), secret.secret()),
+                objects.locator());
+        admin.alsoReport(local.disks()::packsNotReady);
+        Doctor doctor = DoctorFactory.ofCluster(
+                system,
+                settings,
+                secret,
+                nodesTls,
+                local,
+                admin,
+                new DoctorFactory.Reach(
+                        metadata, opened.raft().renamesDurable(), nodes.map(), nodes.connected(), objects.keys()));
+        return new Started(
+                metadata.status().peer(),
+                bound,
+                port,
+                root,
+                root.map(known -> new Logins(known, users, Clock.systemUTC())),
+                admin,
+                doctor,
+                opened::hasItsLevel);
+    }
+
+    private Repair repair(DataRole local, DataNodeClients clients, KnownNodes nodes) {
+        List<URI> ownNodes =
+                Hosts.isAny(settings.node().bind()) ? local.urlsAt(opened.raft().host()) : local.urls();
+        Repair repair = new Repair(
+                new Repair.Dependencies(
+                        opened.metadata(), nodes.connected(), nodes.placement(), nodes.map(), opened.founded()),
+                new Repair.NodeSources(
+                        () -> Stream.concat(ownNodes.stream(), settings.node().dataNodes().stream())
+                                .toList(),
+                        clients::spoken,
+                        clients::identify,
+                        nodes.probing()),
+                new Repair.Choices(settings.repair(), settings.session(), settings.scrub(), settings.lifecycle()),
+                metrics.registry());
+        var coordinator = Adapter.toClassic(system.systemActorOf(repair.coordinator(), "coordinator", Props.empty()));
+        // Before the metadata, or each step under way would be logged as failed.
+        closing.add("background work", () -> Await.stopped(Patterns.gracefulStop(coordinator, STOP_LIMIT), STOP_LIMIT));
+        return repair;
+    }
+
+    private ObjectEnvironment environment(
+            DataRole local, Secrets.Loaded secret, ClusterIdentity cluster, KnownNodes nodes, HeapBudget heap) {
+        Metadata metadata = opened.metadata();
+        return new ObjectEnvironment(
+                metadata,
+                nodes.placement(),
+                nodes.connected(),
+                nodes::isSilent,
+                nodes.reads(),
+                nodes.writes(),
+                settings.object(),
+                heap,
+                settings.session(),
+                nodes::choices,
+                new EncryptionSource(
+                        settings.encryption().keyFileIn(settings.node().dataDir()),
+                        settings.encryption().markerIn(settings.node().dataDir()),
+                        local.places().stream().map(CheckedDirectory::directory).toList(),
+                        KeyAdministration.others(
+                                metadata,
+                                new PeerCalls(
+                                        secret.secret(),
+                                        cluster::get,
+                                        metadata.status().peer()),
+                                secret.secret())),
+                metrics.registry(),
+                System::nanoTime,
+                Materializer.matFromSystem(system.classicSystem()));
+    }
+
+    /** What was missed while this process was down: another master key, or the key that opens them. */
+    private void followKeys(EncryptionKeys keys) {
+        Await.done("the encryption keys", keys.state().handle((state, failure) -> true), KEYS_LIMIT);
+        Cancellable looks = system.scheduler()
+                .scheduleWithFixedDelay(
+                        KEYS_PERIOD,
+                        KEYS_PERIOD,
+                        () -> keys.state().exceptionally(unread -> keys.known()),
+                        system.dispatchers().lookup(DispatcherSelector.blocking()));
+        closing.add("encryption keys", looks::cancel);
+        Cancellable fileChecks = system.scheduler()
+                .scheduleWithFixedDelay(
+                        KEY_FILE_PERIOD,
+                        KEY_FILE_PERIOD,
+                        keys::checkFile,
+                        system.dispatchers().lookup(DispatcherSelector.blocking()));
+        closing.add("encryption key file", fileChecks::cancel);
+        metrics.gauge(
+                "flare.encryption.keys.memory.only",
+                "Encryption keys that are in memory but not in the key file: a restart would lose them",
+                () -> keys.known().memoryOnly().size());
+    }
+
+    /** The object port's. */
+    Optional<ServedCertificate> certificate() {
+        return https.certificate();
+    }
+
+    /** What the start is at or waits for: the end of a sentence that begins with "it". */
+    String step() {
+        return opened.step();
+    }
+
+    private RequestTelemetry telemetry() {
+        RequestMetrics requests = new RequestMetrics(metrics);
+        Consumer<FinishedRequest> finished = settings.http().accessLog()
+                ? requests.andThen(new AccessLog(settings.log().format()))
+                : requests;
+        return new RequestTelemetry(new RequestIds(), Clock.systemUTC(), finished);
+    }
+
+    private int bind(S3Endpoint port, RequestTelemetry telemetry, HeapBudget heap) {
+        HttpServer server = ListenPort.OBJECTS.bound(
+                settings.http().port(),
+                HttpServer.bind(
+                        system,
+                        new HttpServer.Listening(
+                                new InetSocketAddress(
+                                        settings.node().bind(), settings.http().port()),
+                                new HttpServer.Limits(
+                                                settings.http().maxConnections(),
+                                                settings.http().idleTimeout())
+                                        .within(heap),
+                                S3EndpointSettings.of(ServerSettings.create(system.classicSystem()), telemetry),
+                                https.certificate()),
+                        port),
+                START_LIMIT);
+        Duration limit = settings.node().shutdownLimit();
+        closing.add("object port", () -> Await.stopped(server.stop(limit), limit.plus(limit)));
+        return server.port();
+    }
+
+    private ApiProcess admin(
+            Metadata metadata,
+            Supplier<List<NodeHealth>> health,
+            Repair repair,
+            UserService users,
+            BucketDocuments buckets,
+            KeyAdministration keys,
+            ObjectLocator locator) {
+        return new ApiProcess(
+                metadata,
+                settings.object().writeQuorum(),
+                settings.raft().readTimeout(),
+                health,
+                new RepairAdmin(repair, system),
+                https::status,
+                new UserAdministration(users, settings.s3()),
+                buckets,
+                keys,
+                locator::page);
+    }
+}

@@ -1,0 +1,70 @@
+package flare.node;
+
+import flare.config.S3Settings;
+import flare.config.Settings;
+import flare.telemetry.BuildInfo;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The text that a server prints once it has started. Scripts wait for "started in". It may be logged, so it has no secret. */
+final class Banner {
+
+    private Banner() {}
+
+    static void print(PrintWriter out, Settings settings, Node node, Duration took) {
+        out.printf("Flare %s, started in %.1f s%n", BuildInfo.version(), took.toMillis() / 1000.0);
+        node.objectPort().ifPresent(url -> out.printf("  S3 endpoint %s  (%s)%n", url, access(settings.s3())));
+        console(settings, node).ifPresent(url -> out.printf("  console     %s  (in a browser)%n", url));
+        out.printf("  admin       %s  (/health/ready, /metrics)%n", node.adminPort());
+        for (URI url : node.dataPorts()) {
+            out.printf("  data node   %s%n", url);
+        }
+        out.printf(
+                "  data        %s%n", settings.node().dataDir().toAbsolutePath().normalize());
+        // A certificate is valid for the public name, not for the address that the port is bound to.
+        node.objectPort()
+                .map(url -> settings.http().publicUrl().orElse(url))
+                .ifPresent(url -> out.print(example(settings.s3(), url)));
+        out.flush();
+    }
+
+    /** Returns commands that store and fetch an object with the server's credentials. */
+    static String example(S3Settings s3, URI endpoint) {
+        URI object = endpoint.resolve("/object/my-object");
+        String signature = s3.rootAccessKey()
+                .map(key -> " --aws-sigv4 " + quoted("aws:amz:" + s3.region() + ":s3") + " --user " + quoted(key)
+                        + " -H x-amz-content-sha256:UNSIGNED-PAYLOAD")
+                .orElse("");
+        return """
+                A new server has one bucket, named "object". Try it%s:
+                  curl%s -T file.zip %s
+                  curl%s %s > out.zip && cmp file.zip out.zip
+                """.formatted(
+                        signature.isEmpty() ? "" : " (curl asks for a password: enter the secret key)",
+                        signature,
+                        object,
+                        signature,
+                        object);
+    }
+
+    private static String access(S3Settings s3) {
+        return "region " + s3.region() + (s3.hasCredentials() ? "" : ", no credentials needed");
+    }
+
+    /** From another machine it is used over HTTPS, if there is a certificate for that. */
+    private static Optional<URI> console(Settings settings, Node node) {
+        if (node.objectPort().isEmpty() || !settings.console().enabled()) {
+            return Optional.empty();
+        }
+        String bind = settings.node().bind();
+        boolean here = Hosts.isLoopback(bind) || Hosts.isAny(bind);
+        String scheme = !here && settings.http().tls().isOn() ? "https://" : "http://";
+        return Optional.of(URI.create(scheme + node.adminPort().getRawAuthority() + "/console/"));
+    }
+
+    private static String quoted(String word) {
+        return word.matches("[\\w.:@-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+}

@@ -1,0 +1,172 @@
+package flare.node;
+
+import flare.admin.AdminOperations;
+import flare.admin.doctor.ApiClocksCheck;
+import flare.admin.doctor.Check;
+import flare.admin.doctor.CheckedDirectory;
+import flare.admin.doctor.DiskCheck;
+import flare.admin.doctor.Doctor;
+import flare.admin.doctor.EncryptionKeyCheck;
+import flare.admin.doctor.NodeAnswer;
+import flare.admin.doctor.NodeCertificateCheck;
+import flare.admin.doctor.NodesCheck;
+import flare.admin.doctor.OpenFilesCheck;
+import flare.admin.doctor.RaftCheck;
+import flare.admin.doctor.ReadyCheck;
+import flare.admin.doctor.SecretCheck;
+import flare.admin.doctor.WeightsCheck;
+import flare.cluster.NodeMap;
+import flare.cluster.NodeView;
+import flare.config.Settings;
+import flare.data.DataNode;
+import flare.data.DataNodeException;
+import flare.data.DataNodes;
+import flare.metadata.Metadata;
+import flare.metadata.Query;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.object.EncryptionKeys;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+
+/** What a process's doctor looks at, by the process's role. */
+final class DoctorFactory {
+
+    private static final Duration CHECK_LIMIT = Duration.ofSeconds(20);
+    private static final Path SELF = Path.of("/proc/self");
+
+    /** Libraries, logs, the tables of the metadata, chunks open to be read. */
+    private static final int OTHER_FILES = 4096;
+
+    private DoctorFactory() {}
+
+    /** @param renamesDurable of the directory of this process's peer */
+    record Reach(
+            Metadata metadata, boolean renamesDurable, NodeMap nodeMap, DataNodes dataNodes, EncryptionKeys keys) {}
+
+    static Doctor ofProcess(
+            ActorSystem<?> system,
+            Settings settings,
+            Secrets.Loaded secret,
+            NodesTls tls,
+            DataRole data,
+            AdminOperations operations) {
+        return new Doctor(machine(system, settings, secret, tls, data.places(), operations), CHECK_LIMIT);
+    }
+
+    static Doctor ofCluster(
+            ActorSystem<?> system,
+            Settings settings,
+            Secrets.Loaded secret,
+            NodesTls tls,
+            DataRole data,
+            AdminOperations operations,
+            Reach reach) {
+        List<CheckedDirectory> places = new ArrayList<>();
+        places.add(new CheckedDirectory(
+                "metadata",
+                settings.node().dataDir().resolve("meta"),
+                "flare.raft.reserve",
+                settings.raft().reserve()));
+        places.addAll(data.places());
+        List<Check> checks = machine(system, settings, secret, tls, places, operations);
+        checks.add(new RaftCheck(
+                reach.metadata(), reach.renamesDurable(), settings.raft().foundsAlone()));
+        checks.add(new NodesCheck(
+                reach.metadata(),
+                () -> reach.nodeMap().nodes().stream()
+                        .map(view -> node(view, reach.dataNodes()))
+                        .toList(),
+                settings.object().writeQuorum(),
+                Clock.systemUTC()));
+        checks.add(new EncryptionKeyCheck(reach.keys()));
+        checks.add(new ApiClocksCheck(reach.metadata(), Clock.systemUTC()));
+        checks.add(new WeightsCheck(
+                () -> reach.metadata()
+                        .read(new Query.GetCluster())
+                        .thenApply(
+                                cluster -> cluster.map(state -> state.settings().wantedCopies())
+                                        .orElse(1)),
+                reach.nodeMap()::nodes));
+        return new Doctor(checks, CHECK_LIMIT);
+    }
+
+    private static List<Check> machine(
+            ActorSystem<?> system,
+            Settings settings,
+            Secrets.Loaded secret,
+            NodesTls tls,
+            List<CheckedDirectory> places,
+            AdminOperations operations) {
+        List<Check> checks = new ArrayList<>();
+        checks.add(new ReadyCheck(operations::obstacles));
+        checks.add(new DiskCheck(places, system.dispatchers().lookup(DispatcherSelector.blocking())));
+        checks.add(new OpenFilesCheck(SELF, files(settings)));
+        checks.add(new SecretCheck(secret.secret(), secret.file()));
+        tls.certificate().ifPresent(used -> checks.add(new NodeCertificateCheck(used::state, Clock.systemUTC())));
+        return checks;
+    }
+
+    private static long files(Settings settings) {
+        long clients = settings.node().isApi() ? settings.http().maxConnections() : 0;
+        int dirs = settings.data().dirs().size();
+        long nodes = settings.node().isData() ? (dirs == 0 ? settings.data().nodes() : dirs) : 0;
+        return clients + nodes * settings.data().maxConnections() + OTHER_FILES;
+    }
+
+    private static NodeAnswer.Node node(NodeView view, DataNodes dataNodes) {
+        Optional<String> unusable = view.usable()
+                ? Optional.empty()
+                : Optional.of(view.reason().isEmpty() ? "it is not active" : view.reason());
+        return new NodeAnswer.Node(
+                view.node(),
+                unusable,
+                () -> ask(view, dataNodes),
+                dataNodes.isLocal(view.node().id())
+                        ? Optional.empty()
+                        : Optional.of(() -> found(view, dataNodes).measureSyncs()));
+    }
+
+    private static CompletionStage<NodeAnswer> ask(NodeView view, DataNodes dataNodes) {
+        return found(view, dataNodes)
+                .health()
+                .thenApply(health -> new NodeAnswer(
+                        health.clockMillis(),
+                        disk(health, dataNodes.isLocal(view.node().id())),
+                        health.setAside()))
+                .exceptionallyCompose(failure -> CompletableFuture.failedStage(told(failure)));
+    }
+
+    /** The doctor knows no data nodes' errors. */
+    private static Throwable told(Throwable failure) {
+        Throwable cause = FlareException.unwrap(failure);
+        return cause instanceof DataNodeException refusal && refusal.kind() == DataNodeException.Kind.REFUSED
+                ? new FlareException(Fault.ACCESS_DENIED, String.valueOf(refusal.getMessage()), refusal)
+                : cause;
+    }
+
+    /** Disks of this process are looked at themselves. */
+    private static String disk(DataNode.NodeHealth health, boolean local) {
+        if (!health.packsReady()) {
+            return NodeAnswer.PACKS_NOT_READY;
+        }
+        boolean isFilling =
+                !local && health.disk() == DataNode.DiskState.OK && health.freeBytes() < 2 * health.reserveBytes();
+        return isFilling ? NodeAnswer.FILLING : health.disk().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static DataNode found(NodeView view, DataNodes dataNodes) {
+        return dataNodes
+                .find(view.node().id())
+                .orElseThrow(() -> new FlareException(Fault.UNAVAILABLE, "this process has not connected to it yet"));
+    }
+}

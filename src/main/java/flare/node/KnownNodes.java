@@ -1,0 +1,164 @@
+package flare.node;
+
+import flare.admin.json.NodeHealth;
+import flare.cluster.DiskSpace;
+import flare.cluster.NodeMap;
+import flare.cluster.NodeMapActor;
+import flare.cluster.NodeView;
+import flare.cluster.Probe;
+import flare.cluster.Prober;
+import flare.config.Settings;
+import flare.data.DataNode;
+import flare.data.wire.ConnectedDataNodes;
+import flare.metadata.ClusterSettings;
+import flare.metadata.ClusterState;
+import flare.metadata.Metadata;
+import flare.model.NodeId;
+import flare.placement.ActorPlacement;
+import flare.placement.PlacementActor;
+import flare.placement.SlowNodeTracker;
+import flare.repair.nodes.NodeMapFeed;
+import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+
+/** The data nodes as this process knows them: which there are, how each does, and where new chunks go. */
+final class KnownNodes {
+
+    private final ActorSystem<?> system;
+    private final ConnectedDataNodes connected;
+    private final NodeMap map = new NodeMap();
+    private final SlowNodeTracker reads = new SlowNodeTracker("reads", System::nanoTime);
+    private final SlowNodeTracker writes = new SlowNodeTracker("writes", System::nanoTime);
+    private volatile ClusterSettings choices;
+    private final ActorPlacement placement;
+    private final ActorRef<NodeMapActor.Command> probing;
+    private final ActorRef<NodeMapFeed.Command> feed;
+    private volatile IntConsumer levels = level -> {};
+
+    /** @param chosen what the cluster has chosen, until the metadata tell of another choice */
+    KnownNodes(
+            ActorSystem<?> system,
+            Settings settings,
+            Metadata metadata,
+            ConnectedDataNodes connected,
+            ClusterSettings chosen) {
+        this.system = system;
+        this.connected = connected;
+        this.choices = chosen;
+        ActorRef<PlacementActor.Command> placing =
+                spawn("placement", PlacementActor.create(settings.placement().strategy(), writes));
+        this.placement = new ActorPlacement(placing, system);
+        this.probing = spawn("node-map", NodeMapActor.create(map, placing, prober(connected), settings.health()));
+        this.feed = spawn(
+                "node-map-feed",
+                NodeMapFeed.create(
+                        metadata,
+                        new NodeMapFeed.Targets(probing, placing, connected::update, this::follow),
+                        settings.health().interval()));
+    }
+
+    /** Has the cluster's feature level told, each time that the metadata are asked. */
+    void tellLevel(IntConsumer listener) {
+        levels = listener;
+    }
+
+    private void follow(ClusterState cluster) {
+        choices = cluster.settings();
+        levels.accept(cluster.featureLevel());
+    }
+
+    /** Asks the metadata at once, and not only when it is time to. */
+    void refresh() {
+        feed.tell(NodeMapFeed.Refresh.NOW);
+    }
+
+    ConnectedDataNodes connected() {
+        return connected;
+    }
+
+    NodeMap map() {
+        return map;
+    }
+
+    ActorRef<NodeMapActor.Command> probing() {
+        return probing;
+    }
+
+    ActorPlacement placement() {
+        return placement;
+    }
+
+    SlowNodeTracker reads() {
+        return reads;
+    }
+
+    SlowNodeTracker writes() {
+        return writes;
+    }
+
+    /** What the cluster has chosen now. */
+    ClusterSettings choices() {
+        return choices;
+    }
+
+    boolean isSilent(NodeId node) {
+        return map.find(node).filter(NodeView::isSilent).isPresent();
+    }
+
+    List<NodeHealth> health() {
+        return map.nodes().stream()
+                .map(view -> health(view, lags(view.node().id(), reads, writes)))
+                .toList();
+    }
+
+    private <M> ActorRef<M> spawn(String name, Behavior<M> behavior) {
+        return system.systemActorOf(behavior, name, Props.empty());
+    }
+
+    private static Prober prober(ConnectedDataNodes dataNodes) {
+        return node -> dataNodes
+                .findToProbe(node.id())
+                .orElseThrow(() -> new IllegalStateException("node " + node.id() + " is not connected"))
+                .health()
+                .thenApply(KnownNodes::probe);
+    }
+
+    private static Probe probe(DataNode.NodeHealth health) {
+        Probe.Disk disk = switch (health.disk()) {
+            case OK -> Probe.Disk.OK;
+            case FULL -> Probe.Disk.FULL;
+            case FAILED -> Probe.Disk.FAILED;
+        };
+        DiskSpace room = new DiskSpace(
+                health.freeBytes(), health.totalBytes(), health.reserveBytes(), health.trashBytes(), health.volume());
+        return new Probe(health.uuid(), health.incarnation(), room, disk);
+    }
+
+    private static String lags(NodeId node, SlowNodeTracker... paces) {
+        return Stream.of(paces)
+                .filter(pace -> pace.lags(node))
+                .map(SlowNodeTracker::transfers)
+                .collect(Collectors.joining(" and "));
+    }
+
+    private static NodeHealth health(NodeView view, String lags) {
+        DiskSpace room = view.room();
+        return new NodeHealth(
+                view.node().id(),
+                view.usable(),
+                view.answers() && !view.diskFailed(),
+                view.reason(),
+                lags,
+                room.freeBytes(),
+                room.totalBytes(),
+                room.reserveBytes(),
+                room.trashBytes(),
+                room.volume());
+    }
+}

@@ -1,0 +1,178 @@
+package flare.node;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import flare.admin.AdminOperations;
+import flare.admin.LocalProcess;
+import flare.admin.doctor.Doctor;
+import flare.admin.doctor.RequiredFilesCheck;
+import flare.config.Settings;
+import flare.data.wire.DataNodeClients;
+import flare.data.wire.NodeCredentials;
+import flare.http.token.SteadyClock;
+import flare.telemetry.Metrics;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/**
+ * One process's parts, wired: the only place that knows them all. Started from the disks upwards, closed in the opposite
+ * order: readiness goes first, then the ports drain, the session ends, Raft and the stores close.
+ */
+public final class Node implements AutoCloseable {
+
+    private static final Duration SYSTEM_STOP_LIMIT = Duration.ofSeconds(10);
+
+    private final ShutdownStack closing;
+    private final Optional<URI> objectPort;
+    private final URI adminPort;
+    private final List<URI> dataPorts;
+    private final RequiredFilesCheck requiredFiles;
+
+    private Node(
+            ShutdownStack closing,
+            Optional<URI> objectPort,
+            URI adminPort,
+            List<URI> dataPorts,
+            RequiredFilesCheck requiredFiles) {
+        this.closing = closing;
+        this.objectPort = objectPort;
+        this.adminPort = adminPort;
+        this.dataPorts = dataPorts;
+        this.requiredFiles = requiredFiles;
+    }
+
+    /**
+     * @param closing empty; closed from another thread it ends the start, which may wait for other processes for hours
+     * @param onFailure told when this process can't go on: nothing that it knows can be trusted from then on
+     */
+    public static Node start(Settings settings, ShutdownStack closing, Consumer<Throwable> onFailure) {
+        return start(settings, closing, onFailure, metrics -> {});
+    }
+
+    /** @param warmUp of an API node, called once all is there; it is not ready before this returns */
+    public static Node start(
+            Settings settings, ShutdownStack closing, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
+        try {
+            return wire(settings, closing, onFailure, warmUp);
+        } catch (RuntimeException | Error e) {
+            closing.close();
+            throw e;
+        }
+    }
+
+    private static Node wire(
+            Settings settings, ShutdownStack closing, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
+        DataDirectory.create(settings.node().dataDir());
+        Secrets.Loaded secret = Secrets.load(settings);
+        Metrics metrics = new Metrics();
+        closing.add("metrics", metrics);
+        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "flare", pekko(settings));
+        closing.add("actor system", () -> {
+            system.terminate();
+            Await.stopped(system.getWhenTerminated(), SYSTEM_STOP_LIMIT);
+        });
+        tellOfItsEnd(system, closing, onFailure);
+        secret.follow(system, settings.node().clusterSecretReloadInterval(), metrics, closing);
+        AdminServer admin = new AdminServer(system, settings, metrics);
+        closing.add("admin port", admin::close);
+        NodesTls tls = NodesTls.start(system, settings, metrics, closing);
+        ClusterIdentity cluster = new ClusterIdentity();
+        DataNodeClients clients = new DataNodeClients(
+                system,
+                new NodeCredentials(
+                        secret.secret(), cluster::get, settings.data().tokenTtl(), new SteadyClock(), cluster::level),
+                settings.data(),
+                tls.certificate());
+        closing.add("connections to data nodes", clients);
+        DataRole data = settings.node().isData()
+                ? DataRole.start(system, settings, secret.secret(), cluster, clients, tls, closing)
+                : DataRole.none();
+        RequiredFilesCheck files = RequiredFiles.start(system, metrics, closing);
+        RequiredFiles.add(files, settings, secret, data);
+        if (!settings.node().isApi()) {
+            AdminOperations operations = LocalProcess.ofChunks(data.disks()::obstacles);
+            Doctor doctor = DoctorFactory.ofProcess(system, settings, secret, tls, data, operations)
+                    .with(files);
+            URI adminPort = admin.open(operations, doctor, data.disks(), Optional.empty());
+            closing.add("readiness", admin::stopping);
+            return new Node(closing, Optional.empty(), adminPort, data.urls(), files);
+        }
+        ApiRole api = new ApiRole(system, settings, metrics, tls, closing);
+        AtomicBoolean warming = new AtomicBoolean();
+        AdminOperations starting = LocalProcess.starting(() -> warming.get() ? "warms up" : api.step());
+        URI adminPort = admin.open(
+                starting,
+                DoctorFactory.ofProcess(system, settings, secret, tls, data, starting),
+                data.disks(),
+                api.certificate());
+        ApiRole.Started started = api.start(data, secret, cluster, clients, onFailure);
+        started.root().ifPresent(root -> RequiredFiles.addRootSecret(files, settings, root));
+        warming.set(true);
+        warmUp.accept(metrics);
+        admin.serve(started.admin(), started.doctor().with(files));
+        admin.serveConsole(started, cluster::get, secret.secret(), closing);
+        closing.add("readiness", admin::stopping);
+        started.awaitReady();
+        started.warn();
+        return new Node(closing, Optional.of(objectUrl(settings, started.objectPort())), adminPort, data.urls(), files);
+    }
+
+    /**
+     * A fatal error in an actor ends the whole system. Told at the begin of that: the actor that failed never stops, and the system
+     * waits for it.
+     */
+    private static void tellOfItsEnd(ActorSystem<Void> system, ShutdownStack closing, Consumer<Throwable> onFailure) {
+        CoordinatedShutdown.get(system)
+                .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "tell of a fatal error", () -> {
+                    if (!closing.hasBegun()) {
+                        onFailure.accept(new IllegalStateException(
+                                "a fatal error, which is logged, ended Flare's actor system"));
+                    }
+                    return CompletableFuture.completedFuture(Done.getInstance());
+                });
+    }
+
+    private static Config pekko(Settings settings) {
+        return settings.config()
+                .withoutPath("pekko")
+                .withFallback(ConfigFactory.defaultOverrides())
+                .withFallback(ConfigFactory.parseResources(Node.class.getClassLoader(), "flare-pekko.conf"))
+                .withFallback(settings.config())
+                .resolve();
+    }
+
+    private static URI objectUrl(Settings settings, int port) {
+        String scheme = settings.http().tls().isOn() ? "https://" : "http://";
+        return URI.create(scheme + Hosts.reachable(settings.node().bind()) + ":" + port);
+    }
+
+    public Optional<URI> objectPort() {
+        return objectPort;
+    }
+
+    public URI adminPort() {
+        return adminPort;
+    }
+
+    RequiredFilesCheck requiredFiles() {
+        return requiredFiles;
+    }
+
+    List<URI> dataPorts() {
+        return dataPorts;
+    }
+
+    @Override
+    public void close() {
+        closing.close();
+    }
+}

@@ -1,0 +1,129 @@
+package flare.node;
+
+import flare.admin.doctor.RequiredFilesCheck;
+import flare.config.Settings;
+import flare.config.SettingsFile;
+import flare.data.store.StoreIdentity;
+import flare.http.tls.NodeCertificate;
+import flare.http.tls.ServedCertificate;
+import flare.s3.authn.RootAccount;
+import flare.telemetry.Metrics;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import scala.concurrent.ExecutionContextExecutor;
+
+/** Lists the files that the next start needs, each with the code that a start reads it with, and checks them periodically. */
+final class RequiredFiles {
+
+    private static final Duration PERIOD = Duration.ofMinutes(1);
+    private static final String PUT_BACK = "restore the file before you restart this process";
+
+    private record Setting(String name, Function<Settings, Object> value) {}
+
+    /** With another value for one of these, a start would not find its data, or would protect it differently. */
+    private static final List<Setting> CRITICAL = List.of(
+            new Setting("flare.data-dir", settings -> settings.node().dataDir()),
+            new Setting("flare.data.dirs", settings -> settings.data().dirs()),
+            new Setting("flare.data.nodes", settings -> settings.data().nodes()),
+            new Setting("flare.raft.peer", settings -> settings.raft().peer()),
+            new Setting(
+                    "flare.encryption.key-file",
+                    settings -> settings.encryption().keyFile()),
+            new Setting("flare.cluster-secret", settings -> settings.node().clusterSecret()),
+            new Setting("flare.cluster-secret-file", settings -> settings.node().clusterSecretFile()),
+            new Setting("flare.s3.root-access-key", settings -> settings.s3().rootAccessKey()),
+            new Setting("flare.s3.root-secret-key", settings -> settings.s3().rootSecretKey()),
+            new Setting("flare.admin.token", settings -> settings.admin().token()),
+            new Setting(
+                    "flare.http.tls.certificate",
+                    settings -> settings.http().tls().certificate()),
+            new Setting(
+                    "flare.nodes-tls.certificate",
+                    settings -> settings.nodesTls().certificate()));
+
+    private RequiredFiles() {}
+
+    static RequiredFilesCheck start(ActorSystem<?> system, Metrics metrics, ShutdownStack closing) {
+        ExecutionContextExecutor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        RequiredFilesCheck files = new RequiredFilesCheck(blocking);
+        Cancellable checks = system.scheduler().scheduleWithFixedDelay(PERIOD, PERIOD, files::check, blocking);
+        closing.add("required files", checks::cancel);
+        metrics.gauge(
+                "flare.required.files.problems",
+                "Files that the next start needs and that are missing, unreadable or changed in a risky way",
+                files::problems);
+        return files;
+    }
+
+    /** Adds the secret files, the certificates with their keys, and the identity files of the data nodes. */
+    static void add(RequiredFilesCheck files, Settings settings, Secrets.Loaded secret, DataRole data) {
+        secret.file()
+                .ifPresent(
+                        used -> files.add(used.file(), loads(() -> Secrets.readClusterSecret(used.file())), PUT_BACK));
+        settings.nodesTls()
+                .certificate()
+                .ifPresent(path -> files.add(
+                        path, loads(() -> NodeCertificate.check(settings.nodesTls(), Clock.systemUTC())), PUT_BACK));
+        data.identities()
+                .forEach((path, node) -> files.add(
+                        path,
+                        loads(() -> StoreIdentity.verify(path, node)),
+                        PUT_BACK + ", or first move the node's copies away with 'flare node drain'"));
+        if (settings.node().isApi()) {
+            settings.http()
+                    .tls()
+                    .certificate()
+                    .ifPresent(path -> files.add(
+                            path,
+                            loads(() -> ServedCertificate.check(settings.http().tls())),
+                            PUT_BACK));
+        }
+    }
+
+    /** Adds the file of the root secret key, if there is one. */
+    static void addRootSecret(RequiredFilesCheck files, Settings settings, RootAccount inUse) {
+        settings.s3()
+                .rootSecretKeyFile()
+                .ifPresent(path -> files.add(
+                        path,
+                        () -> Secrets.root(settings.s3())
+                                .filter(next -> !next.secret().isSameAs(inUse.secret()))
+                                .map(next -> "the next start would use another root secret key"),
+                        PUT_BACK));
+    }
+
+    /** Only for the server command: an embedded Flare does not know where its settings come from. */
+    static void addSettingsFile(RequiredFilesCheck files, Settings inUse) {
+        String file = System.getProperty("config.file");
+        if (file != null) {
+            files.add(Path.of(file), () -> criticalChanges(inUse), PUT_BACK);
+        }
+    }
+
+    private static Optional<String> criticalChanges(Settings inUse) {
+        SettingsFile.check();
+        Settings next = Settings.load();
+        List<String> changed = CRITICAL.stream()
+                .filter(setting ->
+                        !setting.value().apply(inUse).equals(setting.value().apply(next)))
+                .map(Setting::name)
+                .toList();
+        return changed.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the next start would use another value for " + String.join(", ", changed));
+    }
+
+    private static RequiredFilesCheck.Probe loads(Runnable loader) {
+        return () -> {
+            loader.run();
+            return Optional.empty();
+        };
+    }
+}

@@ -1,0 +1,83 @@
+package flare.node;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import flare.config.Settings;
+import flare.io.DurableFiles;
+import flare.sigv4.AccessKeyId;
+import flare.sigv4.SecretKey;
+import flare.sigv4.Signer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The store that a server warms up on: like it in what decides a request's way, and with nothing of its own. */
+final class ScratchStore {
+
+    private static final String FOLDER = ".warm-up-scratch";
+    private static final String ACCESS_KEY = "warm-up";
+
+    /** All else is as reference.conf has it, whatever file, environment and system properties say: those name real places. */
+    private static final List<String> AS_THE_SERVER =
+            List.of("flare.etag", "flare.inline-limit", "flare.data.packs", "flare.data.direct-writes");
+
+    private static final String OWN = """
+            flare {
+              http.port = 0, admin.port = 0, raft.port = 0, data.port = 0
+              shutdown-limit = 1s
+              console.enabled = false
+              scrub.enabled = false
+              data { nodes = 1, trash-ttl = 1s }
+              raft { peer = warm-up, state-write-buffer = 16MiB, state-block-cache = 16MiB }
+            }
+            """;
+
+    private final Settings server;
+    private final String secretKey = UUID.randomUUID().toString();
+
+    ScratchStore(Settings server) {
+        this.server = server;
+    }
+
+    Path directory() {
+        return server.node().dataDir().resolve(FOLDER);
+    }
+
+    Settings settings() {
+        Map<String, Object> values = new HashMap<>();
+        AS_THE_SERVER.forEach(key -> values.put(key, server.config().getAnyRef(key)));
+        values.put("flare.data-dir", directory().toString());
+        values.put("flare.admin.token", UUID.randomUUID().toString());
+        if (isKeyed()) {
+            values.put("flare.s3.root-access-key", ACCESS_KEY);
+            values.put("flare.s3.root-secret-key", secretKey);
+        }
+        Config config = ConfigFactory.parseMap(values)
+                .withFallback(ConfigFactory.parseString(OWN))
+                .withFallback(ConfigFactory.defaultReferenceUnresolved(ScratchStore.class.getClassLoader()));
+        return Settings.of(config.resolve());
+    }
+
+    /** Empty where requests are not signed. */
+    Optional<Signer> signer() {
+        return isKeyed()
+                ? Optional.of(new Signer(
+                        new AccessKeyId(ACCESS_KEY),
+                        SecretKey.of(secretKey),
+                        settings().s3().region()))
+                : Optional.empty();
+    }
+
+    private boolean isKeyed() {
+        return server.s3().rootAccessKey().isPresent();
+    }
+
+    /** Also what a server left that was killed. */
+    void remove() throws IOException {
+        DurableFiles.deleteTree(directory());
+    }
+}

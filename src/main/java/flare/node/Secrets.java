@@ -1,0 +1,194 @@
+package flare.node;
+
+import flare.StartFailedException;
+import flare.config.NodeSettings;
+import flare.config.S3Settings;
+import flare.config.Settings;
+import flare.http.tls.CertificateRefusedException;
+import flare.http.token.ClusterSecret;
+import flare.http.token.ClusterSecretFile;
+import flare.io.DurableFiles;
+import flare.io.IoReason;
+import flare.io.SecretFile;
+import flare.s3.authn.RootAccount;
+import flare.sigv4.AccessKeyId;
+import flare.sigv4.SecretKey;
+import flare.telemetry.Metrics;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Where a process has the cluster secret from. */
+final class Secrets {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Secrets.class);
+    private static final String FILE = "cluster-secret";
+
+    private Secrets() {}
+
+    /**
+     * The secret that a process starts with.
+     *
+     * @param file that it is in; empty where the settings hold the secret itself
+     */
+    record Loaded(ClusterSecret secret, Optional<ClusterSecretFile> file) {
+
+        /** Has the secret follow its file from now on. */
+        void follow(ActorSystem<?> system, Duration interval, Metrics metrics, ShutdownStack closing) {
+            file.ifPresent(watched -> {
+                Cancellable looks = system.scheduler()
+                        .scheduleWithFixedDelay(
+                                interval,
+                                interval,
+                                watched::refresh,
+                                system.dispatchers().lookup(DispatcherSelector.blocking()));
+                closing.add("cluster secret", looks::cancel);
+                metrics.gauge(
+                        "flare.cluster.secret.stale",
+                        "1 while the file of the cluster secret holds what can't be used",
+                        () -> watched.problem().isPresent() ? 1 : 0);
+            });
+            metrics.gauge(
+                    "flare.cluster.secret.accepted",
+                    "Cluster secrets that are accepted: more than one while the cluster goes from one to another",
+                    () -> secret.fingerprints().size());
+        }
+    }
+
+    /**
+     * The secret of the settings, or the one this data directory made at its first start. A process that is not the whole
+     * cluster makes none: it would talk to nobody.
+     */
+    static Loaded load(Settings settings) {
+        NodeSettings node = settings.node();
+        try {
+            if (node.clusterSecret().isPresent()) {
+                return new Loaded(ClusterSecret.of(node.clusterSecret().get()), Optional.empty());
+            }
+        } catch (IllegalArgumentException e) {
+            throw StartFailedException.misconfigured(String.valueOf(e.getMessage()), e);
+        }
+        ClusterSecretFile file = readClusterSecret(node.clusterSecretFile().orElseGet(() -> ownFile(settings)));
+        return new Loaded(file.secret(), Optional.of(file));
+    }
+
+    /** Returns the secret file in the data directory, which the first start creates. */
+    private static Path ownFile(Settings settings) {
+        Path own = settings.node().dataDir().toAbsolutePath().resolve(FILE);
+        try {
+            DurableFiles.refuseDanglingLink(own);
+            if (!Files.exists(own)) {
+                if (!isWholeCluster(settings)) {
+                    throw StartFailedException.misconfigured(
+                            "flare.cluster-secret is not set: every process of a cluster of several needs the same one"
+                                    + " (FLARE_CLUSTER_SECRET or FLARE_CLUSTER_SECRET_FILE)",
+                            null);
+                }
+                create(own);
+            }
+            return own;
+        } catch (IOException e) {
+            throw new StartFailedException("Cannot create the cluster secret: " + IoReason.of(e), e);
+        }
+    }
+
+    /** Throws {@link StartFailedException} with the remedy. */
+    static ClusterSecretFile readClusterSecret(Path path) {
+        try {
+            return new ClusterSecretFile(path);
+        } catch (IOException e) {
+            throw unreadable("flare.cluster-secret-file", path, e);
+        } catch (IllegalArgumentException e) {
+            throw StartFailedException.misconfigured(e.getMessage() + ". Correct " + path + ".", e);
+        }
+    }
+
+    /** Returns the root user's credentials, or empty if none are set. Throws {@link StartFailedException} with the remedy. */
+    static Optional<RootAccount> root(S3Settings settings) {
+        if (!settings.hasCredentials()) {
+            return Optional.empty();
+        }
+        String secret = settings.rootSecretKey()
+                .orElseGet(() -> readRootSecret(settings.rootSecretKeyFile().orElseThrow()));
+        try {
+            AccessKeyId accessKey = new AccessKeyId(settings.rootAccessKey().orElseThrow());
+            return Optional.of(new RootAccount(accessKey, SecretKey.of(secret)));
+        } catch (IllegalArgumentException e) {
+            throw StartFailedException.misconfigured("flare.s3.root-access-key and its secret: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Warns about a byte order mark, which older versions treated as part of the root secret, and about further lines, which are
+     * part of it. A client may have been configured with either.
+     */
+    static void warnOfUnexpectedContent(Path rootSecretFile) {
+        try {
+            String text = Files.isRegularFile(rootSecretFile) ? SecretFile.readWithMarks(rootSecretFile) : "";
+            if (SecretFile.clean(text).lines().count() > 1) {
+                LOG.warn(
+                        "{} has several lines, and together they are the secret key. Remove all but the key.",
+                        rootSecretFile);
+            }
+            if (text.contains(SecretFile.BYTE_ORDER_MARK)) {
+                LOG.warn(
+                        "{} has a byte order mark, which is not part of the secret key. Clients must sign without it.",
+                        rootSecretFile);
+            }
+        } catch (IOException e) {
+            LOG.debug("Cannot read {} again", rootSecretFile, e);
+        }
+    }
+
+    private static String readRootSecret(Path path) {
+        try {
+            return SecretFile.read(path);
+        } catch (IOException e) {
+            throw unreadable("flare.s3.root-secret-key-file", path, e);
+        }
+    }
+
+    /**
+     * Only a denied permission is a misconfiguration, after which a supervisor gives up. A missing file or an I/O error can end
+     * without an operator: after a reboot, a disk may be mounted late, or an agent may not have written the secret yet.
+     */
+    static StartFailedException unreadable(String setting, Path path, IOException failure) {
+        String message = setting + ": " + SecretFile.explain(path, failure);
+        return failure instanceof AccessDeniedException
+                ? StartFailedException.misconfigured(message, failure)
+                : new StartFailedException(message, failure);
+    }
+
+    /** Converts a refused certificate into a failed start. A supervisor retries invalid content: the clock may not be set yet. */
+    static StartFailedException refusedCertificate(String setting, CertificateRefusedException refusal) {
+        if (refusal.getCause() instanceof FileSystemException failure && failure.getFile() != null) {
+            return unreadable(setting, Path.of(failure.getFile()), failure);
+        }
+        return new StartFailedException(setting + ": " + refusal.getMessage(), refusal);
+    }
+
+    private static boolean isWholeCluster(Settings settings) {
+        NodeSettings node = settings.node();
+        return node.isApi()
+                && node.isData()
+                && node.dataNodes().isEmpty()
+                && settings.raft().peers().isEmpty();
+    }
+
+    /** Durable before it is used: chunks are refused to whoever comes with another secret. */
+    private static void create(Path file) throws IOException {
+        String text = ClusterSecret.randomText(new SecureRandom()) + "\n";
+        DurableFiles.replacePrivate(file, text.getBytes(StandardCharsets.US_ASCII));
+    }
+}

@@ -1,0 +1,205 @@
+package flare.node;
+
+import flare.StartFailedException;
+import flare.config.Settings;
+import flare.config.WarmUpSettings.When;
+import flare.model.ByteSize;
+import flare.model.FlareException;
+import flare.object.Encryption;
+import flare.telemetry.Metrics;
+import flare.telemetry.Unlogged;
+import flare.warmup.Traffic;
+import flare.warmup.WarmUpProgress;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import java.io.IOException;
+import java.lang.management.CompilationMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Has the JVM compile the way of requests before clients need it, by requests to a scratch store in the same process. Whatever
+ * goes wrong here ends the warm-up and nothing else (docs/decisions/0038-a-server-warms-itself-up.md).
+ */
+final class WarmUp {
+
+    private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
+
+    /** So long clients may have to share the processors with it. */
+    private static final Duration SLICE = Duration.ofMillis(250);
+
+    /** Clients must have been quiet for so long. */
+    private static final Duration QUIET = Duration.ofSeconds(2);
+
+    /** A server that has had no rest by then was warmed up by its clients. */
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    /** Health checks and somebody who tries a command are no load. */
+    private static final int IDLE_REQUESTS_A_SECOND = 20;
+
+    /** The server's own stop waits for it. */
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
+
+    private static final ByteSize LEAST_HEAP = ByteSize.mebibytes(600);
+    /** Above the reserve: it must never be why a client's write finds no room. */
+    private static final ByteSize LEAST_SPACE = ByteSize.mebibytes(4096);
+
+    private final Settings settings;
+    private final Metrics metrics;
+    private final ScratchStore store;
+    private final ShutdownStack scratch = new ShutdownStack();
+    private final CountDownLatch stopping = new CountDownLatch(1);
+    private final long giveUpNanos = System.nanoTime() + PATIENCE.toNanos();
+    private double requestsSeen;
+    private long answered;
+
+    private WarmUp(Settings settings, Metrics metrics) {
+        this.settings = settings;
+        this.metrics = metrics;
+        this.store = new ScratchStore(settings);
+    }
+
+    /** Of a server that has its data directory to itself. Returns at once unless it is to be warm before it is ready. */
+    static void begin(Settings settings, Metrics metrics, ShutdownStack closing) {
+        WarmUp warmUp = new WarmUp(settings, metrics);
+        Thread thread = new Thread(warmUp::run, "flare-warm-up");
+        thread.setDaemon(true);
+        closing.add("warm-up", () -> {
+            warmUp.stopping.countDown();
+            warmUp.scratch.close();
+            thread.join(STOP_LIMIT.toMillis());
+        });
+        thread.start();
+        if (settings.warmUp().when() == When.START) {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new StartFailedException("interrupted", e);
+            }
+        }
+    }
+
+    private void run() {
+        try {
+            store.remove();
+            if (!isWanted()) {
+                return;
+            }
+            Optional<String> lack = lack();
+            if (lack.isPresent()) {
+                LOG.atLevel(isBeforeReady() ? Level.WARN : Level.DEBUG).log("No warm-up: {}", lack.get());
+            } else if (awaitTurn() && hasRoom()) {
+                LOG.info(
+                        "Warming up on a scratch store{}",
+                        isBeforeReady() ? "" : ", whenever clients leave time for it");
+                long beganNanos = System.nanoTime();
+                Encryption.warmUp();
+                onScratchStore();
+                LOG.info(
+                        "Warm-up ended after {} s and {} requests",
+                        TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos),
+                        answered);
+            }
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            if (stopping.getCount() > 0) {
+                LOG.warn(
+                        "The warm-up was given up, which costs speed in the first minutes only: {}",
+                        FlareException.rootMessage(e));
+            }
+        }
+    }
+
+    private boolean isBeforeReady() {
+        return settings.warmUp().when() == When.START;
+    }
+
+    /** A member of a cluster has work of the others' to do, of which its own port tells nothing. */
+    private boolean isWanted() {
+        boolean alone = settings.node().isData()
+                && settings.node().dataNodes().isEmpty()
+                && settings.raft().peers().isEmpty();
+        return isBeforeReady() || (settings.warmUp().when() == When.IDLE && alone);
+    }
+
+    private Optional<String> lack() throws IOException {
+        if (Runtime.getRuntime().maxMemory() < LEAST_HEAP.bytes()) {
+            return Optional.of("it needs " + LEAST_HEAP + " of heap");
+        }
+        if (!hasRoom()) {
+            return Optional.of("it needs " + LEAST_SPACE + " above the reserve in "
+                    + settings.node().dataDir());
+        }
+        return Optional.empty();
+    }
+
+    private boolean hasRoom() throws IOException {
+        FileStore disk = Files.getFileStore(settings.node().dataDir());
+        double reserve = Math.max(settings.data().reserve(), settings.raft().reserve());
+        return disk.getUsableSpace() - reserve * disk.getTotalSpace() >= LEAST_SPACE.bytes();
+    }
+
+    @SuppressWarnings("try") // it is there to be open
+    private void onScratchStore() throws IOException, InterruptedException {
+        try (Unlogged unlogged = Unlogged.open();
+                scratch) {
+            Node node = Node.start(store.settings(), scratch, failure -> LOG.warn("The scratch store failed", failure));
+            exercise(new Traffic(node.objectPort().orElseThrow(), store.signer()));
+        } finally {
+            store.remove();
+        }
+    }
+
+    private void exercise(Traffic traffic) throws IOException, InterruptedException {
+        CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
+        boolean tells = compiler != null && compiler.isCompilationTimeMonitoringSupported();
+        WarmUpProgress progress = new WarmUpProgress(settings.warmUp().limit());
+        while (!progress.isDone() && stopping.getCount() > 0 && (isBeforeReady() || wasIdle(SLICE) || awaitTurn())) {
+            if (!hasRoom()) {
+                return;
+            }
+            long beganNanos = System.nanoTime();
+            traffic.send(SLICE);
+            answered = traffic.answered();
+            progress.add(
+                    Duration.ofNanos(System.nanoTime() - beganNanos),
+                    answered,
+                    tells ? compiler.getTotalCompilationTime() : 0);
+        }
+    }
+
+    /** False if it has not come: the server stops, or its clients give it no rest. */
+    private boolean awaitTurn() throws InterruptedException {
+        while (!isBeforeReady() && System.nanoTime() - giveUpNanos < 0) {
+            if (stopping.await(QUIET.toMillis(), TimeUnit.MILLISECONDS)) {
+                return false;
+            }
+            if (wasIdle(QUIET)) {
+                return true;
+            }
+        }
+        return isBeforeReady();
+    }
+
+    /** Of the server itself, in the time since this was last asked. */
+    private boolean wasIdle(Duration time) {
+        double before = requestsSeen;
+        requestsSeen = metrics.registry().find("flare.requests").counters().stream()
+                .mapToDouble(Counter::count)
+                .sum();
+        double transfers = Stream.of("flare.uploads.active", "flare.reads.active")
+                .flatMap(name -> metrics.registry().find(name).gauges().stream())
+                .mapToDouble(Gauge::value)
+                .sum();
+        return transfers == 0 && (requestsSeen - before) * 1000 <= IDLE_REQUESTS_A_SECOND * time.toMillis();
+    }
+}

@@ -1,5 +1,0 @@
-/** What both paths work with: their surroundings, ids of buckets, memory for downloads, figures, failures. */
-@NullMarked
-package flare.object.base;
-
-import org.jspecify.annotations.NullMarked;

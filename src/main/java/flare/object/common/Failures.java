@@ -1,0 +1,29 @@
+package flare.object.common;
+
+import flare.data.DataNodeException;
+import flare.model.Fault;
+import flare.model.FlareException;
+import org.jspecify.annotations.Nullable;
+
+/** Failures as stages and streams deliver them, made into what callers are promised. */
+public final class Failures {
+
+    private Failures() {}
+
+    public static FlareException named(Throwable failure) {
+        Throwable bare = FlareException.unwrap(failure);
+        if (bare instanceof FlareException flare) {
+            return flare;
+        }
+        if (bare instanceof DataNodeException) {
+            return new FlareException(Fault.UNAVAILABLE, String.valueOf(bare.getMessage()), bare);
+        }
+        return new FlareException(Fault.INTERNAL, bare.toString(), bare);
+    }
+
+    public static boolean is(Fault fault, @Nullable Throwable failure) {
+        return failure != null
+                && FlareException.unwrap(failure) instanceof FlareException flare
+                && flare.fault() == fault;
+    }
+}

@@ -1,0 +1,167 @@
+package flare.object.common;
+
+import flare.io.IoReason;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.MasterKey;
+import flare.object.EncryptionKeys.Others;
+import flare.object.EncryptionKeys.State;
+import flare.object.EncryptionSource;
+import flare.object.crypto.KeyFile;
+import flare.object.crypto.SecretKey256;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The keys that decrypt master keys: loaded from this process's key file or from another process. Tracks which of them a restart
+ * would lose. Thread-safe.
+ */
+final class FileKeys {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FileKeys.class);
+
+    private final KeyFile file;
+    private final List<Path> chunks;
+    private final Others others;
+    /** Fingerprints of the keys that were obtained. Readable while {@link #file} waits for its disk. */
+    private final Set<String> inMemory = ConcurrentHashMap.newKeySet();
+
+    private List<String> lastLogged = List.of();
+
+    FileKeys(EncryptionSource source, SecureRandom random) {
+        this.file = new KeyFile(source.keyFile(), source.marker(), random);
+        this.chunks = source.chunks();
+        this.others = source.others();
+    }
+
+    Optional<SecretKey256> find(String fingerprint) {
+        return file.find(fingerprint);
+    }
+
+    /** Returns the key from memory, from the file, or from another process. A key from another process is added to the file. */
+    CompletionStage<Optional<SecretKey256>> obtain(String fingerprint) {
+        Optional<SecretKey256> own = file.find(fingerprint);
+        CompletionStage<Optional<SecretKey256>> found = own.isPresent()
+                ? CompletableFuture.completedStage(own)
+                : others.ask(fingerprint).thenApply(given -> received(fingerprint, given));
+        return found.thenApply(key -> {
+            key.ifPresent(present -> inMemory.add(fingerprint));
+            return key;
+        });
+    }
+
+    private Optional<SecretKey256> received(String fingerprint, Optional<byte[]> given) {
+        Optional<SecretKey256> key = given.filter(bytes -> bytes.length == SecretKey256.BYTES)
+                .map(SecretKey256::of)
+                .filter(one -> one.fingerprint().equals(fingerprint));
+        try {
+            if (key.isPresent()) {
+                file.add(key.get());
+            }
+        } catch (IOException e) {
+            // The key serves reads from memory, and the state reports that it is not stored.
+            LOG.error("Cannot store the encryption key {} in {}: {}", fingerprint, file.path(), IoReason.of(e));
+        }
+        return key;
+    }
+
+    /** Returns the key for a new master key. S3 clients see the error, so only its cause names the file. */
+    SecretKey256 latest() {
+        try {
+            return file.latest();
+        } catch (IOException e) {
+            LOG.error("Cannot use the encryption key file {}: {}", file.path(), IoReason.of(e));
+            throw new FlareException(
+                            Fault.UNAVAILABLE,
+                            "The server cannot use its encryption key file. Its log has the reason.",
+                            e)
+                    .shownToClients();
+        }
+    }
+
+    /** Writes all keys in memory to the file, on an operator's command. */
+    void store(SecretKey256 last) {
+        try {
+            file.restore(last);
+        } catch (IOException e) {
+            throw new FlareException(
+                    Fault.CONFLICT,
+                    "Cannot write the encryption key file " + file.path() + ": " + IoReason.of(e)
+                            + ". Its directory must exist and be writable for the server (under systemd: ReadWritePaths=)."
+                            + " Move a damaged file out of the way first.",
+                    e);
+        }
+    }
+
+    /** Refuses a write whose object could not be decrypted after a restart. */
+    void requireStored(MasterKey key) {
+        if (!file.contents().stored().contains(key.fileKey())) {
+            throw new FlareException(
+                            Fault.UNAVAILABLE,
+                            "Encrypted writes are suspended because the server's key file lacks the key "
+                                    + key.fileKey() + ". An administrator can run 'flare doctor' for the remedy.")
+                    .shownToClients();
+        }
+    }
+
+    /** Reads the file, and logs when the set of keys that are only in memory changes. */
+    synchronized void check(List<MasterKey> masterKeys) {
+        KeyFile.Contents contents = file.check();
+        List<String> memoryOnly = memoryOnly(masterKeys);
+        if (memoryOnly.equals(lastLogged)) {
+            return;
+        }
+        lastLogged = memoryOnly;
+        if (memoryOnly.isEmpty()) {
+            LOG.info("The encryption key file {} has its keys again. Encrypted writes are accepted.", file.path());
+        } else {
+            LOG.error(
+                    "The encryption key {} is only in memory: {}. Do not restart this process. Encrypted writes are"
+                            + " suspended. Mount the key's disk, put the file back, or run 'flare encryption restore-key'.",
+                    String.join(", ", memoryOnly),
+                    contents.problem().orElse("it is not in " + file.path()));
+        }
+    }
+
+    /** Returns the fingerprints of the keys that these master keys need and that a restart would lose. */
+    List<String> memoryOnly(List<MasterKey> masterKeys) {
+        return notStored(masterKeys).stream().filter(inMemory::contains).toList();
+    }
+
+    private List<String> notStored(List<MasterKey> masterKeys) {
+        Set<String> stored = file.contents().stored();
+        return masterKeys.stream()
+                .map(MasterKey::fileKey)
+                .distinct()
+                .filter(fingerprint -> !stored.contains(fingerprint))
+                .toList();
+    }
+
+    State state(List<MasterKey> masterKeys) {
+        return new State(
+                masterKeys,
+                notStored(masterKeys),
+                memoryOnly(masterKeys),
+                file.path().toString(),
+                file.contents().problem(),
+                chunks.stream().anyMatch(directory -> isOnOneDisk(directory, file.path())));
+    }
+
+    private static boolean isOnOneDisk(Path one, Path other) {
+        try {
+            return Files.getFileStore(one).equals(Files.getFileStore(other));
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+}

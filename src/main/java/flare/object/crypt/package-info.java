@@ -1,5 +1,0 @@
-/** Encryption of objects: keys that wrap keys, and bytes in pieces that are opened one by one. JDK cryptography only. */
-@NullMarked
-package flare.object.crypt;
-
-import org.jspecify.annotations.NullMarked;

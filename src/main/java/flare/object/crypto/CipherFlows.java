@@ -1,0 +1,145 @@
+package flare.object.crypto;
+
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.stage.AbstractInHandler;
+import org.apache.pekko.stream.stage.AbstractOutHandler;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.util.ByteString;
+
+/** Bytes into encrypted ones and back, as streams or at once. */
+public final class CipherFlows {
+
+    private CipherFlows() {}
+
+    /**
+     * Encrypts a stream.
+     *
+     * @param firstPiece that its first byte begins
+     */
+    public static Flow<ByteString, ByteString, NotUsed> sealing(FrameCipher cipher, long firstPiece) {
+        return Flow.fromGraph(new Conversion("Sealing") {
+            @Override
+            Converter converter() {
+                Encryptor sealer = new Encryptor(cipher, firstPiece);
+                return new Converter() {
+                    @Override
+                    public ByteString next(ByteString bytes) {
+                        return sealer.seal(bytes);
+                    }
+
+                    @Override
+                    public ByteString last() {
+                        return sealer.finish();
+                    }
+                };
+            }
+        });
+    }
+
+    /**
+     * Decrypts a stream of the pieces of all runs, one run behind the other, and gives what is wanted of them. Fails with {@link
+     * flare.model.FlareException} DATA_DAMAGED.
+     */
+    public static Flow<ByteString, ByteString, NotUsed> opening(Iterable<EncryptedRange> runs) {
+        return Flow.fromGraph(new Conversion("Opening") {
+            @Override
+            Converter converter() {
+                Decryptor opener = new Decryptor(runs.iterator());
+                return new Converter() {
+                    @Override
+                    public ByteString next(ByteString bytes) {
+                        return opener.open(bytes);
+                    }
+
+                    @Override
+                    public ByteString last() {
+                        opener.finish();
+                        return ByteString.emptyByteString();
+                    }
+                };
+            }
+        });
+    }
+
+    public static ByteString seal(FrameCipher cipher, ByteString plain) {
+        Encryptor sealer = new Encryptor(cipher, 0);
+        return sealer.seal(plain).concat(sealer.finish());
+    }
+
+    /** Fails as {@link #opening}. */
+    public static ByteString open(Iterable<EncryptedRange> runs, ByteString pieces) {
+        Decryptor opener = new Decryptor(runs.iterator());
+        ByteString plain = opener.open(pieces);
+        opener.finish();
+        return plain;
+    }
+
+    private interface Converter {
+
+        ByteString next(ByteString bytes);
+
+        ByteString last();
+    }
+
+    /** A stage because {@code map} does not see the end of the stream, which the last piece's tag stands at. */
+    private abstract static class Conversion extends GraphStage<FlowShape<ByteString, ByteString>> {
+
+        private final Inlet<ByteString> in;
+        private final Outlet<ByteString> out;
+        private final FlowShape<ByteString, ByteString> shape;
+
+        Conversion(String name) {
+            in = Inlet.create(name + ".in");
+            out = Outlet.create(name + ".out");
+            shape = FlowShape.of(in, out);
+        }
+
+        abstract Converter converter();
+
+        @Override
+        public FlowShape<ByteString, ByteString> shape() {
+            return shape;
+        }
+
+        @Override
+        public GraphStageLogic createLogic(Attributes attributes) {
+            Converter converter = converter();
+            return new GraphStageLogic(shape) {
+                {
+                    setHandler(in, new AbstractInHandler() {
+                        @Override
+                        public void onPush() {
+                            ByteString converted = converter.next(grab(in));
+                            if (converted.isEmpty()) {
+                                pull(in);
+                            } else {
+                                push(out, converted);
+                            }
+                        }
+
+                        @Override
+                        public void onUpstreamFinish() {
+                            ByteString last = converter.last();
+                            if (!last.isEmpty()) {
+                                emit(out, last);
+                            }
+                            completeStage();
+                        }
+                    });
+                    setHandler(out, new AbstractOutHandler() {
+                        @Override
+                        public void onPull() {
+                            pull(in);
+                        }
+                    });
+                }
+            };
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package flare.object.crypto;
+
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Warms up AES-GCM, which HTTPS and encrypted objects use. The JVM has the processor's own instructions do it only once it was
+ * called some thousand times, however many bytes that were: until then it is fifty times slower.
+ */
+public final class CipherWarmUp {
+
+    private static final int CALLS = 20_000;
+    private static final int BYTES = 256;
+    private static final int NONCE_BYTES = 12;
+    private static final int TAG_BITS = 128;
+
+    private static final AtomicBoolean BEGUN = new AtomicBoolean();
+
+    private CipherWarmUp() {}
+
+    /** Returns at once. The first call in a JVM has a thread of its own do it, which takes about a second. */
+    public static void begin() {
+        if (!BEGUN.get() && BEGUN.compareAndSet(false, true)) {
+            Thread thread = new Thread(CipherWarmUp::exercise, "flare-cipher-warm-up");
+            thread.setDaemon(true);
+            thread.start();
+        }
+    }
+
+    /** Zeros under a key of zeros: nothing here is secret. */
+    private static void exercise() {
+        SecretKeySpec key = new SecretKeySpec(new byte[32], "AES");
+        byte[] plain = new byte[BYTES];
+        try {
+            Cipher cipher = FrameCipher.cipher();
+            for (int call = 0; call < CALLS; call++) {
+                GCMParameterSpec nonce = new GCMParameterSpec(
+                        TAG_BITS, ByteBuffer.allocate(NONCE_BYTES).putInt(call).array());
+                cipher.init(Cipher.ENCRYPT_MODE, key, nonce);
+                byte[] sealed = cipher.doFinal(plain);
+                cipher.init(Cipher.DECRYPT_MODE, key, nonce);
+                plain = cipher.doFinal(sealed);
+            }
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has AES-GCM", e);
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/** Housekeeping in the metadata: ends uploads, sessions and upgrades that are due, and counts space. */
-@NullMarked
-package flare.repair.upkeep;
-
-import org.jspecify.annotations.NullMarked;

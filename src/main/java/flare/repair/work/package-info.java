@@ -1,5 +1,0 @@
-/** What workers are made of: the coordinator that runs them where the leader is, their progress and their orders. */
-@NullMarked
-package flare.repair.work;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,30 @@
+package flare.s3.authn;
+
+import flare.s3.route.Operation;
+import flare.s3.wire.Principal;
+import flare.s3.wire.RequestBody;
+import flare.s3.wire.S3Request;
+import flare.s3.wire.SignatureRefusals;
+import flare.sigv4.SignatureRefusedException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** For a request of somebody who is logged in: the login is in the place of a signature. */
+public final class LoginAuthenticator implements Authenticator {
+
+    private final Principal principal;
+
+    public LoginAuthenticator(Principal principal) {
+        this.principal = principal;
+    }
+
+    @Override
+    public CompletionStage<AuthenticatedRequest> authenticate(Operation operation, S3Request head, RequestBody body) {
+        try {
+            return CompletableFuture.completedFuture(
+                    new AuthenticatedRequest(principal, head, OpenAuthenticator.content(head, body)));
+        } catch (SignatureRefusedException refusal) {
+            throw SignatureRefusals.translated(refusal);
+        }
+    }
+}

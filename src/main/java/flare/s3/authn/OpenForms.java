@@ -1,0 +1,32 @@
+package flare.s3.authn;
+
+import flare.model.BucketName;
+import flare.s3.authn.PostPolicy.AllowedLength;
+import flare.s3.wire.ObjectHeaders;
+import flare.s3.wire.Principal;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Takes every form, as {@link OpenAuthenticator} takes every request; what a policy says still holds. */
+public final class OpenForms implements Forms {
+
+    private final Clock clock;
+
+    public OpenForms(Clock clock) {
+        this.clock = clock;
+    }
+
+    @Override
+    public CompletionStage<Signed> check(Principal sender, BucketName bucket, Map<String, String> fields) {
+        String policy = fields.get("policy");
+        AllowedLength length = policy == null
+                ? AllowedLength.ANY
+                : PostPolicyParser.parse(new String(ObjectHeaders.base64(policy), StandardCharsets.UTF_8))
+                        .check(fields, bucket, clock.instant());
+        return CompletableFuture.completedFuture(new Signed(sender, length, Optional.empty()));
+    }
+}

@@ -1,0 +1,76 @@
+package flare.s3.authz;
+
+import flare.model.BucketEncryption;
+import flare.model.BucketInfo;
+import flare.model.BucketInfo.DocumentKind;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.object.BucketService;
+import flare.s3.route.HeaderList;
+import flare.s3.route.ObjectRoute;
+import flare.s3.route.Operation;
+import flare.s3.wire.Principal;
+import flare.s3.wire.S3Request;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Denies writes with a customer-provided key to buckets that block SSE-C. As in S3, this applies to every caller, including root,
+ * and existing objects stay readable.
+ *
+ * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_BlockedEncryptionTypes.html">BlockedEncryptionTypes</a>
+ */
+public final class BlockedEncryption implements Authorizer {
+
+    /** A form upload is authorized as PutObject, with its fields as headers. */
+    private static final Set<ObjectRoute> WRITES = EnumSet.of(
+            ObjectRoute.PUT_OBJECT,
+            ObjectRoute.COPY_OBJECT,
+            ObjectRoute.CREATE_UPLOAD,
+            ObjectRoute.UPLOAD_PART,
+            ObjectRoute.UPLOAD_PART_COPY);
+
+    private static final String CUSTOMER_KEY = HeaderList.CUSTOMER_KEY_PREFIX + "key";
+
+    private final Authorizer permissions;
+    private final BucketService buckets;
+
+    /** @param permissions decides first, so that only callers who may write learn about the block */
+    public BlockedEncryption(Authorizer permissions, BucketService buckets) {
+        this.permissions = permissions;
+        this.buckets = buckets;
+    }
+
+    @Override
+    public CompletionStage<Rights> authorize(Principal who, Operation what, S3Request head) {
+        CompletionStage<Rights> authorized = permissions.authorize(who, what, head);
+        if (!(what instanceof Operation.OfObject write)
+                || !WRITES.contains(write.route())
+                || !head.headers().has(CUSTOMER_KEY)) {
+            return authorized;
+        }
+        return authorized.thenCompose(rights -> {
+            CompletionStage<Optional<BucketInfo>> bucket = rights.bucket().isPresent()
+                    ? CompletableFuture.completedFuture(rights.bucket())
+                    : buckets.find(write.bucket());
+            return bucket.thenApply(found -> {
+                found.ifPresent(BlockedEncryption::requireCustomerKeysAllowed);
+                return rights;
+            });
+        });
+    }
+
+    private static void requireCustomerKeysAllowed(BucketInfo bucket) {
+        if (bucket.document(DocumentKind.ENCRYPTION)
+                .filter(BucketEncryption::blocksCustomerKeys)
+                .isPresent()) {
+            throw new FlareException(
+                    Fault.ACCESS_DENIED,
+                    "Access denied: bucket " + bucket.name() + " blocks uploads with customer-provided keys (SSE-C)."
+                            + " Upload without the key, or change BlockedEncryptionTypes with PutBucketEncryption");
+        }
+    }
+}

@@ -1,0 +1,309 @@
+package flare.s3.authz;
+
+import flare.access.AccessRequest;
+import flare.access.BucketAccess;
+import flare.access.Caller;
+import flare.access.ObjectAccess;
+import flare.access.PolicyEvaluator;
+import flare.access.PolicyEvaluator.Verdict;
+import flare.access.RequestContext;
+import flare.model.BucketInfo;
+import flare.model.BucketRef;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.ObjectInfo;
+import flare.model.ObjectKey;
+import flare.model.VersionId;
+import flare.object.ObjectService;
+import flare.object.ObjectService.VersionRef;
+import flare.s3.route.BucketRoute;
+import flare.s3.route.CopySource;
+import flare.s3.route.ObjectRoute;
+import flare.s3.route.Operation;
+import flare.s3.route.S3Route;
+import flare.s3.wire.Principal;
+import flare.s3.wire.S3Errors;
+import flare.s3.wire.S3Request;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** What one request may do with one bucket. */
+final class BucketRights {
+
+    private static final String LIST = "s3:ListBucket";
+    /** Where a version is named, another action is asked for. */
+    private static final Map<String, String> OF_VERSION = Map.of(
+            "s3:GetObject", "s3:GetObjectVersion",
+            "s3:DeleteObject", "s3:DeleteObjectVersion",
+            "s3:GetObjectAttributes", "s3:GetObjectVersionAttributes",
+            "s3:GetObjectTagging", "s3:GetObjectVersionTagging",
+            "s3:PutObjectTagging", "s3:PutObjectVersionTagging",
+            "s3:DeleteObjectTagging", "s3:DeleteObjectVersionTagging",
+            "s3:GetObjectAcl", "s3:GetObjectVersionAcl",
+            "s3:PutObjectAcl", "s3:PutObjectVersionAcl");
+    /** Asked alike whether a version is named or not. */
+    private static final Set<String> OF_ANY_VERSION =
+            Set.of("s3:GetObjectRetention", "s3:PutObjectRetention", "s3:GetObjectLegalHold", "s3:PutObjectLegalHold");
+
+    private static final Set<S3Route> READS = Set.of(
+            ObjectRoute.GET_OBJECT,
+            ObjectRoute.HEAD_OBJECT,
+            ObjectRoute.GET_ATTRIBUTES,
+            ObjectRoute.GET_TAGGING,
+            ObjectRoute.GET_ACL);
+    /** What they ask for stands in their documents. */
+    private static final Set<S3Route> LOCKS = Set.of(ObjectRoute.PUT_RETENTION, ObjectRoute.PUT_LEGAL_HOLD);
+
+    private static final Set<Fault> MISSING =
+            Set.of(Fault.NO_SUCH_KEY, Fault.NO_SUCH_VERSION, Fault.METHOD_NOT_ALLOWED);
+
+    private final ObjectService objects;
+    private final BucketInfo bucket;
+    private final BucketAccess access;
+    private final Caller caller;
+    private final Principal who;
+    private final RequestContext facts;
+
+    BucketRights(
+            ObjectService objects,
+            BucketInfo bucket,
+            BucketAccess access,
+            Caller caller,
+            Principal who,
+            RequestContext facts) {
+        this.objects = objects;
+        this.bucket = bucket;
+        this.access = access;
+        this.caller = caller;
+        this.who = who;
+        this.facts = facts;
+    }
+
+    BucketAccess access() {
+        return access;
+    }
+
+    Principal who() {
+        return who;
+    }
+
+    static String action(S3Route route, boolean version) {
+        String action = route.rule().action();
+        if (!version || OF_ANY_VERSION.contains(action)) {
+            return action;
+        }
+        String ofVersion = OF_VERSION.get(action);
+        if (ofVersion == null) {
+            throw new IllegalStateException(action + " is not asked of versions");
+        }
+        return ofVersion;
+    }
+
+    CompletionStage<Rights> permit(Operation what, S3Request head) {
+        if (caller instanceof Caller.Root) {
+            return CompletableFuture.completedFuture(Rights.ALL.withBucket(bucket));
+        }
+        Rights rights = Rights.ALL.withBucket(bucket).withOthers(this::mayAlso);
+        if (what instanceof Operation.OfObject of) {
+            Optional<String> version = head.target().parameter("versionId");
+            VersionRef object = new VersionRef(BucketRef.of(bucket), of.key(), version.map(VersionId::parse));
+            String action = action(of.route(), version.isPresent());
+            if (of.route() == ObjectRoute.PUT_TAGGING) {
+                requireSomethingGiven(what);
+                return CompletableFuture.completedFuture(rights.with(
+                        mayList(of.key()),
+                        tags -> permit(action, object, WriteFacts.tagged(facts, tags)),
+                        Rights.Keys.ANY));
+            }
+            if (LOCKS.contains(of.route())) {
+                requireSomethingGiven(what);
+                return CompletableFuture.completedFuture(rights.with(
+                                mayList(of.key()), Rights.Tagging.ANY, Rights.Keys.ANY)
+                        .withLocking(lock -> permit(action, object, WriteFacts.locked(facts, lock, head.arrived()))));
+            }
+            CompletionStage<Consumer<ObjectInfo>> permitted = judge(action, object, facts);
+            if (of.route() == ObjectRoute.GET_ATTRIBUTES) {
+                // As with S3, only who may read the object learns of them.
+                String read = action(ObjectRoute.GET_OBJECT, version.isPresent());
+                permitted = permitted.thenCompose(
+                        first -> judge(read, object, facts).thenApply(first::andThen));
+            }
+            return (READS.contains(of.route()) ? orMissing(permitted, object) : permitted)
+                    .thenApply(reading -> rights.with(mayList(of.key()), Rights.Tagging.ANY, Rights.Keys.ANY)
+                            .withReading(reading));
+        }
+        if (what.route() == BucketRoute.DELETE_OBJECTS) {
+            requireSomethingGiven(what);
+            return CompletableFuture.completedFuture(rights.with(true, Rights.Tagging.ANY, this::permitDelete));
+        }
+        String action = what.route().rule().action();
+        AccessRequest question = question(action, AccessRequest.bucket(name()), facts);
+        require(PolicyEvaluator.of(question, access), question);
+        return CompletableFuture.completedFuture(rights);
+    }
+
+    /** What each key says is judged later; whom nothing was given needs no later. */
+    private void requireSomethingGiven(Operation what) {
+        boolean given =
+                access.policy().isPresent() || (access.hasAcls() && access.acl().isPublic());
+        if (caller instanceof Caller.Anonymous && !given) {
+            throw Authorization.denied(who, what.name());
+        }
+    }
+
+    /**
+     * What a copy may take.
+     *
+     * @param reading asked of the version that is copied
+     * @param tags that the copy takes along, if it does; for root, whom nothing hangs on, none
+     */
+    record Copying(Consumer<ObjectInfo> reading, Map<String, String> tags) {}
+
+    CompletionStage<Copying> permitCopyOf(CopySource source, boolean withTags) {
+        if (caller instanceof Caller.Root) {
+            return CompletableFuture.completedFuture(new Copying(Rights.ANY_VERSION, Map.of()));
+        }
+        boolean version = source.version().isPresent();
+        VersionRef object = new VersionRef(BucketRef.of(bucket), source.key(), source.version());
+        RequestContext of = ofVersion(source.version());
+        return orMissing(judge(action(ObjectRoute.GET_OBJECT, version), object, of), object)
+                .thenCompose(reading -> withTags
+                        ? tagsOf(object, action(ObjectRoute.GET_TAGGING, version), of)
+                                .thenApply(
+                                        tags -> new Copying(reading.andThen(copied -> requireTags(tags, copied)), tags))
+                        : CompletableFuture.completedFuture(new Copying(reading, Map.of())));
+    }
+
+    /** Those that were judged, here and for the target: another version may have come since. */
+    private static void requireTags(Map<String, String> judged, ObjectInfo copied) {
+        if (!copied.extras().tags().equals(judged)) {
+            throw new FlareException(
+                    Fault.CONFLICT, "the source was written, with other tags, while it was to be copied: try again");
+        }
+    }
+
+    /** Tags that there are not need no right. */
+    private CompletionStage<Map<String, String>> tagsOf(VersionRef object, String action, RequestContext of) {
+        return look(object).thenCompose(found -> {
+            Map<String, String> tags = found.map(info -> info.extras().tags()).orElse(Map.of());
+            return tags.isEmpty()
+                    ? CompletableFuture.completedFuture(tags)
+                    : permit(action, object, of).thenApply(allowed -> tags);
+        });
+    }
+
+    private RequestContext ofVersion(Optional<VersionId> version) {
+        return version.map(id -> facts.more().put("s3:VersionId", id.toString()).build())
+                .orElse(facts);
+    }
+
+    private CompletionStage<Void> permitDelete(String key, Optional<String> version, Optional<String> etag) {
+        String action = version.isPresent() ? "s3:DeleteObjectVersion" : "s3:DeleteObject";
+        VersionRef object = new VersionRef(BucketRef.of(bucket), ObjectKey.of(key), version.map(VersionId::parse));
+        return permit(
+                action,
+                object,
+                ofVersion(object.version()).more().put("s3:if-match", etag).build());
+    }
+
+    /** What comes with an object that is being written. */
+    CompletionStage<Void> permitWithWrite(String action, ObjectKey key) {
+        return caller instanceof Caller.Root
+                ? CompletableFuture.completedFuture(null)
+                : judge(
+                                question(action, resource(key.text()), facts).comingWithWrite(),
+                                new VersionRef(BucketRef.of(bucket), key, Optional.empty()))
+                        .thenAccept(allowed -> {});
+    }
+
+    private CompletionStage<Void> permit(String action, VersionRef object, RequestContext of) {
+        return judge(action, object, of).thenAccept(allowed -> {});
+    }
+
+    private CompletionStage<Consumer<ObjectInfo>> judge(String action, VersionRef object, RequestContext of) {
+        return judge(question(action, resource(object.key().text()), of), object);
+    }
+
+    /**
+     * Tells what is to be asked of the version that is read. Completes exceptionally, never throws, so that what follows is
+     * asked in any case.
+     */
+    private CompletionStage<Consumer<ObjectInfo>> judge(AccessRequest question, VersionRef object) {
+        try {
+            Verdict verdict = PolicyEvaluator.of(question, access);
+            if (verdict == Verdict.OBJECT_NEEDED) {
+                return look(object).thenApply(found -> {
+                    require(question, found);
+                    return read -> require(question, Optional.of(read));
+                });
+            }
+            require(verdict, question);
+            return CompletableFuture.completedFuture(Rights.ANY_VERSION);
+        } catch (FlareException refusal) {
+            return CompletableFuture.failedFuture(refusal);
+        }
+    }
+
+    /** Who may list learns that a key is not there, without the right to read it. */
+    private <T> CompletionStage<T> orMissing(CompletionStage<T> permitted, VersionRef object) {
+        return permitted.exceptionallyCompose(refusal -> mayList(object.key())
+                ? objects.head(object).thenCompose(found -> CompletableFuture.<T>failedFuture(refusal))
+                : CompletableFuture.failedFuture(refusal));
+    }
+
+    /** Empty where there is none, or a delete marker. */
+    private CompletionStage<Optional<ObjectInfo>> look(VersionRef object) {
+        return objects.head(object).thenApply(Optional::of).exceptionallyCompose(failure -> {
+            FlareException refusal = S3Errors.of(failure);
+            return MISSING.contains(refusal.fault())
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : CompletableFuture.failedFuture(refusal);
+        });
+    }
+
+    private boolean mayAlso(String action, String key, Optional<ObjectInfo> object) {
+        // A listing asks about its objects, too. A request for an object has none of the listing's condition keys.
+        RequestContext ofObject = facts.more()
+                .put("s3:prefix", List.of())
+                .put("s3:delimiter", List.of())
+                .put("s3:max-keys", List.of())
+                .build();
+        AccessRequest question = question(action, resource(key), ofObject);
+        Verdict verdict = PolicyEvaluator.of(question, access);
+        return (verdict == Verdict.OBJECT_NEEDED && object.isPresent())
+                ? PolicyEvaluator.of(question, access, object.map(ObjectAccess::of)) == Verdict.ALLOWED
+                : verdict == Verdict.ALLOWED;
+    }
+
+    boolean mayList(ObjectKey key) {
+        RequestContext listing = facts.more().put("s3:prefix", key.text()).build();
+        return PolicyEvaluator.of(question(LIST, AccessRequest.bucket(name()), listing), access) == Verdict.ALLOWED;
+    }
+
+    private AccessRequest question(String action, String resource, RequestContext of) {
+        return new AccessRequest(caller, action, resource, of);
+    }
+
+    private String resource(String key) {
+        return AccessRequest.object(name(), key);
+    }
+
+    private String name() {
+        return bucket.name().value();
+    }
+
+    private void require(AccessRequest question, Optional<ObjectInfo> object) {
+        require(PolicyEvaluator.of(question, access, object.map(ObjectAccess::of)), question);
+    }
+
+    private void require(Verdict verdict, AccessRequest question) {
+        if (verdict != Verdict.ALLOWED) {
+            throw Authorization.denied(who, question, Optional.of(access));
+        }
+    }
+}

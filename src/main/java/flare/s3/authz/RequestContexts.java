@@ -1,0 +1,125 @@
+package flare.s3.authz;
+
+import flare.access.CallerFacts;
+import flare.access.RequestContext;
+import flare.http.Headers;
+import flare.http.RawTarget;
+import flare.model.VersionId;
+import flare.model.user.UserInfo;
+import flare.s3.authn.SignatureAuthenticator;
+import flare.s3.route.BucketRoute;
+import flare.s3.route.CopySource;
+import flare.s3.route.HeaderList;
+import flare.s3.route.Operation;
+import flare.s3.route.Router;
+import flare.s3.route.S3Route;
+import flare.s3.wire.Principal;
+import flare.s3.wire.S3Request;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/** The values of condition keys for a request. Each is the parsed value that the operation will use, never the raw text. */
+final class RequestContexts {
+
+    private static final String CUSTOMER_ALGORITHM = HeaderList.CUSTOMER_KEY_PREFIX + "algorithm";
+    private static final String PAYLOAD_PARAMETER = "X-Amz-Content-Sha256";
+    private static final Set<S3Route> LISTS = Set.of(
+            BucketRoute.LIST_OBJECTS, BucketRoute.LIST_OBJECTS_V2, BucketRoute.LIST_VERSIONS, BucketRoute.LIST_UPLOADS);
+    private static final DateTimeFormatter AMZ_DATE = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT);
+
+    private RequestContexts() {}
+
+    /**
+     * All but the tags that are to be written.
+     *
+     * @param owner of the bucket, canonical id
+     */
+    static RequestContext of(Principal who, Operation what, S3Request head, String owner, Instant now) {
+        Optional<UserInfo> user = who instanceof Principal.User known ? Optional.of(known.info()) : Optional.empty();
+        RequestContext.Builder facts = CallerFacts.of(user, head.origin(), now);
+        Headers headers = head.headers();
+        facts.put("aws:Referer", headers.first("referer"));
+        facts.put("aws:UserAgent", headers.first("user-agent"));
+        facts.put("s3:" + CUSTOMER_ALGORITHM, headers.first(CUSTOMER_ALGORITHM).map(String::strip));
+        facts.put("s3:" + SignatureAuthenticator.PAYLOAD_HEADER, payload(head));
+        ofSignature(facts, who, head, now);
+        ofTarget(facts, what, head.target());
+        WriteFacts.add(facts, what, headers, now);
+        if (what.route().rule().copies()) {
+            ofCopySource(facts, headers);
+        }
+        return facts.put("s3:ResourceAccount", owner)
+                .put("aws:ResourceAccount", owner)
+                .build();
+    }
+
+    /** The body is verified against a query parameter only in a version 4 URL, and only under the parameter's exact name. */
+    private static Optional<String> payload(S3Request head) {
+        RawTarget target = head.target();
+        boolean presigned = target.parameter("X-Amz-Signature").isPresent();
+        return head.headers()
+                .first(SignatureAuthenticator.PAYLOAD_HEADER)
+                .filter(value -> target.query().stream()
+                        .filter(parameter -> parameter.name().equalsIgnoreCase(PAYLOAD_PARAMETER))
+                        .filter(parameter -> !(presigned && parameter.name().equals(PAYLOAD_PARAMETER)))
+                        .noneMatch(unverified -> unverified.value().equals(value)))
+                .map(value -> value.chars().allMatch(HexFormat::isHexDigit) ? value.toLowerCase(Locale.ROOT) : value);
+    }
+
+    private static void ofSignature(RequestContext.Builder facts, Principal who, S3Request head, Instant now) {
+        if (who instanceof Principal.Anonymous) {
+            return;
+        }
+        if (head.formSignature().isPresent()) {
+            facts.put("s3:authType", "POST").put("s3:signatureversion", head.formSignature());
+            return;
+        }
+        Optional<String> presigned = head.target().parameter("X-Amz-Date");
+        boolean inQuery = head.target().parameter("X-Amz-Signature").isPresent();
+        boolean inOldQuery = head.target().parameter(Router.OLD_ACCESS_KEY).isPresent();
+        facts.put("s3:authType", inQuery || inOldQuery ? "REST-QUERY-STRING" : "REST-HEADER");
+        facts.put("s3:signatureversion", inOldQuery ? "AWS" : "AWS4-HMAC-SHA256");
+        if (inQuery && presigned.isPresent()) {
+            try {
+                Instant signed = LocalDateTime.parse(presigned.get(), AMZ_DATE).toInstant(ZoneOffset.UTC);
+                facts.put("s3:signatureAge", Long.toString(Math.max(0, now.toEpochMilli() - signed.toEpochMilli())));
+            } catch (DateTimeParseException e) {
+                throw new IllegalStateException("a signature was taken with the date " + presigned.get(), e);
+            }
+        }
+    }
+
+    private static void ofTarget(RequestContext.Builder facts, Operation what, RawTarget target) {
+        if (LISTS.contains(what.route())) {
+            facts.put("s3:prefix", target.parameter("prefix").orElse(""));
+            // Listings treat an empty parameter as absent, too.
+            facts.put("s3:delimiter", target.parameter("delimiter").filter(value -> !value.isEmpty()));
+            facts.put(
+                    "s3:max-keys",
+                    target.parameter("max-keys")
+                            .filter(value -> !value.isEmpty())
+                            .map(value -> value.replaceFirst("^0+(?=[0-9])", "")));
+        }
+        if (what instanceof Operation.OfObject) {
+            facts.put(
+                    "s3:VersionId",
+                    target.parameter("versionId").map(VersionId::parse).map(VersionId::toString));
+        }
+    }
+
+    private static void ofCopySource(RequestContext.Builder facts, Headers headers) {
+        Optional<String> header = headers.first(Router.COPY_SOURCE);
+        if (header.isPresent()) {
+            CopySource source = CopySource.parse(header.get());
+            facts.put(
+                    "s3:x-amz-copy-source", source.bucket() + "/" + source.key().text());
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package flare.s3.authz;
+
+import flare.access.AccessRequest;
+import flare.access.Acl;
+import flare.access.BucketAccess;
+import flare.access.Caller;
+import flare.access.CannedAcl;
+import flare.access.Grant;
+import flare.access.Grantee;
+import flare.access.Permission;
+import flare.access.PolicyEvaluator;
+import flare.access.PolicyEvaluator.Verdict;
+import flare.access.RequestContext;
+import flare.model.BucketInfo;
+import flare.model.BucketInfo.DocumentKind;
+import flare.model.BucketRef;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.ObjectAttributes;
+import flare.model.ObjectExtras;
+import flare.model.ObjectKey;
+import flare.model.UploadId;
+import flare.model.UploadRef;
+import flare.model.WrappedKey;
+import flare.object.ObjectService.VersionRef;
+import flare.s3.route.HeaderList;
+import flare.s3.route.ObjectRoute;
+import flare.s3.route.Operation;
+import flare.s3.route.S3Route;
+import flare.s3.route.StorageClass;
+import flare.s3.wire.S3Errors;
+import flare.s3.wire.S3Request;
+import flare.s3.wire.Services;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Condition keys for the parts and the completion of a multipart upload. These requests carry no settings of their own, so they inherit
+ * the encryption, ACL, storage class, lock and tags that the upload was created with.
+ *
+ * <p>An upload does not record a header that only asked for the default, such as the storage class STANDARD. Several CreateMultipartUpload
+ * requests therefore lead to the same upload, and a part is allowed if the policies allow any of them.
+ */
+final class UploadFacts {
+
+    private static final String AES256 = "AES256";
+    private static final Set<S3Route> ROUTES =
+            Set.of(ObjectRoute.UPLOAD_PART, ObjectRoute.UPLOAD_PART_COPY, ObjectRoute.COMPLETE_UPLOAD);
+
+    private final Services services;
+    private final String rootId;
+    private final BucketInfo bucket;
+    private final BucketAccess access;
+
+    private record Settings(ObjectAttributes attributes, ObjectExtras extras, Instant created) {}
+
+    UploadFacts(Services services, String rootId, BucketInfo bucket, BucketAccess access) {
+        this.services = services;
+        this.rootId = rootId;
+        this.bucket = bucket;
+        this.access = access;
+    }
+
+    /** Returns the request's facts with those of its upload. Reads the upload only if a policy depends on it. */
+    CompletionStage<RequestContext> addTo(RequestContext facts, Caller caller, Operation what, S3Request head) {
+        if (!ROUTES.contains(what.route()) || !PolicyEvaluator.dependsOnWriteSettings(caller, access)) {
+            return CompletableFuture.completedFuture(facts);
+        }
+        ObjectKey key = ((Operation.OfObject) what).key();
+        UploadId id = UploadId.parse(head.target().parameter("uploadId").orElse(""));
+        AccessRequest question = new AccessRequest(
+                caller,
+                what.route().rule().action(),
+                AccessRequest.object(bucket.name().value(), key.text()),
+                facts);
+        return services.uploads()
+                .find(new UploadRef(bucket.id(), key, id))
+                .thenApply(upload ->
+                        inherit(question, new Settings(upload.attributes(), upload.extras(), upload.created())))
+                .exceptionallyCompose(failure -> {
+                    FlareException error = S3Errors.of(failure);
+                    if (error.fault() != Fault.NO_SUCH_UPLOAD) {
+                        throw error;
+                    }
+                    if (what.route() == ObjectRoute.COMPLETE_UPLOAD) {
+                        return inheritFromObject(question, key);
+                    }
+                    // Fails here, because an upload with this id could exist by the time the handler looks for it.
+                    return isAllowed(question, facts)
+                            ? CompletableFuture.<RequestContext>failedFuture(error)
+                            : CompletableFuture.completedFuture(facts);
+                });
+    }
+
+    /** A client repeats CompleteMultipartUpload if the response was lost. By then the upload has become the object. */
+    private CompletionStage<RequestContext> inheritFromObject(AccessRequest question, ObjectKey key) {
+        return services.objects()
+                .head(new VersionRef(BucketRef.of(bucket), key, Optional.empty()))
+                .thenApply(object ->
+                        inherit(question, new Settings(object.attributes(), object.extras(), object.lastModified())))
+                .exceptionally(failure -> {
+                    FlareException error = S3Errors.of(failure);
+                    if (error.fault() != Fault.NO_SUCH_KEY) {
+                        throw error;
+                    }
+                    return question.facts();
+                });
+    }
+
+    private RequestContext inherit(AccessRequest question, Settings settings) {
+        List<RequestContext> candidates = candidates(question.facts(), settings);
+        return candidates.stream()
+                .filter(facts -> isAllowed(question, facts))
+                .findFirst()
+                .orElse(candidates.get(0));
+    }
+
+    private boolean isAllowed(AccessRequest question, RequestContext facts) {
+        return PolicyEvaluator.of(
+                        question.with(question.action(), question.resource(), facts), access, Optional.empty())
+                == Verdict.ALLOWED;
+    }
+
+    /** Returns the facts of every CreateMultipartUpload request that leads to these settings. */
+    private List<RequestContext> candidates(RequestContext request, Settings settings) {
+        ObjectExtras extras = settings.extras();
+        String storageClass = StorageClass.of(settings.attributes());
+        Optional<WrappedKey.Mode> encryption = extras.encryption().map(WrappedKey::mode);
+        List<RequestContext> candidates = List.of(
+                WriteFacts.locked(WriteFacts.tagged(request, extras.tags()), extras.lock(), settings.created()));
+
+        String redirect = settings.attributes().headers().get(HeaderList.REDIRECT);
+        if (redirect != null) {
+            candidates = with(candidates, HeaderList.REDIRECT, redirect, false);
+        }
+        candidates =
+                with(candidates, HeaderList.STORAGE_CLASS, storageClass, storageClass.equals(StorageClass.STANDARD));
+        if (extras.lock().legalHold().isEmpty()) {
+            candidates = with(candidates, "object-lock-legal-hold", "OFF", true);
+        }
+        if (encryption.equals(Optional.of(WrappedKey.Mode.SSE_S3))) {
+            boolean isDefault = bucket.documents().containsKey(DocumentKind.ENCRYPTION);
+            candidates = with(candidates, HeaderList.ENCRYPTION, AES256, isDefault);
+        } else if (encryption.isPresent()) {
+            candidates = with(candidates, HeaderList.CUSTOMER_KEY_PREFIX + "algorithm", AES256, false);
+        }
+        return withAcls(candidates, extras.acl().flatMap(Acl::parse));
+    }
+
+    /** A bucket without ACLs accepts the ACLs that change nothing, and stores none of them. */
+    private List<RequestContext> withAcls(List<RequestContext> candidates, Optional<Acl> stored) {
+        if (stored.isPresent()) {
+            return add(candidates, facts -> WriteFacts.addAcl(facts, stored.get(), rootId));
+        }
+        List<RequestContext> all = new ArrayList<>(candidates);
+        if (!access.hasAcls()) {
+            for (Acl acl : List.of(
+                    Acl.DEFAULT,
+                    new Acl.Canned(CannedAcl.BUCKET_OWNER_FULL_CONTROL),
+                    new Acl.Granted(List.of(new Grant(new Grantee.User(bucket.owner()), Permission.FULL_CONTROL))))) {
+                all.addAll(add(candidates, facts -> WriteFacts.addAcl(facts, acl, rootId)));
+            }
+        }
+        return all;
+    }
+
+    /** @param isDefault true if a request without this value has the same result */
+    private static List<RequestContext> with(
+            List<RequestContext> candidates, String name, String value, boolean isDefault) {
+        List<RequestContext> all = new ArrayList<>(isDefault ? candidates : List.of());
+        all.addAll(add(candidates, facts -> facts.put("s3:" + name, value)));
+        return all;
+    }
+
+    private static List<RequestContext> add(
+            List<RequestContext> candidates, Consumer<RequestContext.Builder> addition) {
+        return candidates.stream()
+                .map(facts -> {
+                    RequestContext.Builder more = facts.more();
+                    addition.accept(more);
+                    return more.build();
+                })
+                .toList();
+    }
+}

@@ -1,0 +1,105 @@
+package flare.s3.authz;
+
+import flare.access.AccessRequest;
+import flare.access.Caller;
+import flare.access.PolicyEvaluator;
+import flare.access.PolicyEvaluator.Verdict;
+import flare.access.RequestContext;
+import flare.model.BucketInfo;
+import flare.object.BucketService;
+import flare.object.BucketService.BucketPage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/**
+ * The buckets that ListBuckets shows to a caller. Root sees all. A user sees the buckets that the user's own policies allow it to list
+ * and, with {@code s3:ListAllMyBuckets}, the buckets that it owns. Bucket policies and ACLs are not consulted: that would read the
+ * documents of every bucket, and show every public bucket to every user.
+ */
+public final class VisibleBuckets {
+
+    static final VisibleBuckets ALL = new VisibleBuckets(bucket -> true);
+
+    private static final String LIST_BUCKET = "s3:ListBucket";
+    private static final int SCAN_PAGE_BUCKETS = 1000;
+    /** Bounds the policy evaluations for one bucket. */
+    private static final int MAX_PREFIXES = 32;
+
+    private final Predicate<BucketInfo> visible;
+
+    private VisibleBuckets(Predicate<BucketInfo> visible) {
+        this.visible = visible;
+    }
+
+    /**
+     * Returns empty if the request must be denied.
+     *
+     * @param listAll the question for {@code s3:ListAllMyBuckets}
+     * @param account maps the stored owner of a bucket to its canonical id
+     */
+    static Optional<VisibleBuckets> of(AccessRequest listAll, UnaryOperator<String> account) {
+        boolean allowed = PolicyEvaluator.of(listAll) == Verdict.ALLOWED;
+        if (!(listAll.caller() instanceof Caller.User user)) {
+            return allowed ? Optional.of(ALL) : Optional.empty();
+        }
+        if (!allowed
+                && (PolicyEvaluator.isDeniedByUserPolicy(listAll)
+                        || !PolicyEvaluator.isEverAllowed(user, LIST_BUCKET))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new VisibleBuckets(bucket -> (allowed && bucket.owner().equals(user.id()))
+                        || mayList(user, listAll, bucket, account.apply(bucket.owner()))));
+    }
+
+    /** Returns up to {@code limit} visible buckets. The page's {@code next} never names a hidden bucket. */
+    public CompletionStage<BucketPage> list(BucketService buckets, String prefix, String after, int limit) {
+        return scan(buckets, prefix, after, limit, new ArrayList<>());
+    }
+
+    private CompletionStage<BucketPage> scan(
+            BucketService buckets, String prefix, String after, int limit, List<BucketInfo> found) {
+        return buckets.list(Set.of(), prefix, after, SCAN_PAGE_BUCKETS).thenCompose(page -> {
+            page.buckets().stream().filter(visible).forEach(found::add);
+            if (found.size() > limit) {
+                String last = found.get(limit - 1).name().value();
+                return CompletableFuture.completedFuture(
+                        new BucketPage(List.copyOf(found.subList(0, limit)), Optional.of(last)));
+            }
+            return page.next().isPresent()
+                    ? scan(buckets, prefix, page.next().get(), limit, found)
+                    : CompletableFuture.completedFuture(new BucketPage(List.copyOf(found), Optional.empty()));
+        });
+    }
+
+    /** Tries the top level and the prefixes that the policies name. */
+    private static boolean mayList(Caller.User user, AccessRequest listAll, BucketInfo bucket, String account) {
+        RequestContext facts = listAll.facts()
+                .more()
+                .put("s3:ResourceAccount", account)
+                .put("aws:ResourceAccount", account)
+                .build();
+        AccessRequest listing =
+                listAll.with(LIST_BUCKET, AccessRequest.bucket(bucket.name().value()), facts);
+        return mayListPrefix(listing, "")
+                || PolicyEvaluator.namedPrefixes(user, listing)
+                        .distinct()
+                        .limit(MAX_PREFIXES)
+                        .anyMatch(prefix -> mayListPrefix(listing, prefix));
+    }
+
+    /** A policy may allow only recursive listings, or only listings by folder. */
+    private static boolean mayListPrefix(AccessRequest listing, String prefix) {
+        RequestContext recursive =
+                listing.facts().more().put("s3:prefix", prefix).build();
+        RequestContext byFolder = recursive.more().put("s3:delimiter", "/").build();
+        return PolicyEvaluator.of(listing.with(LIST_BUCKET, listing.resource(), recursive)) == Verdict.ALLOWED
+                || PolicyEvaluator.of(listing.with(LIST_BUCKET, listing.resource(), byFolder)) == Verdict.ALLOWED;
+    }
+}

@@ -1,0 +1,132 @@
+package flare.s3.authz;
+
+import flare.access.Acl;
+import flare.access.GrantList;
+import flare.access.RequestContext;
+import flare.http.Conditions;
+import flare.http.Headers;
+import flare.model.VersionLock;
+import flare.model.WriteCondition;
+import flare.s3.route.BucketRoute;
+import flare.s3.route.CopySource;
+import flare.s3.route.HeaderList;
+import flare.s3.route.ObjectRoute;
+import flare.s3.route.Operation;
+import flare.s3.route.S3Route;
+import flare.s3.wire.LockHeaders;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Condition keys for the settings that a request stores: ACL, lock, encryption, storage class and tags. Each key has the parsed value
+ * that the operation will use. A header that the operation ignores sets no key, so it cannot satisfy a condition.
+ */
+final class WriteFacts {
+
+    private static final String OWNERSHIP = "x-amz-object-ownership";
+    private static final String DIRECTIVE = "x-amz-metadata-directive";
+    private static final String LEGAL_HOLD = "s3:object-lock-legal-hold";
+    private static final Set<S3Route> SET_ACL =
+            Set.of(ObjectRoute.PUT_ACL, BucketRoute.PUT_ACL, BucketRoute.CREATE_BUCKET);
+    private static final Set<S3Route> CREATE_OBJECT =
+            Set.of(ObjectRoute.PUT_OBJECT, ObjectRoute.COPY_OBJECT, ObjectRoute.COMPLETE_UPLOAD);
+
+    private WriteFacts() {}
+
+    /** Adds every key except the tags. Throws {@link flare.model.FlareException} for an invalid ACL, lock, directive or precondition. */
+    static void add(RequestContext.Builder facts, Operation what, Headers headers, Instant now) {
+        boolean writesObject = WrittenAcl.isWrittenBy(what);
+        if (writesObject || SET_ACL.contains(what.route())) {
+            // Headers name root by its id, so no grantee has the empty id.
+            AclHeaders.parse(headers).ifPresent(acl -> addAcl(facts, acl, ""));
+        }
+        if (writesObject) {
+            addObjectSettings(facts, headers, now);
+        }
+        if (what.route() == ObjectRoute.COPY_OBJECT && headers.has(DIRECTIVE)) {
+            facts.put("s3:" + DIRECTIVE, CopySource.givesMetadata(headers) ? "REPLACE" : "COPY");
+        }
+        if (what.route() == BucketRoute.CREATE_BUCKET) {
+            facts.put("s3:" + OWNERSHIP, headers.first(OWNERSHIP));
+        }
+        if (what.route().rule().action().equals("s3:PutObject")) {
+            facts.put("s3:ObjectCreationOperation", Boolean.toString(CREATE_OBJECT.contains(what.route())));
+        }
+        if (what.route().rule().headers().contains("if-match")) {
+            addPreconditions(facts, Conditions.of(headers).forWrite());
+        }
+    }
+
+    /** Adds the lock that a PutObjectRetention or PutObjectLegalHold document contains. */
+    static RequestContext locked(RequestContext facts, VersionLock lock, Instant now) {
+        RequestContext.Builder more = facts.more();
+        addLock(more, lock, now);
+        return more.build();
+    }
+
+    /** Adds the tags that will be written. */
+    static RequestContext tagged(RequestContext facts, Map<String, String> tags) {
+        if (tags.isEmpty()) {
+            return facts;
+        }
+        RequestContext.Builder more = facts.more().put("s3:RequestObjectTagKeys", List.copyOf(tags.keySet()));
+        tags.forEach((key, value) -> more.put("s3:RequestObjectTag/" + key, value));
+        return more.build();
+    }
+
+    /**
+     * An unsupported algorithm is rejected after authorization, so that a policy that denies it responds with 403, as in S3. Storage class
+     * and redirect location are stored exactly as sent.
+     */
+    private static void addObjectSettings(RequestContext.Builder facts, Headers headers, Instant now) {
+        VersionLock lock = LockHeaders.of(headers);
+        addLock(facts, headers.has(HeaderList.LOCK_HOLD) ? lock.withLegalHold(lock.isHeld()) : lock, now);
+        facts.put(
+                "s3:" + HeaderList.ENCRYPTION,
+                headers.first(HeaderList.ENCRYPTION).map(String::strip));
+        for (String name : List.of(HeaderList.KMS_KEY, HeaderList.STORAGE_CLASS, HeaderList.REDIRECT)) {
+            facts.put("s3:" + name, headers.first(name));
+        }
+    }
+
+    static void addAcl(RequestContext.Builder facts, Acl acl, String rootId) {
+        if (acl instanceof Acl.Granted granted) {
+            AclHeaders.GRANTS.forEach((header, permission) -> facts.put(
+                    "s3:" + header,
+                    Optional.of(GrantList.of(granted.list(), permission, rootId))
+                            .filter(grantees -> !grantees.isEmpty())));
+        } else {
+            facts.put("s3:" + AclHeaders.CANNED, acl.text());
+        }
+    }
+
+    /**
+     * Policies require {@code s3:if-none-match} to forbid overwrites. Unlike S3, Flare also accepts an ETag in that header, which does not
+     * prevent an overwrite, so only {@code *} sets the key.
+     */
+    private static void addPreconditions(RequestContext.Builder facts, WriteCondition condition) {
+        if (condition.ifNoneMatch().contains("*")) {
+            facts.put("s3:if-none-match", "*");
+        }
+        if (!condition.ifMatch().isEmpty()) {
+            facts.put("s3:if-match", String.join(",", condition.ifMatch()));
+        }
+    }
+
+    private static void addLock(RequestContext.Builder facts, VersionLock lock, Instant now) {
+        lock.retention().ifPresent(retention -> {
+            // A started day counts as a whole day: "30 days from now" is still 30 when the request arrives.
+            long days = -Math.floorDiv(
+                    Duration.between(retention.until(), now).toSeconds(),
+                    Duration.ofDays(1).toSeconds());
+            facts.put("s3:object-lock-mode", retention.mode().name());
+            facts.put("s3:object-lock-retain-until-date", retention.until().toString());
+            facts.put("s3:object-lock-remaining-retention-days", Long.toString(days));
+        });
+        lock.legalHold().ifPresent(on -> facts.put(LEGAL_HOLD, on ? "ON" : "OFF"));
+    }
+}

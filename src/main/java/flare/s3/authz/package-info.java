@@ -1,0 +1,5 @@
+/** Authorisation: whether who asks may, by policies and ACLs. */
+@NullMarked
+package flare.s3.authz;
+
+import org.jspecify.annotations.NullMarked;

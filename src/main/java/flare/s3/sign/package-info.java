@@ -1,5 +1,0 @@
-/** Authentication: who asks, by the signature of a request or of a form. */
-@NullMarked
-package flare.s3.sign;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,175 @@
+package flare.warmup;
+
+import flare.sigv4.Payload;
+import flare.sigv4.Signer;
+import flare.sigv4.WireRequest;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.zip.CRC32;
+
+/**
+ * What one connection sends, round after round. The JVM compiles only the branches that it has seen taken, and compiles anew at
+ * the first request that takes another: so objects have sizes on both sides of each limit, and come in each way that clients
+ * commonly send them.
+ */
+final class Script {
+
+    private static final int KIB = 1024;
+    private static final String BUCKET = "/warm-up";
+    private static final String CRC32_HEADER = "x-amz-checksum-crc32";
+    private static final int OK = 200;
+    private static final int NO_CONTENT = 204;
+    private static final int PARTIAL = 206;
+    private static final int NOT_FOUND = 404;
+
+    private final String host;
+    private final Optional<Signer> signer;
+    private final Instant now;
+
+    /** How a body follows its head. */
+    private enum Sent {
+        WITH_IT,
+        APART,
+        AFTER_CONTINUE
+    }
+
+    /** @param signer empty for a server that asks nobody who they are */
+    Script(String host, Optional<Signer> signer, Instant now) {
+        this.host = host;
+        this.signer = signer;
+        this.now = now;
+    }
+
+    Request makeBucket() {
+        return request("PUT", BUCKET, "", Map.of("content-length", "0"), Payload.UNSIGNED, OK);
+    }
+
+    /** @param folder that no other connection uses */
+    List<Request> round(String folder) {
+        String keys = BUCKET + "/" + folder + "/";
+        return List.of(
+                put(keys + "inline", 3 * KIB, Sent.WITH_IT),
+                put(keys + "small", 5 * KIB, Sent.WITH_IT),
+                get(keys + "inline"),
+                get(keys + "small"),
+                put(keys + "other.jpg", 16 * KIB, Sent.WITH_IT).every(2),
+                get(keys + "other.jpg"),
+                put(keys + "blocks", 70 * KIB, Sent.APART).every(8),
+                get(keys + "blocks"),
+                put(keys + "file", 600 * KIB, Sent.APART).every(32),
+                get(keys + "file").every(2),
+                put(keys + "large", 9 * KIB * KIB, Sent.APART).every(4096),
+                get(keys + "large").every(128),
+                hashed(keys + "hashed", 5 * KIB).every(2),
+                inFrames(keys + "framed", 5 * KIB).every(2),
+                bodiless("HEAD", keys + "hashed", "", Map.of(), OK).every(2),
+                bodiless("GET", keys + "framed", "", Map.of("x-amz-checksum-mode", "ENABLED"), OK)
+                        .every(2),
+                bodiless("GET", keys + "blocks", "", Map.of("range", "bytes=1000-1999"), PARTIAL)
+                        .every(4),
+                bodiless("GET", BUCKET, "list-type=2&max-keys=40&prefix=from&start-after=from-0", Map.of(), OK)
+                        .every(2),
+                bodiless("DELETE", keys + "hashed", "", Map.of(), NO_CONTENT).every(4),
+                bodiless("HEAD", keys + "hashed", "", Map.of(), NOT_FOUND).every(4));
+    }
+
+    private Request get(String path) {
+        return bodiless("GET", path, "", Map.of(), OK);
+    }
+
+    private Request bodiless(String method, String path, String query, Map<String, String> headers, int status) {
+        return request(method, path, query, headers, Payload.of(new byte[0]), status);
+    }
+
+    private Request put(String path, int length, Sent sent) {
+        return put(path, Map.of(), Payload.UNSIGNED, new byte[length], sent);
+    }
+
+    /** As boto3 sends it without TLS. */
+    private Request hashed(String path, int length) {
+        byte[] body = new byte[length];
+        Map<String, String> headers = Map.of(CRC32_HEADER, crc32(body), "content-type", "text/plain");
+        return put(path, headers, Payload.of(body), body, Sent.AFTER_CONTINUE);
+    }
+
+    /** As SDKs send it with a checksum behind the bytes. */
+    private Request inFrames(String path, int length) {
+        byte[] content = new byte[length];
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        body.writeBytes(ascii(Integer.toHexString(length) + "\r\n"));
+        body.writeBytes(content);
+        body.writeBytes(ascii("\r\n0\r\n" + CRC32_HEADER + ":" + crc32(content) + "\r\n\r\n"));
+        Map<String, String> headers = Map.of(
+                "content-encoding",
+                "aws-chunked",
+                "x-amz-decoded-content-length",
+                Integer.toString(length),
+                "x-amz-trailer",
+                CRC32_HEADER,
+                "x-amz-content-sha256",
+                Payload.UNSIGNED_CHUNKS_WITH_TRAILER.text());
+        return put(path, headers, Payload.UNSIGNED_CHUNKS_WITH_TRAILER, body.toByteArray(), Sent.APART);
+    }
+
+    private Request put(String path, Map<String, String> headers, Payload payload, byte[] body, Sent sent) {
+        Map<String, String> all = new HashMap<>(headers);
+        all.put("content-length", Integer.toString(body.length));
+        if (sent == Sent.AFTER_CONTINUE) {
+            all.put("expect", "100-continue");
+        }
+        byte[] head = head("PUT", path, "", all, payload);
+        if (sent != Sent.WITH_IT) {
+            return new Request("PUT " + path, List.of(head, body), sent == Sent.AFTER_CONTINUE, OK, 1);
+        }
+        byte[] whole = Arrays.copyOf(head, head.length + body.length);
+        System.arraycopy(body, 0, whole, head.length, body.length);
+        return new Request("PUT " + path, List.of(whole), false, OK, 1);
+    }
+
+    private Request request(
+            String method, String path, String query, Map<String, String> headers, Payload payload, int status) {
+        return new Request(method + " " + path, List.of(head(method, path, query, headers, payload)), false, status, 1);
+    }
+
+    private byte[] head(String method, String path, String query, Map<String, String> headers, Payload payload) {
+        Map<String, List<String>> signed = new HashMap<>(Map.of("host", List.of(host)));
+        List<String> lines = new ArrayList<>();
+        lines.add(method + " " + path + (query.isEmpty() ? "" : "?" + query) + " HTTP/1.1");
+        lines.add("User-Agent: Flare/warm-up");
+        headers.forEach((name, value) -> {
+            if (name.equals("content-length") || name.equals("expect")) {
+                lines.add(name + ": " + value);
+            } else {
+                signed.put(name, List.of(value));
+            }
+        });
+        WireRequest plain = new WireRequest(method, path, query, signed);
+        signer.map(known -> known.sign(plain, payload, now))
+                .orElse(plain)
+                .headers()
+                .forEach((name, values) -> lines.add(name + ": " + String.join(",", values)));
+        return ascii(String.join("\r\n", lines) + "\r\n\r\n");
+    }
+
+    private static String crc32(byte[] bytes) {
+        CRC32 crc = new CRC32();
+        crc.update(bytes);
+        return Base64.getEncoder()
+                .encodeToString(ByteBuffer.allocate(Integer.BYTES)
+                        .putInt((int) crc.getValue())
+                        .array());
+    }
+
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+}

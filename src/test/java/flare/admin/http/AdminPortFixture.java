@@ -1,0 +1,143 @@
+package flare.admin.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import flare.admin.ApiProcess;
+import flare.admin.UserAdministration;
+import flare.admin.doctor.Doctor;
+import flare.admin.doctor.ReadyCheck;
+import flare.admin.json.DiskStatus;
+import flare.admin.json.NodeHealth;
+import flare.config.Settings;
+import flare.metadata.InMemoryMetadata;
+import flare.model.NodeId;
+import flare.object.service.MetadataUserService;
+import flare.object.service.ObjectLocator;
+import flare.telemetry.Metrics;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+
+/** The admin port of an API process, over metadata and nodes that a test can make fail. */
+abstract class AdminPortFixture {
+
+    static final AdminAccess LOOPBACK = new AdminAccess(Optional.empty(), true);
+    static final AdminAccess TOKEN = new AdminAccess(Optional.of("swordfish"), false);
+
+    static ActorTestKit kit;
+
+    final FixedMetadata metadata = new FixedMetadata();
+    final FixedBuckets buckets = new FixedBuckets();
+    final List<NodeHealth> health = new ArrayList<>(
+            List.of(healthy(1), slow(2), new NodeHealth(new NodeId(3), false, true, "full", "", 10, 100, 20, 7, "")));
+    final List<String> localObstacles = new ArrayList<>();
+    final Doctor doctor = new Doctor(
+            List.of(new ReadyCheck(() -> CompletableFuture.completedStage(List.of("data-1: its disk failed")))),
+            Duration.ofSeconds(5));
+
+    private final UserAdministration users = new UserAdministration(
+            new MetadataUserService(new InMemoryMetadata(), Duration.ofSeconds(5)),
+            Settings.load().s3());
+    private final List<Metrics> opened = new ArrayList<>();
+
+    @BeforeAll
+    static void startActors() {
+        kit = ActorTestKit.create();
+    }
+
+    @AfterAll
+    static void stopActors() {
+        kit.shutdownTestKit();
+    }
+
+    @AfterEach
+    void closeMetrics() {
+        opened.forEach(Metrics::close);
+    }
+
+    AdminPort port(AdminAccess access) {
+        ApiProcess process = new ApiProcess(
+                metadata,
+                0,
+                Duration.ofMillis(200),
+                () -> List.copyOf(health),
+                new IdleWork(),
+                Optional::empty,
+                users,
+                buckets,
+                FixedKeys.administration(),
+                this::locate);
+        process.alsoReport(() -> localObstacles);
+        return new AdminPort(kit.system(), access, process, doctor::examine, scrape());
+    }
+
+    /** No object is anywhere, unless a test has one. */
+    CompletionStage<ObjectLocator.Page> locate(ObjectLocator.Question question) {
+        return CompletableFuture.failedStage(new UnsupportedOperationException("no object to locate: " + question));
+    }
+
+    Scrape scrape() {
+        return new Scrape(
+                metrics(),
+                2,
+                () -> CompletableFuture.completedStage(
+                        List.of(new DiskStatus("a", "full", 40, 100, 7), new DiskStatus("b", "unknown", -1, -1, -1))));
+    }
+
+    private Metrics metrics() {
+        Metrics metrics = new Metrics();
+        opened.add(metrics);
+        return metrics;
+    }
+
+    HttpResponse get(AdminAccess access, String path) {
+        return send(access, HttpRequest.GET(path));
+    }
+
+    HttpResponse send(AdminAccess access, HttpRequest request) {
+        return await(port(access).handle(request));
+    }
+
+    static HttpResponse await(CompletionStage<HttpResponse> response) {
+        return response.toCompletableFuture().orTimeout(5, TimeUnit.SECONDS).join();
+    }
+
+    static String text(HttpResponse response) {
+        return response.entity()
+                .toStrict(5_000, kit.system())
+                .toCompletableFuture()
+                .join()
+                .getData()
+                .utf8String();
+    }
+
+    static JsonNode json(HttpResponse response) {
+        try {
+            return new ObjectMapper().readTree(text(response));
+        } catch (java.io.IOException e) {
+            throw new java.io.UncheckedIOException(e);
+        }
+    }
+
+    static NodeHealth healthy(int node) {
+        return usable(node, "");
+    }
+
+    private static NodeHealth slow(int node) {
+        return usable(node, "reads");
+    }
+
+    private static NodeHealth usable(int node, String lags) {
+        return new NodeHealth(new NodeId(node), true, true, "", lags, 50, 100, 20, 3, "");
+    }
+}

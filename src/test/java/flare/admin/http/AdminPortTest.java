@@ -1,0 +1,124 @@
+package flare.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Who is let in, and which paths and methods there are. */
+class AdminPortTest extends AdminPortFixture {
+
+    private static final AdminAccess OPEN_TO_ALL = new AdminAccess(Optional.empty(), false);
+
+    @ParameterizedTest
+    @CsvSource({
+        "GET, /, 404",
+        "GET, /metrics/, 404",
+        "GET, /debug, 404",
+        "GET, /admin, 404",
+        "POST, /admin/nodes/0/draining, 404",
+        "POST, /admin/nodes/99999999999/draining, 404",
+        "POST, /admin/nodes/1/burning, 404",
+        "POST, /metrics, 405",
+        "GET, /admin/reclaim, 405",
+        "POST, /admin/rebalance, 405",
+        "GET, /admin/rebalance/start, 405",
+        "POST, /admin/rebalance/stop, 404",
+        "DELETE, /admin/status, 405",
+        "PUT, /health/live, 405",
+        "HEAD, /health/ready, 200",
+    })
+    void refusesUnknownPathsAndWrongMethods(String method, String path, int status) {
+        HttpRequest request =
+                HttpRequest.create(path).withMethod(HttpMethods.lookup(method).orElseThrow());
+
+        HttpResponse response = send(LOOPBACK, request);
+
+        assertThat(response.status().intValue()).isEqualTo(status);
+        assertThat(response.entity().getContentType().toString()).isEqualTo("application/json");
+        assertThat(response.getHeader("Allow").isPresent()).isEqualTo(status == 405);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/metrics", "/admin/status", "/admin/nodes", "/debug", "/"})
+    void servesOnlyHealthBeyondLoopbackWithoutAToken(String path) {
+        HttpResponse response = get(OPEN_TO_ALL, path);
+
+        assertThat(response.status().intValue()).isEqualTo(403);
+        assertThat(json(response).path("error").asText()).contains("flare.admin.token is not set");
+        assertThat(get(OPEN_TO_ALL, "/health/live").status().intValue()).isEqualTo(200);
+        assertThat(get(OPEN_TO_ALL, "/health/ready").status().intValue()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        ", 401",
+        "Bearer, 401",
+        "Bearer swordfis, 401",
+        "Bearer swordfishes, 401",
+        "Basic swordfish, 401",
+        "swordfish, 401",
+        "Bearer swordfish, 200",
+        "bearer swordfish, 200",
+    })
+    void asksForTheTokenWhereOneIsSet(String authorization, int status) {
+        HttpRequest request = HttpRequest.GET("/metrics");
+        if (authorization != null) {
+            request = request.addHeader(RawHeader.create("Authorization", authorization));
+        }
+
+        HttpResponse response = send(TOKEN, request);
+
+        assertThat(response.status().intValue()).isEqualTo(status);
+        assertThat(response.getHeader("WWW-Authenticate").isPresent()).isEqualTo(status == 401);
+        assertThat(get(TOKEN, "/health/live").status().intValue()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://127.0.0.1:8001, , , 200",
+        "http://127.0.0.2, , , 200",
+        "http://[::1]:8001, , , 200",
+        "http://LocalHost:9, , , 200",
+        "http://localhost, Sec-Fetch-Site, none, 200",
+        "http://localhost, Sec-Fetch-Site, same-origin, 200",
+        "http://localhost, Sec-Fetch-Site, same-site, 403",
+        "http://localhost, Sec-Fetch-Site, cross-site, 403",
+        "http://localhost, Origin, https://example.com, 403",
+        "http://localhost, Origin, null, 403",
+        "http://rebound.example.com:8001, , , 403",
+        "http://127.0.0.1.example.com:8001, , , 403",
+        "http://10.0.0.1:8001, , , 403",
+    })
+    void takesNoOrdersFromAWebPageWithoutAToken(String url, String header, String value, int status) {
+        HttpRequest request = HttpRequest.GET(url + "/metrics");
+        if (header != null) {
+            request = request.addHeader(RawHeader.create(header, value));
+        }
+
+        HttpResponse response = send(LOOPBACK, request);
+
+        assertThat(response.status().intValue()).isEqualTo(status);
+        if (status == 403) {
+            assertThat(json(response).path("error").asText()).contains("set flare.admin.token");
+        }
+        HttpRequest withToken = request.addHeader(RawHeader.create("Authorization", "Bearer swordfish"));
+        assertThat(send(TOKEN, withToken).status().intValue()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"flare-violation, 400", "flare-overload, 503"})
+    void refusesWhatTheGuardRefused(String header, int status) {
+        HttpResponse response =
+                send(TOKEN, HttpRequest.GET("/health/live").addHeader(RawHeader.create(header, "a sentence")));
+
+        assertThat(response.status().intValue()).isEqualTo(status);
+        assertThat(json(response).path("error").asText()).isEqualTo("a sentence");
+    }
+}

@@ -1,0 +1,96 @@
+package flare.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.admin.json.NodeHealth;
+import flare.metadata.Command;
+import flare.model.NodeId;
+import flare.model.NodeState;
+import java.util.OptionalLong;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.junit.jupiter.api.Test;
+
+/** Data nodes moved between states, and the moves that are rather a mistake. */
+class ClusterNodesTest extends AdminPortFixture {
+
+    private static final NodeId NODE = new NodeId(2);
+
+    @Test
+    void movesANodeToAnotherState() {
+        health.set(2, healthy(3));
+
+        HttpResponse response = order("draining");
+
+        assertThat(response.status().intValue()).isEqualTo(200);
+        assertThat(json(response).path("id").asInt()).isEqualTo(2);
+        assertThat(metadata.submitted).containsExactly(new Command.SetNodeState(NODE, NodeState.DRAINING));
+    }
+
+    @Test
+    void drainsNoNodeThatWritesNeedUnlessForced() {
+        HttpResponse refused = order("draining");
+
+        assertThat(refused.status().intValue()).isEqualTo(409);
+        assertThat(json(refused).path("error").asText())
+                .startsWith("a write needs 2 usable data nodes, and without node 2 there are 1: add one first");
+        assertThat(metadata.submitted).isEmpty();
+        assertThat(order("draining?force=true").status().intValue()).isEqualTo(200);
+    }
+
+    @Test
+    void drainsANodeThatWritesCanNotUseAnyhow() {
+        health.set(1, new NodeHealth(NODE, false, true, "its disk failed", "", 50, 100, 20, 3, ""));
+
+        assertThat(order("draining").status().intValue()).isEqualTo(200);
+    }
+
+    @Test
+    void saysThatADrainCanNotEndWithoutAnotherNode() {
+        health.set(2, healthy(3));
+
+        assertThat(json(order("draining")).path("stuck").asText())
+                .isEqualTo("not all of its copies can move away: 3 copies of a chunk need as many active nodes, and"
+                        + " there are 2: add one");
+        assertThat(json(order("active")).path("stuck").isNull()).isTrue();
+    }
+
+    @Test
+    void countsCopiesThatCanBeReadAsGoneOnlyWhenForced() {
+        metadata.states.put(NODE, NodeState.DRAINING);
+        health.set(1, new NodeHealth(NODE, false, true, "draining", "", 50, 100, 20, 3, ""));
+
+        HttpResponse refused = order("lost");
+
+        assertThat(refused.status().intValue()).isEqualTo(409);
+        assertThat(json(refused).path("error").asText())
+                .startsWith("node 2 at http://127.0.0.1:9002 answers, and its 200 copies can be read")
+                .contains("'flare node drain 2'", "--force");
+        assertThat(metadata.submitted).isEmpty();
+        assertThat(order("lost?force=true").status().intValue()).isEqualTo(200);
+        assertThat(metadata.submitted).containsExactly(new Command.SetNodeState(NODE, NodeState.LOST));
+    }
+
+    @Test
+    void marksASilentNodeLostWithinTheLimit() {
+        health.set(1, new NodeHealth(NODE, false, false, "gave no answer", "", 50, 100, 20, 3, ""));
+
+        assertThat(order("lost").status().intValue()).isEqualTo(200);
+        assertThat(metadata.submitted).containsExactly(new Command.MarkLost(NODE, OptionalLong.empty()));
+    }
+
+    @Test
+    void removesNoNodeWithoutWhichRepairWouldStop() {
+        metadata.states.put(new NodeId(1), NodeState.LOST);
+
+        HttpResponse refused = order("removed");
+
+        assertThat(refused.status().intValue()).isEqualTo(409);
+        assertThat(json(refused).path("error").asText())
+                .startsWith("without node 2, 1 of 2 nodes would be LOST with copies");
+    }
+
+    private HttpResponse order(String order) {
+        return send(LOOPBACK, HttpRequest.POST("/admin/nodes/" + NODE + "/" + order));
+    }
+}

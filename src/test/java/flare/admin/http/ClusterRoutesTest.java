@@ -1,0 +1,170 @@
+package flare.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import flare.admin.json.NodeHealth;
+import flare.metadata.Command;
+import flare.model.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The cluster's status, and its Raft peers, nodes and settings, shown and changed. */
+class ClusterRoutesTest extends AdminPortFixture {
+
+    @Test
+    void showsTheClusterItsNodesAndItsWork() {
+        JsonNode status = json(get(LOOPBACK, "/admin/status"));
+
+        assertThat(status.path("cluster").path("wantedCopies").asInt()).isEqualTo(3);
+        assertThat(status.path("raft").path("leading").asBoolean()).isTrue();
+        assertThat(status.path("nodes")).hasSize(3);
+        assertThat(status.path("nodes").get(2).path("copies").asLong()).isEqualTo(300);
+        assertThat(status.path("nodes").get(2).path("reason").asText()).isEqualTo("full");
+        assertThat(status.path("nodes").get(1).path("lags").asText()).isEqualTo("reads");
+        assertThat(status.path("sessions").path("live").get(0).path("process").asText())
+                .isEqualTo(FixedMetadata.PROCESS);
+        assertThat(status.path("counts").path("repairs").asLong()).isEqualTo(11);
+        assertThat(status.path("workers").get(0).path("left").asLong()).isEqualTo(11);
+        assertThat(status.path("problem").isNull()).isTrue();
+        assertThat(status.path("obstacles")).isEmpty();
+    }
+
+    @Test
+    void saysWhyNothingCanBeWrittenThoughTheMetadataIsRead() {
+        health.removeIf(NodeHealth::usable);
+        metadata.sessionLive = false;
+
+        JsonNode status = json(get(LOOPBACK, "/admin/status"));
+
+        assertThat(status.path("problem").isNull()).isTrue();
+        assertThat(status.path("obstacles"))
+                .extracting(JsonNode::asText)
+                .containsExactly(
+                        "a write needs 2 usable data nodes and there are 0; node 3: full",
+                        "this process has no live session with the metadata, so it can't write");
+        assertThat(get(LOOPBACK, "/admin/nodes").status().intValue()).isEqualTo(200);
+    }
+
+    @Test
+    void showsItsOwnViewOfTheLogWhenTheMetadataCanNotBeRead() {
+        metadata.leaderless = true;
+
+        JsonNode status = json(get(LOOPBACK, "/admin/status"));
+
+        assertThat(status.path("raft").path("term").asLong()).isEqualTo(3);
+        assertThat(status.path("problem").asText()).isEqualTo("the metadata can't be read: no leader is known");
+        assertThat(status.path("obstacles").path(0)).isEqualTo(status.path("problem"));
+        assertThat(get(LOOPBACK, "/admin/nodes").status().intValue()).isEqualTo(503);
+    }
+
+    @Test
+    void warnsOfALoneVoterWhereObjectsAreToSurviveADisk() {
+        assertThat(json(get(LOOPBACK, "/admin/status")).path("warnings")).isEmpty();
+        metadata.voters = Set.of("api-1");
+
+        JsonNode status = json(get(LOOPBACK, "/admin/status"));
+
+        assertThat(status.path("problem").isNull()).isTrue();
+        assertThat(status.path("warnings").path(0).asText())
+                .startsWith("a single voter holds the only metadata, though 3 copies of each chunk are kept")
+                .contains("flare raft add");
+        assertThat(text(get(LOOPBACK, "/metrics"))).contains("flare_raft_voters 1.0");
+    }
+
+    @Test
+    void showsAndChangesTheRaftPeers() {
+        assertThat(json(get(LOOPBACK, "/admin/raft")).path(0).path("role").asText())
+                .isEqualTo("leader");
+
+        HttpResponse added = await(port(LOOPBACK).handle(HttpRequest.POST("/admin/raft/add?peer=api-2&peer=api-3")));
+        assertThat(added.status().intValue()).isEqualTo(200);
+        assertThat(json(added).path(0).path("id").asText()).isEqualTo("api-1");
+        HttpResponse removed = await(port(LOOPBACK).handle(HttpRequest.POST("/admin/raft/remove?peer=api-1")));
+        assertThat(removed.status().intValue()).isEqualTo(409);
+        assertThat(json(removed).path("error").asText()).isEqualTo("nobody would be left to vote");
+        assertThat(get(LOOPBACK, "/admin/raft/add?peer=api-2").status().intValue())
+                .isEqualTo(405);
+    }
+
+    @Test
+    void addsANodeAndSetsItsPlace() {
+        AdminPort port = port(LOOPBACK);
+        HttpResponse added = await(port.handle(HttpRequest.POST("/admin/nodes/add?url=http://h:9003&zone=r%201")));
+        assertThat(json(added).path("id").asInt()).isEqualTo(3);
+        HttpResponse silent =
+                await(port.handle(HttpRequest.POST("/admin/nodes/add?url=http://h:9001&zone=r%201&weight=2.5")));
+        assertThat(silent.status().intValue()).isEqualTo(503);
+        assertThat(json(silent).path("error").asText()).isEqualTo("nobody answers at http://h:9001r 12.5");
+
+        assertThat(json(await(port.handle(HttpRequest.POST("/admin/nodes/2/place?zone=&weight=2"))))
+                        .path("id")
+                        .asInt())
+                .isEqualTo(2);
+        assertThat(metadata.submitted)
+                .containsExactly(new Command.PlaceNode(new NodeId(2), Optional.of(""), Optional.of(2.0)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/admin/nodes/add, url '' is not allowed",
+        "/admin/nodes/add?url=h:9000, url 'h:9000' is not allowed: one such as http://10.0.0.7:9000 is",
+        "/admin/nodes/add?url=http://h, url 'http://h' is not allowed",
+        "/admin/nodes/add?url=http://h:9003&weight=much, weight 'much' is not allowed: a number above 0 is",
+        "/admin/nodes/2/place, neither a zone nor a weight is given"
+    })
+    void refusesAPlaceThatIsNone(String target, String why) {
+        HttpResponse refused = await(port(LOOPBACK).handle(HttpRequest.POST(target)));
+        assertThat(refused.status().intValue()).isEqualTo(400);
+        assertThat(json(refused).path("error").asText()).startsWith(why);
+    }
+
+    @Test
+    void saysWhyANodeMayNotLeave() {
+        HttpResponse response = send(LOOPBACK, HttpRequest.POST("/admin/nodes/2/removed"));
+
+        assertThat(response.status().intValue()).isEqualTo(409);
+        assertThat(json(response).path("error").asText()).isEqualTo("node 2 still holds 12 copies");
+    }
+
+    @Test
+    void showsAndChangesTheClustersSettings() {
+        assertThat(json(get(LOOPBACK, "/admin/settings")).path("wantedCopies").asInt())
+                .isEqualTo(3);
+        assertThat(send(LOOPBACK, HttpRequest.POST("/admin/settings?copies=2&strategy=consistent-hash"))
+                        .status()
+                        .intValue())
+                .isEqualTo(200);
+        assertThat(metadata.submitted)
+                .containsExactly(new Command.SetClusterSettings(Optional.of(2), Optional.of("consistent-hash")));
+        for (String wrong : List.of("", "?copies=many", "?colour=red", "?feature-level=2&copies=2")) {
+            assertThat(send(LOOPBACK, HttpRequest.POST("/admin/settings" + wrong))
+                            .status()
+                            .intValue())
+                    .as(wrong)
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
+    void raisesTheFeatureLevelOnceEveryVoterIsThere() {
+        HttpResponse refused = send(LOOPBACK, HttpRequest.POST("/admin/settings?feature-level=2"));
+        assertThat(refused.status().intValue()).isEqualTo(409);
+        assertThat(json(refused).path("error").asText())
+                .isEqualTo(
+                        "these voters do not run, or do not support feature level 2: api-2, api-3. Start them in a version"
+                                + " that does, or remove them");
+        assertThat(metadata.submitted).isEmpty();
+
+        metadata.voters = Set.of("api-1");
+        HttpResponse raised = send(LOOPBACK, HttpRequest.POST("/admin/settings?feature-level=2"));
+        assertThat(raised.status().intValue()).isEqualTo(200);
+        assertThat(metadata.submitted).containsExactly(new Command.RaiseFeatureLevel(2));
+    }
+}

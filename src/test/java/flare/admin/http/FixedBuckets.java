@@ -1,0 +1,33 @@
+package flare.admin.http;
+
+import flare.admin.BucketDocuments;
+import flare.admin.json.BucketSettings;
+import flare.model.BucketName;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Keeps the documents of one bucket as they come. */
+final class FixedBuckets implements BucketDocuments {
+
+    final Map<String, String> documents = new TreeMap<>();
+
+    @Override
+    public CompletionStage<BucketSettings> of(BucketName bucket) {
+        return CompletableFuture.completedStage(new BucketSettings(bucket.value(), documents));
+    }
+
+    @Override
+    public CompletionStage<BucketSettings> put(BucketName bucket, String setting, byte[] document) {
+        documents.put(setting, new String(document, StandardCharsets.UTF_8));
+        return of(bucket);
+    }
+
+    @Override
+    public CompletionStage<BucketSettings> remove(BucketName bucket, String setting) {
+        documents.remove(setting);
+        return of(bucket);
+    }
+}

@@ -1,0 +1,55 @@
+package flare.admin.http;
+
+import flare.admin.KeyAdministration;
+import flare.http.token.ClusterSecret;
+import flare.model.MasterKey;
+import flare.model.WrappedKey;
+import flare.object.EncryptionKeys;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Master keys that open nothing, under a key in a file that there is not. */
+final class FixedKeys implements EncryptionKeys {
+
+    static final ClusterSecret SECRET = ClusterSecret.of("a secret that nobody guesses at all");
+    static final byte[] FILE_KEY = new byte[32];
+
+    private final List<MasterKey> keys = new ArrayList<>();
+
+    static KeyAdministration administration() {
+        return new KeyAdministration(new FixedKeys(), SECRET);
+    }
+
+    @Override
+    public State known() {
+        return new State(keys, List.of(), List.of(), "/data/encryption-key", Optional.empty(), false);
+    }
+
+    @Override
+    public void checkFile() {}
+
+    @Override
+    public State restoreFile() {
+        return known();
+    }
+
+    @Override
+    public CompletionStage<State> state() {
+        return CompletableFuture.completedStage(known());
+    }
+
+    @Override
+    public CompletionStage<State> rotate(boolean newFileKey) {
+        keys.add(new MasterKey("m" + keys.size(), "f1", "0".repeat(2 * WrappedKey.BYTES), Instant.EPOCH));
+        return state();
+    }
+
+    @Override
+    public Optional<byte[]> fileKey(String fingerprint) {
+        return fingerprint.equals("f1") ? Optional.of(FILE_KEY) : Optional.empty();
+    }
+}

@@ -1,0 +1,125 @@
+package flare.admin.http;
+
+import flare.admin.BackgroundWork;
+import flare.admin.DiskCheckLines;
+import flare.admin.json.DiskComparison;
+import flare.admin.json.LifecycleStatus;
+import flare.admin.json.RebalanceStatus;
+import flare.admin.json.ReclaimResult;
+import flare.admin.json.RepairStatus;
+import flare.admin.json.ScrubStatus;
+import flare.admin.json.WorkerStatus;
+import flare.metadata.Command;
+import flare.metadata.Referent;
+import flare.model.BucketName;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.NodeId;
+import flare.model.ObjectKey;
+import flare.model.VersionId;
+import flare.repair.check.DiskReport;
+import java.net.URI;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Background work that stands still: it tells the same figures each time, and only answers to orders. */
+final class IdleWork implements BackgroundWork {
+
+    @Override
+    public List<WorkerStatus> workers() {
+        return List.of(new WorkerStatus("heal", "busy", 40, 11, 2.5, 4L, "", null));
+    }
+
+    @Override
+    public CompletionStage<ReclaimResult> reclaimNow() {
+        return CompletableFuture.completedStage(new ReclaimResult(true, 12, 1, List.of()));
+    }
+
+    @Override
+    public CompletionStage<NodeId> addNode(URI url, String zone, double weight) {
+        return url.getPort() == 9003
+                ? CompletableFuture.completedStage(new NodeId(3))
+                : CompletableFuture.failedStage(
+                        new FlareException(Fault.UNAVAILABLE, "nobody answers at " + url + zone + weight));
+    }
+
+    @Override
+    public CompletionStage<RebalanceStatus> rebalance() {
+        return CompletableFuture.completedStage(
+                new RebalanceStatus("moving", List.of(new RebalanceStatus.NodeFill(2, 30 << 20, 20 << 20))));
+    }
+
+    @Override
+    public CompletionStage<RebalanceStatus> setRebalance(boolean wanted) {
+        return CompletableFuture.completedStage(new RebalanceStatus(wanted ? "balanced" : "called_off", List.of()));
+    }
+
+    @Override
+    public CompletionStage<RepairStatus> repairing() {
+        return told("running", 5);
+    }
+
+    @Override
+    public CompletionStage<RepairStatus> pauseRepair() {
+        return told("paused", 5);
+    }
+
+    @Override
+    public CompletionStage<RepairStatus> resumeRepair(boolean orphans) {
+        return told("running", orphans ? 1 : 0);
+    }
+
+    private static CompletionStage<RepairStatus> told(String state, long lacking) {
+        return CompletableFuture.completedStage(new RepairStatus(state, lacking, 0, 0, List.of()));
+    }
+
+    @Override
+    public Iterator<DiskComparison> compareDisks(boolean repair) {
+        DiskReport report = new DiskReport(
+                8,
+                9,
+                16,
+                15,
+                0,
+                1,
+                repair ? 1 : 0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                List.of(),
+                List.of("chunk 1/0: node 2 lacks its copy"),
+                List.of(new Referent.Version(new BucketName("photos"), ObjectKey.of("cat"), VersionId.NULL, true)));
+        return List.of(DiskCheckLines.soFar(report), DiskCheckLines.finished(report))
+                .iterator();
+    }
+
+    @Override
+    public CompletionStage<ScrubStatus> scrubbing() {
+        return CompletableFuture.completedStage(
+                new ScrubStatus("waiting", false, null, null, 7, 70, 100, "2026-01-01T00:00:00Z"));
+    }
+
+    @Override
+    public CompletionStage<LifecycleStatus> lifecycle() {
+        return pauseLifecycle(false);
+    }
+
+    @Override
+    public CompletionStage<LifecycleStatus> pauseLifecycle(boolean paused) {
+        return CompletableFuture.completedStage(new LifecycleStatus(
+                paused ? "paused" : "waiting",
+                3,
+                List.of("photos"),
+                "2026-01-02T00:00:00Z",
+                new LifecycleStatus.Pass("2026-01-01T00:05:00Z", 5, 4, 3, 2)));
+    }
+
+    @Override
+    public CompletionStage<ScrubStatus> orderScrubbing(Command.WorkerOrder order) {
+        return CompletableFuture.completedStage(new ScrubStatus(order.toString(), true, null, null, 7, 70, 100, null));
+    }
+}

@@ -1,0 +1,81 @@
+package flare.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import flare.admin.LocalProcess;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.junit.jupiter.api.Test;
+
+/** The admin port of a process that knows nothing of the cluster: it keeps chunks only, or still starts. */
+class LocalProcessTest extends AdminPortFixture {
+
+    @Test
+    void sendsAnOperatorOfADataProcessElsewhere() {
+        AdminPort port = new AdminPort(
+                kit.system(),
+                LOOPBACK,
+                LocalProcess.ofChunks(() -> CompletableFuture.completedStage(List.of("data-1: its disk failed"))),
+                doctor::examine,
+                scrape());
+
+        HttpResponse ready = await(port.handle(HttpRequest.GET("/health/ready")));
+        HttpResponse reclaim = await(port.handle(HttpRequest.POST("/admin/reclaim")));
+
+        assertThat(ready.status().intValue()).isEqualTo(503);
+        assertThat(reclaim.status().intValue()).isEqualTo(400);
+        assertThat(json(reclaim).path("error").asText()).contains("ask an API process");
+    }
+
+    @Test
+    void tellsWhatAStartWaitsFor() {
+        AdminPort port = new AdminPort(
+                kit.system(),
+                LOOPBACK,
+                LocalProcess.starting(() -> "waits for the other founders"),
+                doctor::examine,
+                scrape());
+
+        HttpResponse ready = await(port.handle(HttpRequest.GET("/health/ready")));
+        HttpResponse status = await(port.handle(HttpRequest.GET("/admin/status")));
+        HttpResponse reclaim = await(port.handle(HttpRequest.POST("/admin/reclaim")));
+
+        assertThat(ready.status().intValue()).isEqualTo(503);
+        assertThat(json(ready).path("reasons").get(0).asText())
+                .isEqualTo("this process is starting: it waits for the other founders");
+        assertThat(json(status).path("problem").asText()).contains("waits for the other founders");
+        for (String path : List.of("/admin/nodes", "/admin/raft", "/admin/users")) {
+            HttpResponse answer = await(port.handle(HttpRequest.GET(path)));
+            assertThat(answer.status().intValue()).as(path).isEqualTo(503);
+            assertThat(json(answer).path("error").asText()).contains("waits for the other founders");
+        }
+        assertThat(reclaim.status().intValue()).isEqualTo(503);
+    }
+
+    @Test
+    void aDataProcessThatIsWellHasNoProblem() {
+        List<String> obstacles = new ArrayList<>();
+        AdminPort port = new AdminPort(
+                kit.system(),
+                LOOPBACK,
+                LocalProcess.ofChunks(() -> CompletableFuture.completedStage(List.copyOf(obstacles))),
+                doctor::examine,
+                scrape());
+        JsonNode well = json(await(port.handle(HttpRequest.GET("/admin/status"))));
+        obstacles.add("data-1: its disk failed");
+        JsonNode ill = json(await(port.handle(HttpRequest.GET("/admin/status"))));
+
+        assertThat(well.path("problem").isNull()).isTrue();
+        assertThat(well.path("raft").isNull()).isTrue();
+        assertThat(ill.path("problem").asText()).isEqualTo("data-1: its disk failed");
+        for (String path : List.of("/admin/nodes", "/admin/space")) {
+            HttpResponse elsewhere = await(port.handle(HttpRequest.GET(path)));
+            assertThat(elsewhere.status().intValue()).as(path).isEqualTo(400);
+            assertThat(json(elsewhere).path("error").asText()).contains("ask an API process");
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package flare.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import flare.admin.Locations;
+import flare.admin.json.LocatedObject;
+import flare.metadata.CopyStatus;
+import flare.model.BlobId;
+import flare.model.BucketName;
+import flare.model.ChunkId;
+import flare.model.ChunkRecord;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.NodeId;
+import flare.model.NodeInfo;
+import flare.model.NodeState;
+import flare.model.ObjectAttributes;
+import flare.model.ObjectInfo;
+import flare.model.ObjectKey;
+import flare.model.VersionId;
+import flare.object.service.ObjectLocator;
+import java.net.URI;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Where the bytes of an object are. */
+class LocateRouteTest extends AdminPortFixture {
+
+    private final Located located = new Located();
+
+    /** An object of two chunks, of which the second is on a node that lost it. */
+    private static final class Located {
+
+        private ObjectLocator.@Nullable Question asked;
+
+        CompletionStage<ObjectLocator.Page> get(ObjectLocator.Question question) {
+            asked = question;
+            if (question.key().text().equals("gone")) {
+                return CompletableFuture.failedStage(
+                        new FlareException(Fault.NO_SUCH_KEY, "there is no object with key gone"));
+            }
+            NodeInfo node = new NodeInfo(
+                    new NodeId(2),
+                    new UUID(1, 2),
+                    URI.create("http://127.0.0.1:9002"),
+                    "east",
+                    1,
+                    1,
+                    NodeState.DRAINING);
+            ChunkRecord chunk = new ChunkRecord(new ChunkId(new BlobId(9, 4), 1), 50, 0xabc, List.of(node.id()));
+            return CompletableFuture.completedStage(new ObjectLocator.Page(
+                    new ObjectInfo(question.key(), 77, 100, "e", Instant.EPOCH, ObjectAttributes.NONE),
+                    List.of(new ObjectLocator.Piece(
+                            question.from(),
+                            50,
+                            Optional.of(chunk),
+                            List.of(new ObjectLocator.Copy(
+                                    node,
+                                    CopyStatus.LOCATED,
+                                    Optional.of(new ObjectLocator.Check(
+                                            ObjectLocator.Verdict.MISSING, "node 2 has no such chunk")))))),
+                    OptionalLong.of(question.from() + 50)));
+        }
+    }
+
+    @Override
+    CompletionStage<ObjectLocator.Page> locate(ObjectLocator.Question question) {
+        return located.get(question);
+    }
+
+    @Test
+    void locatesAnObject() {
+        JsonNode page = json(get(
+                LOOPBACK, "/admin/objects/locate?bucket=photos&key=a%2Fb+c&version=null&from=50&limit=1&verify=true"));
+
+        assertThat(located.asked)
+                .isEqualTo(new ObjectLocator.Question(
+                        new BucketName("photos"), ObjectKey.of("a/b c"), Optional.of(VersionId.NULL), 50, 1, true));
+        assertThat(page.path("size").asLong()).isEqualTo(100);
+        assertThat(page.path("next").asLong()).isEqualTo(100);
+        JsonNode piece = page.path("pieces").path(0);
+        assertThat(piece.path("crc32c").asText()).isEqualTo("00000abc");
+        assertThat(piece.path("copies").path(0).toString())
+                .isEqualTo("{\"node\":2,\"url\":\"http://127.0.0.1:9002\",\"zone\":\"east\",\"nodeState\":\"draining\","
+                        + "\"state\":\"located\",\"check\":\"missing\",\"note\":\"node 2 has no such chunk\"}");
+    }
+
+    @Test
+    void saysWhyACopyThatWasNotLookedAtCantBeReadNow() throws Exception {
+        ObjectLocator.Question question =
+                new ObjectLocator.Question(new BucketName("photos"), ObjectKey.of("a"), Optional.empty(), 0, 1, false);
+        ObjectLocator.Page page = located.get(question).toCompletableFuture().get();
+        ObjectLocator.Piece piece = page.pieces().get(0);
+        ObjectLocator.Copy copy = piece.copies().get(0);
+        ObjectLocator.Piece unchecked = new ObjectLocator.Piece(
+                piece.offset(),
+                piece.length(),
+                piece.chunk(),
+                List.of(new ObjectLocator.Copy(copy.node(), copy.standing(), Optional.empty())));
+
+        LocatedObject shown = Locations.of(
+                question.bucket(),
+                new ObjectLocator.Page(page.info(), List.of(unchecked), page.next()),
+                Map.of(copy.node().id(), "gave no answer"));
+        assertThat(shown.pieces().get(0).copies().get(0).note()).isEqualTo("gave no answer");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '~',
+            value = {
+                "bucket=photos&key=gone | 404 | there is no object with key gone",
+                "bucket=photos | 400 | the parameter 'key' is needed",
+                "key=a | 400 | the parameter 'bucket' is needed",
+                "bucket=P&key=a | 400 | 'P' is not a bucket name: 3 to 63 characters of a-z, 0-9, '.' and '-' are",
+                "bucket=photos&key=a&limit=257 | 400 | limit = 257 is not allowed: 1 to 256 is",
+                "bucket=photos&key=a&limit=0 | 400 | limit = 0 is not allowed: 1 to 256 is",
+                "bucket=photos&key=a&from=x | 400 | from = x is not allowed: a number is",
+                "bucket=photos&key=a&verify=x | 400 | verify = x is not allowed: true or false is",
+                "bucket=photos&key=a&version=x | 400 | 'x' is not a version id",
+                "bucket=photos&key=a&versoin=x | 400 | there is no parameter 'versoin' here",
+            })
+    void refusesToLocateWhatIsNoObject(String query, int status, String sentence) {
+        HttpResponse response = get(LOOPBACK, "/admin/objects/locate?" + query);
+
+        assertThat(response.status().intValue()).isEqualTo(status);
+        assertThat(json(response).path("error").asText()).isEqualTo(sentence);
+    }
+}

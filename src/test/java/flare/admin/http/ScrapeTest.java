@@ -1,0 +1,74 @@
+package flare.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.admin.LocalProcess;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.junit.jupiter.api.Test;
+
+/** What a scrape of {@code /metrics} finds. */
+class ScrapeTest extends AdminPortFixture {
+
+    @Test
+    void scrapesTheClustersFigures() {
+        String scraped = text(get(LOOPBACK, "/metrics"));
+
+        assertThat(scraped)
+                .contains("flare_node_copies{node=\"3\"} 300.0")
+                .contains("flare_node_usable{node=\"3\"} 0.0")
+                .contains("flare_repair_queue 11.0")
+                .contains("flare_raft_applied_index 95.0")
+                .contains("jvm_memory_used_bytes");
+    }
+
+    @Test
+    void showsAGapAndNoOldFigureWhenTheMetadataCanNotBeRead() {
+        AdminPort port = port(LOOPBACK);
+        await(port.handle(HttpRequest.GET("/metrics")));
+        metadata.leaderless = true;
+
+        String scraped = text(await(port.handle(HttpRequest.GET("/metrics"))));
+
+        assertThat(scraped)
+                .contains("flare_repair_queue NaN")
+                .contains("flare_raft_term 3.0")
+                .doesNotContain("flare_node_copies{");
+    }
+
+    @Test
+    void scrapesSumsAndTheFirstBuckets() {
+        assertThat(text(get(LOOPBACK, "/metrics")))
+                .contains("flare_space_stored_object_bytes 5000.0")
+                .contains("flare_space_stored_older_bytes 600.0")
+                .contains("flare_space_held_bytes 20.0")
+                .contains("flare_space_usable_total_bytes 80.0")
+                .contains("flare_node_trash_bytes{node=\"3\"} 7.0")
+                .contains("flare_bucket_bytes{bucket=\"a-bucket\"} 4670.0")
+                .contains("flare_bucket_bytes{bucket=\"b-bucket\"} 4670.0")
+                .doesNotContain("bucket=\"c-bucket\"");
+    }
+
+    @Test
+    void scrapesADataProcessesOwnDisksAndNoFigureItCanNotKnow() {
+        AdminPort port = new AdminPort(
+                kit.system(),
+                LOOPBACK,
+                LocalProcess.ofChunks(() -> CompletableFuture.completedStage(List.of())),
+                doctor::examine,
+                scrape());
+
+        String scraped = text(await(port.handle(HttpRequest.GET("/metrics"))));
+
+        assertThat(scraped)
+                .contains("flare_disk_free_bytes{uuid=\"a\"} 40.0")
+                .contains("flare_disk_total_bytes{uuid=\"a\"} 100.0")
+                .contains("flare_disk_chunks{uuid=\"a\"} 7.0")
+                .contains("flare_disk_state{state=\"full\",uuid=\"a\"} 1.0")
+                .contains("flare_disk_state{state=\"unknown\",uuid=\"b\"} 1.0")
+                .doesNotContain("flare_disk_free_bytes{uuid=\"b\"}")
+                .doesNotContain("flare_raft")
+                .doesNotContain("NaN");
+    }
+}

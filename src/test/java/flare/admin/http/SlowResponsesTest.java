@@ -1,0 +1,87 @@
+package flare.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+class SlowResponsesTest {
+
+    private static final ActorSystem SYSTEM = ActorSystem.create("late-answers");
+    private static final Duration PATIENCE = Duration.ofMillis(30);
+    private static final String JSON = "{\"error\":\"no\"}";
+
+    private final SlowResponses answers = new SlowResponses(PATIENCE, SYSTEM);
+    private final CompletableFuture<HttpResponse> work = new CompletableFuture<>();
+
+    @AfterAll
+    static void stop() {
+        SYSTEM.terminate();
+    }
+
+    private static <T> T await(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(10, TimeUnit.SECONDS);
+    }
+
+    private static HttpResponse refusal() {
+        return HttpResponse.create()
+                .withStatus(StatusCodes.CONFLICT)
+                .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, JSON));
+    }
+
+    @Test
+    void whatIsDoneInTimeIsAnsweredAsItIs() throws Exception {
+        HttpResponse refusal = refusal();
+        work.complete(refusal);
+        assertThat(await(answers.answer(work))).isSameAs(refusal);
+    }
+
+    @Test
+    void whatTakesLongerIsKeptAliveUntilItsJsonIsThere() throws Exception {
+        HttpResponse begun = await(answers.answer(work));
+        assertThat(begun.status().intValue()).isEqualTo(200);
+        CompletableFuture<String> body = begun.entity()
+                .getDataBytes()
+                .runFold("", (text, bytes) -> text + bytes.utf8String(), SYSTEM)
+                .toCompletableFuture();
+        SYSTEM.scheduler().scheduleOnce(PATIENCE.multipliedBy(5), () -> work.complete(refusal()), SYSTEM.dispatcher());
+        assertThat(await(body)).startsWith("\n\n\n").endsWith(JSON).isEqualToIgnoringWhitespace(JSON);
+    }
+
+    @Test
+    void aLineThatTakesLongIsKeptAlive() throws Exception {
+        Iterator<Integer> slow = new Iterator<>() {
+            private int last;
+
+            @Override
+            public boolean hasNext() {
+                return last < 2;
+            }
+
+            @Override
+            public Integer next() {
+                try {
+                    Thread.sleep(PATIENCE.toMillis() * 5);
+                } catch (InterruptedException e) {
+                    throw new IllegalStateException(e);
+                }
+                return ++last;
+            }
+        };
+        CompletionStage<String> body = JsonLines.of(slow, PATIENCE)
+                .entity()
+                .getDataBytes()
+                .runFold("", (text, bytes) -> text + bytes.utf8String(), SYSTEM);
+        assertThat(await(body)).matches(" +1\n +2\n");
+    }
+}

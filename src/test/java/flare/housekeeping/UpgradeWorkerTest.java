@@ -1,0 +1,129 @@
+package flare.housekeeping;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import flare.metadata.ClusterSettings;
+import flare.metadata.ClusterState;
+import flare.metadata.Command;
+import flare.metadata.FeatureLevel;
+import flare.metadata.InMemoryMetadata;
+import flare.metadata.Query;
+import flare.model.NodeId;
+import flare.repair.World;
+import flare.worker.BlockingMetadata;
+import flare.worker.Worker;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class UpgradeWorkerTest {
+
+    private static final Command<?> OF_LEVEL_2 = new Command.DrainNode(new NodeId(1), 1);
+
+    private final InMemoryMetadata metadata =
+            new InMemoryMetadata(new ClusterSettings(1, World.CHUNK_BYTES, "round-robin"), () -> 0, 1);
+    private final BlockingMetadata ask = new BlockingMetadata(metadata, Duration.ofSeconds(5));
+    private Set<String> voters = Set.of("api-1", "api-2");
+    private long nowNanos;
+    private final UpgradeWorker worker =
+            new UpgradeWorker(ask, () -> voters, Duration.ofSeconds(2), Duration.ofHours(24), () -> nowNanos);
+
+    @Test
+    void raisesTheLevelOnceAllVotersHaveSupportedItForTheSetTime() {
+        pass(30);
+        assertThat(level()).isEqualTo(1);
+        assertThat(worker.tally().note()).isEqualTo("1 of 2 API processes support feature level 2");
+
+        join("api-2", 2);
+        pass(0);
+        pass(23);
+        assertThat(level()).isEqualTo(1);
+        assertThat(worker.tally().note())
+                .isEqualTo("all API processes support feature level 2, which ends the way back to older versions in"
+                        + " 60 min, or at once by 'flare settings set feature-level=2'");
+        assertThatThrownBy(() -> ask.submit(OF_LEVEL_2))
+                .hasMessageContaining("needs feature level 2 and the cluster is of level 1");
+
+        pass(1);
+        assertThat(level()).isEqualTo(2);
+        assertThatThrownBy(() -> ask.submit(OF_LEVEL_2)).hasMessage("node 1");
+        pass(1);
+        assertThat(worker.tally())
+                .isEqualTo(new Worker.Tally(1, 0, "1 of 2 API processes support feature level 3", Optional.empty()));
+    }
+
+    @Test
+    void aClusterThatIsSeveralLevelsBehindGoesThroughAllAfterOneWait() {
+        join("api-2", FeatureLevel.SUPPORTED);
+        pass(0);
+        pass(24);
+        assertThat(level()).isEqualTo(FeatureLevel.SUPPORTED).isGreaterThan(2);
+    }
+
+    @Test
+    void aLevelThatANewerVersionBringsIsWaitedForAnew() {
+        long older = join("api-2", 2);
+        pass(0);
+        pass(23);
+        ask.submit(new Command.CloseSession(older));
+        join("api-2", 3);
+        pass(1);
+        assertThat(level()).isEqualTo(2);
+        pass(23);
+        assertThat(level()).isEqualTo(2);
+        pass(1);
+        assertThat(level()).isEqualTo(3);
+    }
+
+    @Test
+    void anOlderProcessBeginsTheCountAnew() {
+        join("api-2", 2);
+        pass(0);
+        pass(23);
+        long older = join("api-3", 1);
+        pass(1);
+        assertThat(worker.tally().note()).isEqualTo("2 of 3 API processes support feature level 2");
+
+        ask.submit(new Command.CloseSession(older));
+        pass(0);
+        pass(23);
+        assertThat(level()).isEqualTo(1);
+        pass(1);
+        assertThat(level()).isEqualTo(2);
+    }
+
+    @Test
+    void waitsForAVoterThatIsAwayWhoeverElseIsThere() {
+        join("api-3", 2);
+        pass(0);
+        pass(25);
+        assertThat(level()).isEqualTo(1);
+        assertThat(worker.tally().note()).isEqualTo("2 of 3 API processes support feature level 2");
+    }
+
+    @Test
+    void leavesAClusterOfTheHighestLevelAlone() {
+        voters = Set.of("api-1");
+        for (int level = 2; level <= FeatureLevel.SUPPORTED; level++) {
+            ask.submit(new Command.RaiseFeatureLevel(level));
+        }
+        pass(0);
+        pass(25);
+        assertThat(worker.tally()).isEqualTo(new Worker.Tally(0, 0, "", Optional.empty()));
+    }
+
+    private long join(String peer, int featureLevel) {
+        return ask.submit(new Command.OpenSession(Command.OpenSession.processOf(peer), Optional.empty(), featureLevel));
+    }
+
+    private void pass(int hours) {
+        nowNanos += Duration.ofHours(hours).toNanos();
+        worker.step();
+    }
+
+    private int level() {
+        return ask.read(new Query.GetCluster()).map(ClusterState::featureLevel).orElseThrow();
+    }
+}

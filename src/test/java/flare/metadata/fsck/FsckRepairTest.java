@@ -1,0 +1,376 @@
+package flare.metadata.fsck;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.metadata.Command;
+import flare.metadata.FsckRepair;
+import flare.metadata.FsckReport;
+import flare.metadata.codec.CommandCheck;
+import flare.metadata.codec.Envelope;
+import flare.metadata.rows.EntryBatch;
+import flare.metadata.rows.Family;
+import flare.metadata.rows.Keys;
+import flare.metadata.rows.Replica;
+import flare.metadata.rows.SpaceTally;
+import flare.metadata.state.ModelState;
+import flare.metadata.state.RandomCommands;
+import flare.metadata.state.ReplicatedState.Position;
+import flare.metadata.wire.BlobRow;
+import flare.metadata.wire.BucketRow;
+import flare.metadata.wire.ChunkRow;
+import flare.metadata.wire.CountersRow;
+import flare.metadata.wire.UsageRow;
+import flare.model.BlobId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What a repair puts right is as it was, and nothing else changes. */
+class FsckRepairTest {
+
+    private static final int ENTRIES = 60;
+    private static final int TRIES = 8;
+    /** Few, so that most repairs take several writes. */
+    private static final int REMEDIES_AT_ONCE = 3;
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @EnumSource(names = {"BUCKET_NAME", "NULL_VERSION", "REPAIR", "USAGE", "DEAD"})
+    void aLostRowThatFollowsFromOthersIsAsItWas(Family family) throws Exception {
+        try (Replica replica = new Replica(directory.resolve("replica"))) {
+            int lost = 0;
+            for (long seed = 1; lost < TRIES; seed++) {
+                fill(replica, seed);
+                List<byte[]> keys = family == Family.USAGE ? usedNodes(replica) : damageable(replica, family);
+                if (keys.isEmpty()) {
+                    continue;
+                }
+                Map<String, String> before = rows(replica);
+                replica.lose(family, keys.get(new Random(seed).nextInt(keys.size())));
+                FsckReport found = repair(replica, FsckRepair.KEEP_REFERENCES);
+                assertThat(found.problems()).as("seed %d", seed).isPositive();
+                assertThat(replica.fsck(100).first()).as("seed %d", seed).isEmpty();
+                assertThat(rows(replica)).as("seed %d", seed).isEqualTo(before);
+                lost++;
+            }
+        }
+    }
+
+    @Test
+    void countsAreAsTheyWere() throws Exception {
+        try (Replica replica = new Replica(directory.resolve("replica"))) {
+            for (long seed = 1; seed <= TRIES; seed++) {
+                fill(replica, seed);
+                if (seed % 2 == 0) {
+                    Envelope count = new Envelope(0, 0, 0, new Command.CountSpace(CommandCheck.MAX_ROWS, 1));
+                    replica.state().apply(new Position(1, ENTRIES + 1), 2_000_000L, List.of(count));
+                }
+                Map<String, String> before = rows(replica);
+                CountersRow counters =
+                        EntryBatch.parse(Family.META, replica.row(Family.META, Keys.COUNTERS), CountersRow.parser());
+                replica.change(
+                        Family.META,
+                        Keys.COUNTERS,
+                        counters.toBuilder()
+                                .setObjects(-1)
+                                .setBlobs(77)
+                                .setChunks(-5)
+                                .setDeadBlobs(9)
+                                .setFreed(-2)
+                                .setPending(3)
+                                .setRepairs(99)
+                                .setUsers(-1)
+                                .build()
+                                .toByteArray());
+                for (byte[] key : replica.keys(Family.BUCKET)) {
+                    BucketRow bucket =
+                            EntryBatch.parse(Family.BUCKET, replica.row(Family.BUCKET, key), BucketRow.parser());
+                    replica.change(
+                            Family.BUCKET,
+                            key,
+                            bucket.toBuilder()
+                                    .setObjects(bucket.getObjects() + 1)
+                                    .setVersions(-1)
+                                    .setUploads(40)
+                                    .build()
+                                    .toByteArray());
+                }
+                for (byte[] key : replica.keys(Family.BLOB)) {
+                    BlobRow blob = blob(replica, key);
+                    // Not to 0: such a blob is dead, and its copies may be freed.
+                    replica.change(
+                            Family.BLOB,
+                            key,
+                            blob.toBuilder()
+                                    .setTraces(blob.getTraces() + 1)
+                                    .setReferences(Math.min(blob.getReferences(), 1))
+                                    .build()
+                                    .toByteArray());
+                }
+                repair(replica, FsckRepair.KEEP_REFERENCES);
+                assertThat(replica.fsck(100).first()).as("seed %d", seed).isEmpty();
+                assertThat(rows(replica)).as("seed %d", seed).isEqualTo(before);
+            }
+        }
+    }
+
+    /** Its copies were FREED when the count fell to 0: once it is raised they must not be deleted. */
+    @Test
+    void copiesOfABlobThatIsCountedOnAfterAllAreFoundAgain() throws Exception {
+        try (Replica replica = new Replica(directory.resolve("replica"))) {
+            int freed = 0;
+            for (long seed = 1; freed < TRIES; seed++) {
+                fill(replica, seed);
+                if (isBeingCounted(replica)) {
+                    // Sums of some of the rows can't be told from the rows.
+                    continue;
+                }
+                Map<String, String> before = rows(replica);
+                for (byte[] key : replica.keys(Family.BLOB)) {
+                    BlobRow blob = blob(replica, key);
+                    if (blob.getReferences() > 0 && isLocated(replica, key)) {
+                        free(replica, key, blob);
+                        freed++;
+                    }
+                }
+                repair(replica, FsckRepair.KEEP_REFERENCES);
+                assertThat(replica.fsck(100).first()).as("seed %d", seed).isEmpty();
+                assertThat(withoutPosition(rows(replica))).as("seed %d", seed).isEqualTo(withoutPosition(before));
+            }
+        }
+    }
+
+    @Test
+    void tellsOfChunksInUseWithoutAnyCopy() throws Exception {
+        try (Replica replica = new Replica(directory.resolve("replica"))) {
+            byte[] key = fillUntilABlobIsCountedOn(replica);
+            byte[] chunk = Keys.chunk(Keys.blobOf(key), 0);
+            ChunkRow row = chunk(replica, chunk);
+            replica.change(
+                    Family.CHUNK, chunk, row.toBuilder().clearNodes().build().toByteArray());
+            repair(replica, FsckRepair.ALL);
+            assertThat(replica.fsck(100).first())
+                    .singleElement()
+                    .asString()
+                    .isEqualTo("chunk " + Keys.chunkOf(chunk) + " is in use, and no node is known to have a copy");
+        }
+    }
+
+    @Test
+    void aNullVersionThatIsLookedForAtAnotherOneIsFoundAgain() throws Exception {
+        try (Replica replica = new Replica(directory.resolve("replica"))) {
+            int changed = 0;
+            for (long seed = 1; changed < TRIES; seed++) {
+                fill(replica, seed);
+                Map<String, String> before = rows(replica);
+                for (byte[] key : replica.keys(Family.NULL_VERSION)) {
+                    replica.change(Family.NULL_VERSION, key, Keys.number(1));
+                    changed++;
+                }
+                repair(replica, FsckRepair.KEEP_REFERENCES);
+                assertThat(rows(replica)).as("seed %d", seed).isEqualTo(before);
+            }
+        }
+    }
+
+    @Test
+    void aChunkStandsOnceInTheRepairQueue() throws Exception {
+        try (Replica replica = new Replica(directory.resolve("replica"))) {
+            int moved = 0;
+            for (long seed = 1; moved < TRIES; seed++) {
+                fill(replica, seed);
+                Map<String, String> before = rows(replica);
+                for (byte[] key : replica.keys(Family.REPAIR)) {
+                    byte[] other = key.clone();
+                    other[Integer.BYTES - 1] = (byte) (other[Integer.BYTES - 1] + 5);
+                    replica.change(Family.REPAIR, other, replica.row(Family.REPAIR, key));
+                    replica.lose(Family.REPAIR, key);
+                    moved++;
+                }
+                repair(replica, FsckRepair.KEEP_REFERENCES);
+                assertThat(rows(replica)).as("seed %d", seed).isEqualTo(before);
+            }
+        }
+    }
+
+    @Test
+    void countsThatAreTooHighAreLoweredOnlyWhenAskedTo() throws Exception {
+        try (Replica replica = new Replica(directory.resolve("replica"))) {
+            byte[] key = fillUntilABlobIsCountedOn(replica);
+            Map<String, String> before = rows(replica);
+            BlobRow blob = blob(replica, key);
+            byte[] tooHigh = blob.toBuilder()
+                    .setReferences(blob.getReferences() + 1)
+                    .build()
+                    .toByteArray();
+            replica.change(Family.BLOB, key, tooHigh);
+
+            repair(replica, FsckRepair.KEEP_REFERENCES);
+            assertThat(replica.row(Family.BLOB, key)).isEqualTo(tooHigh);
+            assertThat(replica.fsck(100).first()).singleElement().asString().startsWith("references to blob");
+
+            repair(replica, FsckRepair.ALL);
+            assertThat(replica.fsck(100).first()).isEmpty();
+            assertThat(rows(replica)).isEqualTo(before);
+        }
+    }
+
+    /** A command that met the gap would stop every peer, at each start again. */
+    @ParameterizedTest
+    @EnumSource(names = {"EXTENTS", "BLOB", "CHUNK"})
+    void whatIsLostStopsNoCommand(Family family) throws Exception {
+        try (Replica replica = new Replica(directory.resolve("replica"))) {
+            for (long seed = 1; seed <= 5 * TRIES; seed++) {
+                replica.clear();
+                ModelState model = new ModelState();
+                RandomCommands commands = new RandomCommands(new Random(seed), model);
+                for (int index = 1; index <= 3 * ENTRIES; index++) {
+                    if (index == ENTRIES) {
+                        for (byte[] key : replica.keys(family)) {
+                            replica.lose(family, key);
+                        }
+                        repair(replica, FsckRepair.ALL);
+                    }
+                    List<Envelope> entry = index == 1 ? commands.firstEntry() : commands.entry(1);
+                    model.apply(new Position(1, index), 1_000_000L + index, entry);
+                    replica.state().apply(new Position(1, index), 1_000_000L + index, entry);
+                }
+            }
+        }
+    }
+
+    @Test
+    void noCountIsLoweredWhereAContentIsMissing() throws Exception {
+        try (Replica replica = new Replica(directory.resolve("replica"))) {
+            byte[] key = fillUntilABlobIsCountedOn(replica);
+            BlobId id = Keys.blobOf(key);
+            BlobRow blob = blob(replica, key);
+            for (byte[] version : replica.keys(Family.EXTENTS)) {
+                replica.lose(Family.EXTENTS, version);
+            }
+            FsckReport found = repair(replica, FsckRepair.ALL);
+            assertThat(found.first())
+                    .anyMatch(problem -> problem.endsWith(" has no content"))
+                    .anyMatch(problem -> problem.startsWith("references to blob " + id));
+            assertThat(blob(replica, key).getReferences()).isEqualTo(blob.getReferences());
+            assertThat(replica.keys(Family.DEAD))
+                    .noneMatch(dead -> Keys.blobOf(dead).equals(id));
+        }
+    }
+
+    /** The rows of a cluster on which all has happened that {@link RandomCommands} know. */
+    private static void fill(Replica replica, long seed) throws Exception {
+        replica.clear();
+        ModelState model = new ModelState();
+        RandomCommands commands = new RandomCommands(new Random(seed), model);
+        for (int index = 1; index <= ENTRIES; index++) {
+            List<Envelope> entry = index == 1 ? commands.firstEntry() : commands.entry(1);
+            model.apply(new Position(1, index), 1_000_000L + index, entry);
+            replica.state().apply(new Position(1, index), 1_000_000L + index, entry);
+        }
+        // Sums that are only begun are not put right.
+        Envelope count = new Envelope(0, 0, 0, new Command.CountSpace(CommandCheck.MAX_ROWS, 1));
+        replica.state().apply(new Position(1, ENTRIES + 1), 2_000_000L, List.of(count));
+    }
+
+    private static byte[] fillUntilABlobIsCountedOn(Replica replica) throws Exception {
+        for (long seed = 1; true; seed++) {
+            fill(replica, seed);
+            for (byte[] key : replica.keys(Family.BLOB)) {
+                if (blob(replica, key).getReferences() > 0
+                        && !replica.keys(Family.EXTENTS).isEmpty()
+                        && replica.keys(Family.PART).isEmpty()) {
+                    return key;
+                }
+            }
+        }
+    }
+
+    private static FsckReport repair(Replica replica, FsckRepair repair) throws IOException {
+        FsckReport found = replica.fsck(2);
+        Fsck.repair(replica.state(), repair, 2, REMEDIES_AT_ONCE);
+        return found;
+    }
+
+    private static ChunkRow chunk(Replica replica, byte[] key) {
+        return EntryBatch.parse(Family.CHUNK, replica.row(Family.CHUNK, key), ChunkRow.parser());
+    }
+
+    private static boolean isLocated(Replica replica, byte[] blob) {
+        return replica.keys(Family.CHUNK).stream()
+                .filter(key -> Keys.chunkOf(key).blob().equals(Keys.blobOf(blob)))
+                .allMatch(key -> chunk(replica, key).getNodesCount() > 0
+                        && chunk(replica, key).getFreedNodesCount() == 0);
+    }
+
+    /** As if nobody had counted on the blob, and its copies were on their way out. */
+    private static void free(Replica replica, byte[] key, BlobRow blob) throws Exception {
+        byte[] dead = blob.toBuilder().setReferences(0).build().toByteArray();
+        replica.change(Family.BLOB, key, dead);
+        replica.change(Family.DEAD, key, new byte[0]);
+        Command<?> free = new Command.FreeBlob(Keys.blobOf(key), CommandCheck.MAX_ROWS, 1);
+        Position next = new Position(1, replica.state().applied().index() + 1);
+        replica.state().apply(next, 2_000_000L, List.of(new Envelope(0, 0, 0, free)));
+    }
+
+    private static boolean isBeingCounted(Replica replica) {
+        CountersRow counters =
+                EntryBatch.parse(Family.META, replica.row(Family.META, Keys.COUNTERS), CountersRow.parser());
+        return counters.getSpacePhase() > 0 && !SpaceTally.isComplete(counters);
+    }
+
+    private static BlobRow blob(Replica replica, byte[] key) {
+        return EntryBatch.parse(Family.BLOB, replica.row(Family.BLOB, key), BlobRow.parser());
+    }
+
+    /** A DEAD row is missed only while its blob has copies that nobody has freed yet, and knows how far that went. */
+    private static List<byte[]> damageable(Replica replica, Family family) {
+        List<byte[]> keys = new ArrayList<>();
+        for (byte[] key : replica.keys(family)) {
+            boolean untouched = family != Family.DEAD || replica.row(family, key).length == 0;
+            if (untouched && (family != Family.DEAD || blob(replica, key).getTraces() > 0)) {
+                keys.add(key);
+            }
+        }
+        return keys;
+    }
+
+    /** Without those that were LOST with copies: how many are left behind there, no other row tells. */
+    private static List<byte[]> usedNodes(Replica replica) {
+        return replica.keys(Family.FREED).stream()
+                .map(key -> Keys.node(Keys.nodeOf(key)))
+                .filter(node -> usage(replica, node).getLeftBehind() == 0)
+                .toList();
+    }
+
+    private static UsageRow usage(Replica replica, byte[] node) {
+        return EntryBatch.parse(Family.USAGE, replica.row(Family.USAGE, node), UsageRow.parser());
+    }
+
+    private static Map<String, String> withoutPosition(Map<String, String> rows) {
+        rows.remove(Family.META + " " + HexFormat.of().formatHex(Keys.POSITION));
+        return rows;
+    }
+
+    private static Map<String, String> rows(Replica replica) {
+        HexFormat hex = HexFormat.of();
+        Map<String, String> rows = new TreeMap<>();
+        for (Family family : Family.values()) {
+            for (byte[] key : replica.keys(family)) {
+                rows.put(family + " " + hex.formatHex(key), hex.formatHex(replica.row(family, key)));
+            }
+        }
+        return rows;
+    }
+}

@@ -1,0 +1,215 @@
+package flare.model.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import flare.model.ObjectKey;
+import flare.model.lifecycle.LifecycleRule.Expiration;
+import flare.model.lifecycle.LifecycleRule.Filter;
+import flare.model.lifecycle.LifecycleRule.Form;
+import flare.model.lifecycle.LifecycleRule.Noncurrent;
+import flare.model.lifecycle.LifecycleRules.Due;
+import flare.model.lifecycle.LifecycleRules.Version;
+import flare.model.lifecycle.LifecycleWindows.Window;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class LifecycleRulesTest {
+
+    private static final LifecycleDays DAYS = LifecycleDays.REAL;
+    private static final Instant WRITTEN = Instant.parse("2026-01-15T10:30:00Z");
+    private static final ObjectKey KEY = ObjectKey.of("logs/a");
+    private static final Filter ALL = Filter.prefix("");
+
+    /** The example of S3's documentation. */
+    @Test
+    void daysAreRoundedUpToTheNextMidnight() {
+        assertThat(current(expiring(ALL, 1), version())).contains(Instant.parse("2026-01-17T00:00:00Z"));
+        assertThat(DAYS.after(Instant.parse("2026-01-15T00:00:00Z"), 1)).isEqualTo("2026-01-17T00:00:00Z");
+        assertThat(DAYS.after(Instant.parse("2026-01-14T23:59:59.999Z"), 1)).isEqualTo("2026-01-16T00:00:00Z");
+    }
+
+    @Test
+    void aDateCountsAlsoForWhatIsWrittenAfterIt() {
+        Instant date = Instant.parse("2026-02-01T00:00:00Z");
+        LifecycleRule rule = rule(ALL, new Expiration(Optional.empty(), Optional.of(date), false));
+        assertThat(current(rule, version())).contains(date);
+        assertThat(current(rule, written(Instant.parse("2026-03-05T07:00:00Z"))))
+                .contains(Instant.parse("2026-03-06T00:00:00Z"));
+    }
+
+    @Test
+    void allThatStandsInAFilterMustFit() {
+        Filter filter = new Filter(
+                Form.AND, Optional.of("logs/"), Map.of("a", "1", "b", "2"), Optional.of(10L), Optional.of(20L));
+        Map<String, String> tags = Map.of("a", "1", "b", "2", "c", "3");
+        assertThat(current(expiring(filter, 1), new Version(KEY, 11, tags, WRITTEN)))
+                .isPresent();
+        assertThat(current(expiring(filter, 1), new Version(KEY, 10, tags, WRITTEN)))
+                .isEmpty();
+        assertThat(current(expiring(filter, 1), new Version(KEY, 20, tags, WRITTEN)))
+                .isEmpty();
+        assertThat(current(expiring(filter, 1), new Version(KEY, 11, Map.of("a", "1", "b", "3"), WRITTEN)))
+                .isEmpty();
+        assertThat(current(expiring(filter, 1), new Version(ObjectKey.of("log"), 11, tags, WRITTEN)))
+                .isEmpty();
+    }
+
+    @Test
+    void theEarliestOfSeveralRulesCountsAndNoneThatIsOff() {
+        LifecycleRule off = new LifecycleRule(
+                "off", false, ALL, Optional.of(Expiration.afterDays(1)), Optional.empty(), Optional.empty());
+        LifecycleRules rules = new LifecycleRules(
+                List.of(named("late", expiring(ALL, 9)), named("early", expiring(Filter.prefix("logs/"), 3)), off));
+        Due due = rules.ofCurrent(version(), DAYS).orElseThrow();
+        assertThat(due.rule().id()).isEqualTo("early");
+        assertThat(due.at()).isEqualTo("2026-01-19T00:00:00Z");
+        assertThat(rules.ofCurrent(new Version(ObjectKey.of("x"), 1, Map.of(), WRITTEN), DAYS)
+                        .orElseThrow()
+                        .rule()
+                        .id())
+                .isEqualTo("late");
+    }
+
+    @Test
+    void noncurrentVersionsCountFromTheirSuccessorAndTheNewestOfThemStay() {
+        LifecycleRules rules = new LifecycleRules(List.of(new LifecycleRule(
+                "r",
+                true,
+                ALL,
+                Optional.empty(),
+                Optional.of(new Noncurrent(Optional.of(2), Optional.of(3))),
+                Optional.empty())));
+        Instant since = Instant.parse("2026-05-01T12:00:00Z");
+        assertThat(rules.ofNoncurrent(version(), since, 2, DAYS)).isEmpty();
+        assertThat(rules.ofNoncurrent(version(), since, 3, DAYS).map(Due::at))
+                .contains(Instant.parse("2026-05-04T00:00:00Z"));
+        assertThat(rules.ofCurrent(version(), DAYS)).isEmpty();
+        assertThat(rules.mostKept()).isEqualTo(3);
+    }
+
+    @Test
+    void aLoneMarkerGoesByItsOwnActionOrByDaysAndByNoRuleWithTagsOrSizes() {
+        LifecycleRule markers = rule(ALL, new Expiration(Optional.empty(), Optional.empty(), true));
+        assertThat(marker(markers)).contains(Instant.parse("2026-01-16T00:00:00Z"));
+        assertThat(current(markers, version())).isEmpty();
+        assertThat(marker(expiring(ALL, 5))).contains(Instant.parse("2026-01-21T00:00:00Z"));
+        Filter tagged = new Filter(Form.SINGLE, Optional.empty(), Map.of("a", "1"), Optional.empty(), Optional.empty());
+        Filter small = new Filter(Form.SINGLE, Optional.empty(), Map.of(), Optional.empty(), Optional.of(9L));
+        assertThat(marker(expiring(tagged, 5))).isEmpty();
+        assertThat(marker(expiring(small, 5))).isEmpty();
+    }
+
+    @Test
+    void rulesThatSayNothingOrTwoThingsAreNone() {
+        assertThatThrownBy(
+                        () -> new LifecycleRule("r", true, ALL, Optional.empty(), Optional.empty(), Optional.empty()))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new Expiration(Optional.of(1), Optional.of(WRITTEN), false))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new Noncurrent(Optional.empty(), Optional.empty()))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new Noncurrent(Optional.of(1), Optional.of(101)))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new LifecycleRules(List.of(expiring(ALL, 1), expiring(ALL, 2))))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    /** One day's versions for each number of days, however long the bucket has been there. */
+    @Test
+    void aMidnightLooksAtADayForEachNumberOfDays() {
+        LifecycleRules rules = new LifecycleRules(
+                List.of(named("a", expiring(ALL, 30)), named("b", expiring(ALL, 7)), named("c", expiring(ALL, 7))));
+        Instant midnight = Instant.parse("2026-06-30T00:00:00Z");
+        List<Window> windows =
+                LifecycleWindows.of(rules, Optional.of(midnight.minus(Duration.ofDays(1))), midnight, DAYS);
+        assertThat(windows)
+                .containsExactly(
+                        new Window(millis("2026-05-30T00:00:00Z"), millis("2026-05-31T00:00:00Z")),
+                        new Window(millis("2026-06-22T00:00:00Z"), millis("2026-06-23T00:00:00Z")));
+        assertThat(LifecycleWindows.of(rules, Optional.empty(), midnight, DAYS))
+                .containsExactly(new Window(0, millis("2026-06-23T00:00:00Z")));
+        assertThat(LifecycleWindows.of(rules, Optional.of(midnight), midnight, DAYS))
+                .isEmpty();
+    }
+
+    /** The dumb twin asks of every version whether it is due now and was not before. */
+    @Test
+    void windowsHoldAllThatBecameDueBetweenTwoMidnights() {
+        Random random = new Random(7);
+        LifecycleDays days = new LifecycleDays(Duration.ofMillis(10));
+        for (int run = 0; run < 3_000; run++) {
+            List<LifecycleRule> some = new ArrayList<>();
+            for (int i = 0; i <= random.nextInt(3); i++) {
+                Expiration expiration = random.nextBoolean()
+                        ? Expiration.afterDays(1 + random.nextInt(6))
+                        : new Expiration(
+                                Optional.empty(), Optional.of(Instant.ofEpochMilli(10L * random.nextInt(30))), false);
+                some.add(named("r" + i, rule(ALL, expiration)));
+            }
+            LifecycleRules rules = new LifecycleRules(some);
+            Instant midnight = Instant.ofEpochMilli(10L * (1 + random.nextInt(30)));
+            Optional<Instant> handled = random.nextInt(4) == 0
+                    ? Optional.empty()
+                    : Optional.of(midnight.minusMillis(10L * random.nextInt(5)))
+                            .filter(last -> last.toEpochMilli() > 0);
+            List<Window> windows = LifecycleWindows.of(rules, handled, midnight, days);
+            for (int millis = 0; millis < 300; millis++) {
+                long written = millis;
+                Instant due = rules.ofCurrent(written(Instant.ofEpochMilli(written)), days)
+                        .orElseThrow()
+                        .at();
+                boolean became =
+                        !due.isAfter(midnight) && handled.map(due::isAfter).orElse(true);
+                boolean read = windows.stream()
+                        .anyMatch(window -> written >= window.fromMillis() && written < window.toMillis());
+                assertThat(!became || read)
+                        .as(
+                                "run %d: written %d, due %s, at %s after %s by %s",
+                                run, written, due, midnight, handled, rules)
+                        .isTrue();
+            }
+        }
+    }
+
+    private static long millis(String time) {
+        return Instant.parse(time).toEpochMilli();
+    }
+
+    private static Version version() {
+        return written(WRITTEN);
+    }
+
+    private static Version written(Instant at) {
+        return new Version(KEY, 15, Map.of(), at);
+    }
+
+    private static LifecycleRule expiring(Filter filter, int days) {
+        return rule(filter, Expiration.afterDays(days));
+    }
+
+    private static LifecycleRule rule(Filter filter, Expiration expiration) {
+        return new LifecycleRule("r", true, filter, Optional.of(expiration), Optional.empty(), Optional.empty());
+    }
+
+    private static LifecycleRule named(String id, LifecycleRule rule) {
+        return new LifecycleRule(
+                id, rule.enabled(), rule.filter(), rule.expiration(), rule.noncurrent(), rule.abortUploadsAfterDays());
+    }
+
+    private static Optional<Instant> current(LifecycleRule rule, Version version) {
+        return new LifecycleRules(List.of(rule)).ofCurrent(version, DAYS).map(Due::at);
+    }
+
+    private static Optional<Instant> marker(LifecycleRule rule) {
+        return new LifecycleRules(List.of(rule))
+                .ofLoneMarker(KEY, WRITTEN, DAYS)
+                .map(Due::at);
+    }
+}

@@ -1,0 +1,75 @@
+package flare.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class ServerCommandTest {
+
+    @AfterEach
+    void forgetConfigFile() {
+        System.clearProperty("config.file");
+        ConfigFactory.invalidateCaches();
+    }
+
+    @Test
+    void doesNotStartWithCredentialsOutsideTheFlareBlock(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("flare.conf");
+        // The data directory is unusable, so that a server which misses the credentials fails instead of running.
+        Files.writeString(file, """
+                flare { data-dir = "%s/data", http.port = 0, admin.port = 0, raft.port = 0, data.port = 0 }
+                s3.root-access-key = "admin"
+                s3.root-secret-key = "change-this-secret"
+                """.formatted(file));
+        System.setProperty("config.file", file.toString());
+        StringWriter err = new StringWriter();
+
+        int status = new CommandLine(new ServerCommand())
+                .setErr(new PrintWriter(err, true))
+                .execute();
+
+        assertThat(status).as("%s", err).isEqualTo(78);
+        assertThat(err.toString())
+                .contains(file + ": 2: s3.root-access-key is outside", file + ": 3: s3.root-secret-key is outside")
+                .doesNotContain("change-this-secret");
+    }
+
+    /** After a power cut the file's disk may be mounted later, so the supervisor has to try again. */
+    @Test
+    void aMissingSecretFileEndsTheStartWithStatus1AndTheRemedy(@TempDir Path directory) throws IOException {
+        Path secret = directory.resolve("absent");
+        StringWriter err = new StringWriter();
+
+        assertThat(startWithSecretFile(secret, err)).as("%s", err).isEqualTo(1);
+        assertThat(err.toString()).contains("Cannot read " + secret, "correct the path");
+    }
+
+    @Test
+    void anInvalidSecretFileEndsTheStartWithStatus78AndTheRemedy(@TempDir Path directory) throws IOException {
+        Path secret = Files.writeString(directory.resolve("secret"), "short");
+        StringWriter err = new StringWriter();
+
+        assertThat(startWithSecretFile(secret, err)).as("%s", err).isEqualTo(78);
+        assertThat(err.toString()).contains("Correct " + secret);
+    }
+
+    private static int startWithSecretFile(Path secret, StringWriter err) throws IOException {
+        Path file = Files.writeString(
+                secret.resolveSibling("flare.conf"), """
+                flare { data-dir = "%s", cluster-secret-file = "%s" }
+                """.formatted(secret.resolveSibling("data"), secret));
+        System.setProperty("config.file", file.toString());
+        return new CommandLine(new ServerCommand())
+                .setErr(new PrintWriter(err, true))
+                .execute();
+    }
+}

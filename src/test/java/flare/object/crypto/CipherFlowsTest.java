@@ -1,0 +1,209 @@
+package flare.object.crypto;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import flare.model.ByteRange;
+import flare.model.CiphertextSize;
+import flare.model.Fault;
+import flare.model.FlareException;
+import flare.model.Salt;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.testkit.javadsl.TestKit;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CipherFlowsTest {
+
+    private static final int PIECE = CiphertextSize.PLAIN_PIECE_BYTES;
+    private static final SecretKey256 KEY = SecretKey256.of(new byte[SecretKey256.BYTES]);
+
+    private static ActorSystem system;
+
+    private final Random random = new Random(1);
+    private final FrameCipher cipher = KEY.pieces(Salt.random(random));
+
+    @BeforeAll
+    static void start() {
+        system = ActorSystem.create();
+    }
+
+    @AfterAll
+    static void stop() {
+        TestKit.shutdownActorSystem(system);
+    }
+
+    private byte[] bytes(int length) {
+        byte[] bytes = new byte[length];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 15, 16, PIECE - 1, PIECE, PIECE + 1, 2 * PIECE, 3 * PIECE + 17})
+    void givesEveryRangeOfWhatWasSealed(int length) {
+        byte[] plain = bytes(length);
+        ByteString sealed = CipherFlows.seal(cipher, ByteString.fromArray(plain));
+
+        assertThat(sealed.size()).isEqualTo((int) CiphertextSize.of(length));
+        for (int i = 0; i < 50; i++) {
+            int offset = i == 0 ? 0 : random.nextInt(length);
+            int wanted = i == 0 ? length : 1 + random.nextInt(length - offset);
+            EncryptedRange run = new EncryptedRange(cipher, length, new ByteRange(offset, wanted));
+            ByteRange pieces = run.pieces();
+            ByteString read = sealed.slice((int) pieces.offset(), (int) pieces.end());
+
+            assertThat(CipherFlows.open(List.of(run), read).toArray())
+                    .isEqualTo(Arrays.copyOfRange(plain, offset, offset + wanted));
+        }
+    }
+
+    @Test
+    void readsNoPieceThatARangeDoesNotTouch() {
+        long length = 10L * PIECE;
+
+        assertThat(CiphertextSize.piecesOf(new ByteRange(PIECE, 1), length))
+                .isEqualTo(new ByteRange(CiphertextSize.PIECE_BYTES, CiphertextSize.PIECE_BYTES));
+        assertThat(CiphertextSize.piecesOf(new ByteRange(PIECE - 1, 2), length))
+                .isEqualTo(new ByteRange(0, 2 * CiphertextSize.PIECE_BYTES));
+        assertThat(CiphertextSize.piecesOf(new ByteRange(length - 1, 1), length).end())
+                .isEqualTo(CiphertextSize.of(length));
+    }
+
+    /** However a body comes in, what is stored is the same; and however that comes back, so is what is read. */
+    @Test
+    void doesNotDependOnHowBytesAreCut() throws Exception {
+        for (int round = 0; round < 20; round++) {
+            byte[] first = bytes(1 + random.nextInt(4 * PIECE));
+            byte[] second = bytes(1 + random.nextInt(2 * PIECE));
+            FrameCipher other = KEY.pieces(Salt.random(random));
+            int begin = random.nextInt(3) * PIECE;
+            ByteString whole = CipherFlows.seal(cipher, ByteString.fromArray(first));
+            ByteString streamed = run(cut(first))
+                    .via(CipherFlows.sealing(cipher, 0))
+                    .runFold(ByteString.emptyByteString(), ByteString::concat, system)
+                    .toCompletableFuture()
+                    .get(10, TimeUnit.SECONDS);
+            assertThat(streamed).isEqualTo(whole);
+
+            int offset = Math.min(begin, first.length - 1);
+            List<EncryptedRange> runs = List.of(
+                    new EncryptedRange(cipher, first.length, new ByteRange(offset, first.length - offset)),
+                    new EncryptedRange(other, second.length, new ByteRange(0, second.length)));
+            ByteString pieces = whole.drop((int) runs.get(0).pieces().offset())
+                    .concat(CipherFlows.seal(other, ByteString.fromArray(second)));
+            ByteString opened = run(cut(pieces.toArray()))
+                    .via(CipherFlows.opening(runs))
+                    .runFold(ByteString.emptyByteString(), ByteString::concat, system)
+                    .toCompletableFuture()
+                    .get(10, TimeUnit.SECONDS);
+            assertThat(opened)
+                    .isEqualTo(ByteString.fromArray(first).drop(offset).concat(ByteString.fromArray(second)));
+        }
+    }
+
+    private static Source<ByteString, ?> run(List<ByteString> pieces) {
+        return Source.from(pieces);
+    }
+
+    private List<ByteString> cut(byte[] bytes) {
+        List<ByteString> cut = new ArrayList<>();
+        for (int from = 0; from < bytes.length; ) {
+            int until = Math.min(bytes.length, from + 1 + random.nextInt(random.nextBoolean() ? 100_000 : 5_000));
+            cut.add(ByteString.fromArray(Arrays.copyOfRange(bytes, from, until)));
+            from = until;
+        }
+        return cut;
+    }
+
+    /** The chunks of an object are encrypted each by itself, from a piece's border on. */
+    @Test
+    void sealsFromAnyPieceOn() {
+        byte[] plain = bytes(5 * PIECE + 3);
+        ByteString whole = CipherFlows.seal(cipher, ByteString.fromArray(plain));
+        Encryptor behind = new Encryptor(cipher, 2);
+        ByteString rest =
+                behind.seal(ByteString.fromArray(plain).drop(2 * PIECE)).concat(behind.finish());
+
+        assertThat(rest).isEqualTo(whole.drop(2 * CiphertextSize.PIECE_BYTES));
+    }
+
+    @Test
+    void refusesAChangedBitWhereverItIs() {
+        int length = 2 * PIECE + 100;
+        byte[] sealed =
+                CipherFlows.seal(cipher, ByteString.fromArray(bytes(length))).toArray();
+        for (int i = 0; i < 200; i++) {
+            byte[] flipped = sealed.clone();
+            flipped[random.nextInt(flipped.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+            assertDamaged(length, ByteString.fromArray(flipped));
+        }
+    }
+
+    @Test
+    void refusesWhatIsCutShort() {
+        int length = 3 * PIECE;
+        ByteString sealed = CipherFlows.seal(cipher, ByteString.fromArray(bytes(length)));
+
+        assertDamaged(length, sealed.dropRight(1));
+        assertDamaged(length, sealed.dropRight(CiphertextSize.TAG_BYTES));
+        assertDamaged(length, sealed.take(2 * CiphertextSize.PIECE_BYTES));
+        assertDamaged(length, ByteString.emptyByteString());
+        assertDamaged(length, sealed.concat(ByteString.fromString("x")));
+    }
+
+    @Test
+    void refusesPiecesThatChangedPlaces() {
+        int length = 3 * PIECE;
+        ByteString sealed = CipherFlows.seal(cipher, ByteString.fromArray(bytes(length)));
+        ByteString first = sealed.take(CiphertextSize.PIECE_BYTES);
+        ByteString second = sealed.slice(CiphertextSize.PIECE_BYTES, 2 * CiphertextSize.PIECE_BYTES);
+        ByteString third = sealed.drop(2 * CiphertextSize.PIECE_BYTES);
+
+        assertDamaged(length, second.concat(first).concat(third));
+        assertDamaged(length, first.concat(first).concat(third));
+    }
+
+    @Test
+    void refusesAnotherKeyAndAnotherSalt() {
+        ByteString sealed = CipherFlows.seal(cipher, ByteString.fromArray(bytes(100)));
+        ByteRange all = new ByteRange(0, 100);
+        SecretKey256 other = SecretKey256.random(new java.security.SecureRandom());
+
+        for (FrameCipher wrong : List.of(other.pieces(new Salt(1, 1)), KEY.pieces(new Salt(1, 1)))) {
+            assertThatThrownBy(() -> CipherFlows.open(List.of(new EncryptedRange(wrong, 100, all)), sealed))
+                    .isInstanceOf(FlareException.class);
+        }
+    }
+
+    private void assertDamaged(int length, ByteString sealed) {
+        EncryptedRange all = new EncryptedRange(cipher, length, new ByteRange(0, length));
+        assertThatThrownBy(() -> CipherFlows.open(List.of(all), sealed))
+                .isInstanceOfSatisfying(
+                        FlareException.class,
+                        refusal -> assertThat(refusal.fault()).isEqualTo(Fault.DATA_DAMAGED));
+    }
+
+    @Test
+    void saysWhereBytesAre() {
+        assertThat(CiphertextSize.of(0)).isZero();
+        assertThat(CiphertextSize.of(1)).isEqualTo(17);
+        assertThat(CiphertextSize.of(PIECE)).isEqualTo(CiphertextSize.PIECE_BYTES);
+        for (int i = 0; i < 1000; i++) {
+            int plain = random.nextInt(10 * PIECE);
+            long border = CiphertextSize.plainBefore(CiphertextSize.of(plain));
+            assertThat(border).isLessThanOrEqualTo(plain).isGreaterThan(plain - PIECE);
+            assertThat(CiphertextSize.plainBefore(CiphertextSize.of(border))).isEqualTo(border);
+        }
+    }
+}

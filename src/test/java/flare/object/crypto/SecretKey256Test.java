@@ -1,0 +1,48 @@
+package flare.object.crypto;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.model.Salt;
+import flare.model.WrappedKey;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Test;
+
+class SecretKey256Test {
+
+    private final SecureRandom random = new SecureRandom();
+    private final SecretKey256 key = SecretKey256.random(random);
+
+    @Test
+    void opensWhatItWrapped() {
+        SecretKey256 inner = SecretKey256.random(random);
+        byte[] wrapped = key.wrap(inner);
+
+        assertThat(wrapped).hasSize(WrappedKey.BYTES);
+        assertThat(key.unwrap(wrapped).orElseThrow().bytes()).isEqualTo(inner.bytes());
+    }
+
+    @Test
+    void noticesAWrongKeyAndAChangedBit() {
+        byte[] wrapped = key.wrap(SecretKey256.random(random));
+        byte[] changed = wrapped.clone();
+        changed[7] ^= 1;
+
+        assertThat(SecretKey256.random(random).unwrap(wrapped)).isEmpty();
+        assertThat(key.unwrap(changed)).isEmpty();
+        assertThat(key.unwrap(Arrays.copyOf(wrapped, 24))).isEmpty();
+    }
+
+    /** What shows that a key is the same must not open anything, nor must what wraps keys encrypt bytes. */
+    @Test
+    void isAnotherKeyForEachPurpose() {
+        ByteString plain = ByteString.fromString("the same bytes");
+
+        assertThat(CipherFlows.seal(key.pieces(new Salt(1, 2)), plain))
+                .isNotEqualTo(CipherFlows.seal(key.pieces(new Salt(2, 1)), plain));
+        assertThat(key.fingerprint())
+                .hasSize(16)
+                .isEqualTo(SecretKey256.of(key.bytes()).fingerprint());
+    }
+}

@@ -1,0 +1,121 @@
+package flare.worker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.metadata.Command;
+import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
+import flare.model.ChunkId;
+import flare.model.NodeId;
+import flare.repair.World;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RepairOrdersTest {
+
+    private final World world = new World(3, 2);
+    private final RepairOrders orders = new RepairOrders(world.metadata);
+    private final Worker heal =
+            RepairOrders.obeying(world.heal(world.metadata, world.placement()), world.ask, World.SETTINGS.interval());
+
+    @Test
+    void makesNoCopiesWhilePausedAndAllOnceResumed() {
+        world.put("short", 4, 2, 1);
+        RepairOrders.Report paused = world.ask.await(orders.pause());
+        assertThat(paused).isEqualTo(new RepairOrders.Report(true, 4, 0, 0));
+
+        World.untilIdle(heal);
+        assertThat(heal.tally().note()).contains("flare repair resume");
+        assertThat(world.node(2).copies).isEmpty();
+
+        assertThat(world.ask.await(orders.resume(false)).paused()).isFalse();
+        World.untilIdle(heal);
+        assertThat(heal.tally().note()).isEmpty();
+        assertThat(world.ask.await(orders.report())).isEqualTo(new RepairOrders.Report(false, 0, 0, 0));
+        assertThat(world.records())
+                .hasSize(4)
+                .allSatisfy(chunk -> assertThat(chunk.nodes()).containsExactlyInAnyOrder(new NodeId(1), new NodeId(2)));
+    }
+
+    @Test
+    void aPauseHoldsForTheNextLeader() {
+        world.put("short", 1, 2, 1);
+        world.ask.await(orders.pause());
+        world.metadata.elect();
+        Worker next = RepairOrders.obeying(
+                world.heal(world.metadata, world.placement()), world.ask, World.SETTINGS.interval());
+
+        World.untilIdle(next);
+
+        assertThat(world.node(2).copies).isEmpty();
+    }
+
+    @Test
+    void rebalancingRestsWithHealing() {
+        Worker rebalance = RepairOrders.obeying(world.rebalance(world.metadata), world.ask, World.SETTINGS.interval());
+        world.ask.await(orders.pause());
+        assertThat(rebalance.step()).isInstanceOf(Worker.Step.Idle.class);
+        assertThat(rebalance.tally().note()).contains("paused");
+    }
+
+    @Test
+    void onlyAResumptionThatSaysSoIsAWordToTheOrphanSweep() {
+        long before = sweepOrder();
+        world.ask.await(orders.resume(false));
+        assertThat(sweepOrder()).isEqualTo(before);
+        world.ask.await(orders.resume(true));
+        assertThat(sweepOrder()).isGreaterThan(before);
+    }
+
+    /** Reclaim, which clears what is in the way, rests until an operator's word. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void afterARestoreACopyIsMadeAgainWhereOneWaitsToBeDeleted(boolean isStillThere) {
+        ChunkId chunk = dropCopyOnNode3();
+        if (!isStillThere) {
+            world.node(3).copies.remove(chunk);
+        }
+        world.ask.submit(new Command.OrderWorker(WorkerCursor.RECLAIM, Command.WorkerOrder.PAUSE));
+        World.untilIdle(heal);
+        assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(1), new NodeId(2), new NodeId(3));
+        assertThat(Objects.requireNonNull(world.node(3).copies.get(chunk)).generation())
+                .as("no deletion that was decided on before takes it")
+                .isPositive();
+        assertThat(world.freed(3)).isEmpty();
+    }
+
+    @Test
+    void whileCopiesAreDeletedHealingWaitsForReclaim() {
+        dropCopyOnNode3();
+        // No read under way began before the copy was dropped: it may be going just now.
+        world.metadata.renew();
+        world.metadata.renew();
+        World.untilIdle(heal);
+        assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(1), new NodeId(2));
+        assertThat(world.freed(3)).hasSize(1);
+    }
+
+    /** Reclaim leaves it alone as long as that read goes on, perhaps for hours. */
+    @Test
+    void aCopyThatReadsMayNeedKeepsItsNodeFromNoNewOne() {
+        ChunkId chunk = dropCopyOnNode3();
+        World.untilIdle(heal);
+        assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(1), new NodeId(2), new NodeId(3));
+        assertThat(Objects.requireNonNull(world.node(3).copies.get(chunk)).generation())
+                .isPositive();
+    }
+
+    /** No other node can take one in its place. */
+    private ChunkId dropCopyOnNode3() {
+        ChunkId chunk = new ChunkId(world.put("key", 1, 3, 1, 2, 3), 0);
+        world.ask.submit(new Command.DropCopy(chunk, new NodeId(3), OptionalLong.empty()));
+        return chunk;
+    }
+
+    private long sweepOrder() {
+        return world.ask.read(new Query.GetWorker(RepairOrders.ORPHAN_SWEEP)).started();
+    }
+}

@@ -1,0 +1,96 @@
+package flare.worker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flare.model.Fault;
+import flare.model.FlareException;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class WorkerActorTest {
+
+    private static final Duration SHORT = Duration.ofMillis(300);
+    private static final WorkerActor.Pace PACE = new WorkerActor.Pace(1, Duration.ofHours(1));
+
+    private final ActorTestKit kit = ActorTestKit.create();
+    private final TestProbe<String> steps = kit.createTestProbe();
+    private final AtomicLong nowNanos = new AtomicLong();
+
+    @AfterEach
+    void stop() {
+        kit.shutdownTestKit();
+    }
+
+    @Test
+    void waitsForAsLongAsItsBytesTakeAtTheRate() {
+        start(Duration.ZERO);
+        steps.expectMessage("step");
+        steps.expectNoMessage(SHORT);
+    }
+
+    @Test
+    void countsTheStepsOwnTimeToTheRate() {
+        start(Duration.ofHours(1));
+        for (int i = 0; i < 5; i++) {
+            steps.expectMessage("step");
+        }
+        assertThat(nowNanos.get()).isPositive();
+    }
+
+    @Test
+    void warnsOfMetadataThatIsOutOfReachOnlyOnceThatLasts() {
+        Supplier<Worker.Step> failing = () -> {
+            steps.ref().tell("step");
+            throw new FlareException(Fault.UNAVAILABLE, "no session at " + nowNanos.get());
+        };
+        LoggingTestKit.warn("no session at 0").withOccurrences(0).expect(kit.system(), () -> {
+            start(failing, new WorkerActor.Pace(1, Duration.ofMillis(20)));
+            return steps.receiveSeveralMessages(3);
+        });
+
+        LoggingTestKit.warn("A step of heal failed")
+                .withCheckExcess(false)
+                .expect(
+                        kit.system(),
+                        () -> nowNanos.addAndGet(Duration.ofSeconds(10).toNanos()));
+    }
+
+    /** Of steps that move as many bytes as an hour allows, and take so long. */
+    private void start(Duration taken) {
+        start(
+                () -> {
+                    nowNanos.addAndGet(taken.toNanos());
+                    steps.ref().tell("step");
+                    return new Worker.Step.Busy(3_600);
+                },
+                PACE);
+    }
+
+    private void start(Supplier<Worker.Step> step, WorkerActor.Pace pace) {
+        Worker worker = new Worker() {
+            @Override
+            public String name() {
+                return "heal";
+            }
+
+            @Override
+            public Step step() {
+                return step.get();
+            }
+
+            @Override
+            public Tally tally() {
+                return new Tally(0, 0, "", Optional.empty());
+            }
+        };
+        kit.spawn(WorkerActor.create(worker, pace, new ProgressBoard(new SimpleMeterRegistry()), nowNanos::get));
+    }
+}
