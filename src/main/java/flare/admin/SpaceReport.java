@@ -92,7 +92,7 @@ final class SpaceReport {
     }
 
     private static String rounded(long bytes) {
-        return new ByteSize(bytes).rounded();
+        return new ByteSize(bytes).format();
     }
 
     private static List<String> others(Query.Space space, boolean restored) {

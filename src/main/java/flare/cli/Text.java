@@ -109,7 +109,7 @@ final class Text {
     }
 
     static String bytes(long bytes) {
-        return new ByteSize(bytes).rounded();
+        return new ByteSize(bytes).format();
     }
 
     /** As a value in a query. */

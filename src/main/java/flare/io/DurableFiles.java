@@ -35,7 +35,7 @@ public final class DurableFiles {
     }
 
     /** Throws for a symbolic link without a target: the target's disk may not be mounted, so the file must not be created. */
-    public static void refuseDanglingLink(Path file) throws IOException {
+    public static void rejectDanglingLink(Path file) throws IOException {
         if (Files.isSymbolicLink(file) && Files.notExists(file)) {
             throw new IOException(file + " is a symbolic link to " + linkTarget(file) + ", which does not exist");
         }

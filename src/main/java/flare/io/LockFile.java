@@ -26,19 +26,19 @@ public final class LockFile implements Closeable {
     }
 
     /** Creates the file if there is none; empty if another holds it, in this process or another. */
-    public static Optional<LockFile> take(Path file) throws IOException {
+    public static Optional<LockFile> tryAcquire(Path file) throws IOException {
         Path absolute = file.toAbsolutePath();
         Path parent = absolute.getParent();
         Path key = parent == null ? absolute : parent.toRealPath().resolve(parent.relativize(absolute));
         if (!HELD.add(key)) {
             return Optional.empty();
         }
-        Optional<LockFile> taken = Optional.empty();
+        Optional<LockFile> acquired = Optional.empty();
         try {
-            taken = lock(key, FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
-            return taken;
+            acquired = lock(key, FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+            return acquired;
         } finally {
-            if (taken.isEmpty()) {
+            if (acquired.isEmpty()) {
                 HELD.remove(key);
             }
         }

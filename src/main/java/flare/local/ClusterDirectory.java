@@ -221,7 +221,7 @@ final class ClusterDirectory {
 
     /** Those there are stay: the nodes know them. */
     static void makeSecret(Path file) throws IOException {
-        DurableFiles.refuseDanglingLink(file);
+        DurableFiles.rejectDanglingLink(file);
         if (!Files.exists(file)) {
             byte[] random = new byte[SECRET_BYTES];
             new SecureRandom().nextBytes(random);

@@ -30,8 +30,8 @@ public record AddressBlock(InetAddress address, int prefixBits) {
         if (address.isEmpty() || (slash >= 0 && !LENGTH.matcher(length).matches())) {
             throw new IllegalArgumentException("'" + text + "' is no block of addresses such as 10.0.0.0/8");
         }
-        int all = address.get().getAddress().length * Byte.SIZE;
-        return new AddressBlock(address.get(), slash < 0 ? all : Integer.parseInt(length));
+        int addressBits = address.get().getAddress().length * Byte.SIZE;
+        return new AddressBlock(address.get(), slash < 0 ? addressBits : Integer.parseInt(length));
     }
 
     /** An IPv4 or IPv6 address; empty for all else. A mapped address ({@code ::ffff:10.0.0.1}) is the IPv4 one. */
@@ -47,15 +47,15 @@ public record AddressBlock(InetAddress address, int prefixBits) {
     }
 
     public boolean contains(InetAddress other) {
-        byte[] mine = address.getAddress();
-        byte[] theirs = other.getAddress();
-        if (mine.length != theirs.length) {
+        byte[] blockBytes = address.getAddress();
+        byte[] otherBytes = other.getAddress();
+        if (blockBytes.length != otherBytes.length) {
             return false;
         }
         for (int bit = 0; bit < prefixBits; bit += Byte.SIZE) {
             int at = bit / Byte.SIZE;
             int mask = 0xFF << Math.max(0, Byte.SIZE - (prefixBits - bit));
-            if (((mine[at] ^ theirs[at]) & mask & 0xFF) != 0) {
+            if (((blockBytes[at] ^ otherBytes[at]) & mask & 0xFF) != 0) {
                 return false;
             }
         }

@@ -10,9 +10,9 @@ import java.util.Optional;
 /**
  * Of a bucket whose versions can be locked. It stays one for ever, and keeps versions.
  *
- * @param byDefault how long versions are retained that are written without a word about it
+ * @param defaultRetention how long versions are retained that are written without a word about it
  */
-public record BucketLock(Optional<DefaultRetention> byDefault) {
+public record BucketLock(Optional<DefaultRetention> defaultRetention) {
 
     public static final int MAX_DAYS = 36_500;
     public static final int MAX_YEARS = 100;
@@ -39,6 +39,6 @@ public record BucketLock(Optional<DefaultRetention> byDefault) {
     }
 
     public BucketLock {
-        Objects.requireNonNull(byDefault);
+        Objects.requireNonNull(defaultRetention);
     }
 }

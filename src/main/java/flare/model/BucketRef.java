@@ -6,9 +6,9 @@ import java.util.Optional;
  * A bucket as a request names it. Once the request was authorised by what the bucket says, it is that very bucket and no other,
  * whoever has the name by now (I5).
  *
- * @param authorised empty where nothing depended on the bucket: the one that has the name is meant
+ * @param authorized empty where nothing depended on the bucket: the one that has the name is meant
  */
-public record BucketRef(BucketName name, Optional<BucketInfo> authorised) {
+public record BucketRef(BucketName name, Optional<BucketInfo> authorized) {
 
     public static BucketRef named(BucketName name) {
         return new BucketRef(name, Optional.empty());
@@ -19,7 +19,7 @@ public record BucketRef(BucketName name, Optional<BucketInfo> authorised) {
     }
 
     public Optional<BucketId> id() {
-        return authorised.map(BucketInfo::id);
+        return authorized.map(BucketInfo::id);
     }
 
     /** The name, as messages say it. */

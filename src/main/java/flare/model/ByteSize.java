@@ -23,7 +23,7 @@ public record ByteSize(long bytes) {
     }
 
     /** For people: in the largest unit of which there is one, such as 1.5 MiB. */
-    public String rounded() {
+    public String format() {
         double value = bytes;
         int unit = 0;
         while (value >= 1024 && unit < UNITS.size() - 1) {

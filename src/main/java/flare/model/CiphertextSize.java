@@ -8,27 +8,27 @@ package flare.model;
 public final class CiphertextSize {
 
     /** Of each piece but the last. */
-    public static final int PIECE_BYTES = 64 * 1024;
+    public static final int FRAME_BYTES = 64 * 1024;
 
     public static final int TAG_BYTES = 16;
     /** Those of them that are plain ones. */
-    public static final int PLAIN_PIECE_BYTES = PIECE_BYTES - TAG_BYTES;
+    public static final int PLAIN_FRAME_BYTES = FRAME_BYTES - TAG_BYTES;
 
     private CiphertextSize() {}
 
     /** What so many plain bytes come to; none come to none. */
     public static long of(long plainBytes) {
-        return plainBytes + TAG_BYTES * ((plainBytes + PLAIN_PIECE_BYTES - 1) / PLAIN_PIECE_BYTES);
+        return plainBytes + TAG_BYTES * ((plainBytes + PLAIN_FRAME_BYTES - 1) / PLAIN_FRAME_BYTES);
     }
 
     /** Plain bytes before the piece that an encrypted byte is in. */
     public static long plainBefore(long offset) {
-        return offset / PIECE_BYTES * PLAIN_PIECE_BYTES;
+        return offset / FRAME_BYTES * PLAIN_FRAME_BYTES;
     }
 
     /** Number of the piece, from 0 on, that a plain byte is in. */
-    public static long pieceOf(long plainOffset) {
-        return plainOffset / PLAIN_PIECE_BYTES;
+    public static long frameOf(long plainOffset) {
+        return plainOffset / PLAIN_FRAME_BYTES;
     }
 
     /**
@@ -36,12 +36,12 @@ public final class CiphertextSize {
      *
      * @param plainBytes of all that was encrypted together
      */
-    public static ByteRange piecesOf(ByteRange plain, long plainBytes) {
+    public static ByteRange framesOf(ByteRange plain, long plainBytes) {
         if (plain.end() > plainBytes) {
             throw new IllegalArgumentException(plain + " of " + plainBytes + " bytes");
         }
-        long from = pieceOf(plain.offset()) * PIECE_BYTES;
-        long until = Math.min((pieceOf(plain.end() - 1) + 1) * PIECE_BYTES, of(plainBytes));
+        long from = frameOf(plain.offset()) * FRAME_BYTES;
+        long until = Math.min((frameOf(plain.end() - 1) + 1) * FRAME_BYTES, of(plainBytes));
         return new ByteRange(from, until - from);
     }
 }

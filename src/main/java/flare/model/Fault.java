@@ -105,7 +105,7 @@ public enum Fault {
     INTERNAL;
 
     private final int since;
-    private final @Nullable Fault older;
+    private final @Nullable Fault fallback;
 
     Fault() {
         this(1, null);
@@ -115,11 +115,11 @@ public enum Fault {
      * One that the state machine answers and older versions of Flare can't read.
      *
      * @param since the feature level that brings it
-     * @param older what clusters below that level are answered in its place
+     * @param fallback what clusters below that level are answered in its place
      */
-    Fault(int since, @Nullable Fault older) {
+    Fault(int since, @Nullable Fault fallback) {
         this.since = since;
-        this.older = older;
+        this.fallback = fallback;
     }
 
     public int since() {
@@ -128,6 +128,6 @@ public enum Fault {
 
     /** What a cluster of this feature level is answered. */
     public Fault at(int featureLevel) {
-        return featureLevel >= since || older == null ? this : older.at(featureLevel);
+        return featureLevel >= since || fallback == null ? this : fallback.at(featureLevel);
     }
 }

@@ -50,9 +50,9 @@ public final class FlareException extends RuntimeException {
      * @param name as S3's error documents call it
      */
     public FlareException with(String name, Object value) {
-        Map<String, String> more = new LinkedHashMap<>(details);
-        more.put(name, value.toString());
-        details = more;
+        Map<String, String> extended = new LinkedHashMap<>(details);
+        extended.put(name, value.toString());
+        details = extended;
         return this;
     }
 
@@ -95,11 +95,12 @@ public final class FlareException extends RuntimeException {
 
     /** The failure itself, without the wrapping that stages put around it. */
     public static Throwable unwrap(Throwable failure) {
-        Throwable bare = failure;
-        while ((bare instanceof CompletionException || bare instanceof ExecutionException) && bare.getCause() != null) {
-            bare = bare.getCause();
+        Throwable cause = failure;
+        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+                && cause.getCause() != null) {
+            cause = cause.getCause();
         }
-        return bare;
+        return cause;
     }
 
     /** What the failure began with says, or is. */

@@ -13,12 +13,12 @@ public record Machine(String host) {
 
     public static Machine of(URI url) {
         String host = url.getHost();
-        boolean here = host == null
+        boolean loopback = host == null
                 || host.equals("localhost")
                 || host.startsWith("127.")
                 || host.equals("[::1]")
                 || host.equals("::1");
-        return new Machine(here ? "" : host.toLowerCase(Locale.ROOT));
+        return new Machine(loopback ? "" : host.toLowerCase(Locale.ROOT));
     }
 
     public boolean isLoopback() {

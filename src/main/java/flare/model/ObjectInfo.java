@@ -58,16 +58,16 @@ public record ObjectInfo(
     }
 
     /** The same version in a bucket that has versioning, or had: its id is told even if it is null. */
-    public ObjectInfo inVersions() {
-        return mark.told()
+    public ObjectInfo withVisibleId() {
+        return mark.idVisible()
                 ? this
-                : withMark(new VersionMark(mark.id(), mark.latest(), mark.deleteMarker(), true, mark.rules()));
+                : withMark(new VersionMark(mark.id(), mark.latest(), mark.deleteMarker(), true, mark.rulesRevision()));
     }
 
     /** The same version in a bucket whose lifecycle rules have this number; 0: it has none. */
-    public ObjectInfo underRules(long rules) {
-        return mark.rules() == rules
+    public ObjectInfo withRulesRevision(long rules) {
+        return mark.rulesRevision() == rules
                 ? this
-                : withMark(new VersionMark(mark.id(), mark.latest(), mark.deleteMarker(), mark.told(), rules));
+                : withMark(new VersionMark(mark.id(), mark.latest(), mark.deleteMarker(), mark.idVisible(), rules));
     }
 }

@@ -23,12 +23,12 @@ public final class PercentCode {
      * characters that no request target may hold.
      */
     public static String decodePath(String raw) {
-        return utf8(decode(checked(raw), false));
+        return utf8(decode(validate(raw), false));
     }
 
     /** The text of a query's name or value. Throws as {@link #decodePath}. */
     public static String decodeQuery(String raw) {
-        return utf8(decode(checked(raw), true));
+        return utf8(decode(validate(raw), true));
     }
 
     /** Encodes everything but unreserved characters and {@code /}; a space becomes {@code %20}. */
@@ -45,22 +45,22 @@ public final class PercentCode {
     // -------
 
     /** The path of the key that this path names, spelled in the one way that S3's {@code UriEncode} has. */
-    public static String respellPath(String raw) {
+    public static String canonicalizePath(String raw) {
         return encode(decode(raw.getBytes(StandardCharsets.UTF_8), false), true);
     }
 
     /** The same of a query's name or value. */
-    public static String respellQuery(String raw) {
+    public static String canonicalizeQuery(String raw) {
         return encode(decode(raw.getBytes(StandardCharsets.UTF_8), true), false);
     }
 
     /** The text of a query's name or value, with something in the place of what is none. */
-    public static String readQuery(String raw) {
+    public static String decodeQueryLeniently(String raw) {
         return new String(decode(raw.getBytes(StandardCharsets.UTF_8), true), StandardCharsets.UTF_8);
     }
 
     /** ASCII in which each {@code %} begins an escape. */
-    private static byte[] checked(String raw) {
+    private static byte[] validate(String raw) {
         for (int i = 0; i < raw.length(); i++) {
             char c = raw.charAt(i);
             if (c <= ' ' || c >= 0x7F) {
@@ -108,10 +108,10 @@ public final class PercentCode {
         return b < 0 ? -1 : Character.digit(b, 16);
     }
 
-    private static String encode(byte[] bytes, boolean slashIsBare) {
+    private static String encode(byte[] bytes, boolean keepSlash) {
         StringBuilder out = new StringBuilder(bytes.length + 16);
         for (byte b : bytes) {
-            if (isUnreserved(b) || (b == '/' && slashIsBare)) {
+            if (isUnreserved(b) || (b == '/' && keepSlash)) {
                 out.append((char) b);
             } else {
                 out.append('%').append(HEX.charAt((b >> 4) & 0xF)).append(HEX.charAt(b & 0xF));

@@ -30,12 +30,12 @@ public record VersionLock(Optional<Retention> retention, Optional<Boolean> legal
         }
 
         /** @param bypass whether who asks has, and uses, the right to lift governance */
-        boolean holds(Instant now, boolean bypass) {
+        boolean isActive(Instant now, boolean bypass) {
             return until.isAfter(now) && !(bypass && mode == Mode.GOVERNANCE);
         }
 
         /** Whether it may take the place of this one while this one holds: it gives up nothing. */
-        boolean isKeptBy(Optional<Retention> next) {
+        boolean isExtendedBy(Optional<Retention> next) {
             return next.filter(other -> other.mode == mode && !other.until.isBefore(until))
                     .isPresent();
         }
@@ -46,7 +46,7 @@ public record VersionLock(Optional<Retention> retention, Optional<Boolean> legal
         Objects.requireNonNull(legalHold);
     }
 
-    public boolean isHeld() {
+    public boolean hasLegalHold() {
         return legalHold.orElse(false);
     }
 
@@ -55,14 +55,15 @@ public record VersionLock(Optional<Retention> retention, Optional<Boolean> legal
     }
 
     /** Whether the version must stay. */
-    public boolean holds(Instant now, boolean bypass) {
-        return isHeld() || retention.filter(one -> one.holds(now, bypass)).isPresent();
+    public boolean preventsDeletion(Instant now, boolean bypass) {
+        return hasLegalHold()
+                || retention.filter(one -> one.isActive(now, bypass)).isPresent();
     }
 
     /** Whether the retention may become another one, or none. A legal hold has no say in it. */
-    public boolean mayBecome(Optional<Retention> next, Instant now, boolean bypass) {
+    public boolean allowsRetentionChange(Optional<Retention> next, Instant now, boolean bypass) {
         return retention
-                .filter(one -> one.holds(now, bypass) && !one.isKeptBy(next))
+                .filter(one -> one.isActive(now, bypass) && !one.isExtendedBy(next))
                 .isEmpty();
     }
 

@@ -8,10 +8,10 @@ import java.util.Objects;
  * @param id as clients name it
  * @param latest whether it is the key's newest
  * @param deleteMarker whether it says that the key is deleted; it has no bytes then
- * @param told whether readers are told the id: that of a null version only if its bucket has versioning, or had
- * @param rules the number of its bucket's lifecycle rules, by which it may expire; 0: there are none
+ * @param idVisible whether readers are told the id: that of a null version only if its bucket has versioning, or had
+ * @param rulesRevision the number of its bucket's lifecycle rules, by which it may expire; 0: there are none
  */
-public record VersionMark(VersionId id, boolean latest, boolean deleteMarker, boolean told, long rules) {
+public record VersionMark(VersionId id, boolean latest, boolean deleteMarker, boolean idVisible, long rulesRevision) {
 
     /** What a bucket that never had versioning has of each key. */
     public static final VersionMark ONLY = new VersionMark(VersionId.NULL, true, false);

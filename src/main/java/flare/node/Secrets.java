@@ -87,7 +87,7 @@ final class Secrets {
     private static Path ownFile(Settings settings) {
         Path own = settings.node().dataDir().toAbsolutePath().resolve(FILE);
         try {
-            DurableFiles.refuseDanglingLink(own);
+            DurableFiles.rejectDanglingLink(own);
             if (!Files.exists(own)) {
                 if (!isWholeCluster(settings)) {
                     throw StartFailedException.misconfigured(

@@ -62,7 +62,7 @@ public interface BucketService {
     /**
      * The same for whoever has been told their number; mostly without asking.
      *
-     * @param number as {@link flare.model.VersionMark#rules} has it
+     * @param number as {@link flare.model.VersionMark#rulesRevision} has it
      */
     CompletionStage<Optional<LifecycleRules>> lifecycle(BucketRef bucket, long number);
 

@@ -39,7 +39,7 @@ final class CanonicalRequest {
             WireRequest request, QueryText query, List<String> signedHeaders, String payloadText) {
         String headers = headers(request, signedHeaders);
         List<String> candidates = new ArrayList<>(1);
-        for (String path : forms(request.rawPath(), PercentCode.respellPath(request.rawPath()))) {
+        for (String path : forms(request.rawPath(), PercentCode.canonicalizePath(request.rawPath()))) {
             for (String queryText : forms(query.sortedAsSent(), query.sortedReencoded())) {
                 candidates.add(request.method() + "\n" + path + "\n" + queryText + "\n" + headers + "\n" + payloadText);
             }

@@ -55,7 +55,7 @@ final class QueryText {
     /** Decoded, in the order sent, each once. */
     Set<String> names() {
         return parameters.stream()
-                .map(parameter -> PercentCode.readQuery(parameter.name()))
+                .map(parameter -> PercentCode.decodeQueryLeniently(parameter.name()))
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
@@ -68,7 +68,10 @@ final class QueryText {
             throw new SignatureRefusedException(
                     SignatureFault.QUERY_MALFORMED, name + " is given " + found.size() + " times");
         }
-        return found.stream().map(Parameter::value).map(PercentCode::readQuery).findFirst();
+        return found.stream()
+                .map(Parameter::value)
+                .map(PercentCode::decodeQueryLeniently)
+                .findFirst();
     }
 
     QueryText without(String name) {
@@ -85,7 +88,7 @@ final class QueryText {
     /** The same in the encoding that the specification wants. Sorted after it was encoded. */
     String sortedReencoded() {
         return sorted(parameters.stream()
-                .map(parameter -> parameter.map(PercentCode::respellQuery))
+                .map(parameter -> parameter.map(PercentCode::canonicalizeQuery))
                 .toList());
     }
 
@@ -99,6 +102,6 @@ final class QueryText {
     private static boolean isNamed(Parameter parameter, String name) {
         return parameter.name().equals(name)
                 || (parameter.name().indexOf('%') >= 0
-                        && PercentCode.readQuery(parameter.name()).equals(name));
+                        && PercentCode.decodeQueryLeniently(parameter.name()).equals(name));
     }
 }

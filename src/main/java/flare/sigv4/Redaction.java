@@ -40,7 +40,7 @@ final class Redaction {
 
     private static String redactParameter(String parameter) {
         int equals = parameter.indexOf('=');
-        return equals >= 0 && SecretFields.isSecret(PercentCode.readQuery(parameter.substring(0, equals)))
+        return equals >= 0 && SecretFields.isSecret(PercentCode.decodeQueryLeniently(parameter.substring(0, equals)))
                 ? parameter.substring(0, equals + 1) + SecretFields.REDACTED
                 : parameter;
     }

@@ -573,10 +573,10 @@ class LifecycleWorkerTest {
                 when = !marker
                         ? rules.ofCurrent(LifecycleRules.Version.of(info), LifecycleDays.REAL)
                         : alone
-                                ? rules.ofLoneMarker(info.key(), info.lastModified(), LifecycleDays.REAL)
+                                ? rules.ofExpiredMarker(info.key(), info.lastModified(), LifecycleDays.REAL)
                                 : Optional.empty();
             } else {
-                when = info.extras().lock().holds(metadata.now, false)
+                when = info.extras().lock().preventsDeletion(metadata.now, false)
                         ? Optional.empty()
                         : rules.ofNoncurrent(
                                 LifecycleRules.Version.of(info),

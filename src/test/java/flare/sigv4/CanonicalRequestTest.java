@@ -33,7 +33,7 @@ class CanonicalRequestTest {
         "/b/a%zz%4, /b/a%25zz%254"
     })
     void encodesAPathOnceAndDoesNotNormaliseIt(String raw, String canonical) {
-        assertThat(PercentCode.respellPath(raw)).isEqualTo(canonical);
+        assertThat(PercentCode.canonicalizePath(raw)).isEqualTo(canonical);
     }
 
     @ParameterizedTest

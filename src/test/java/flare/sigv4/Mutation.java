@@ -94,7 +94,7 @@ final class Mutation {
         for (String part : authorization.split(",", -1)) {
             headers.append(part.strip()).append(',');
         }
-        return request.method() + PercentCode.respellPath(request.rawPath()) + "?"
+        return request.method() + PercentCode.canonicalizePath(request.rawPath()) + "?"
                 + QueryText.parse(request.rawQuery()).sortedReencoded() + headers;
     }
 }

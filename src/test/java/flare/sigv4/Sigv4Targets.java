@@ -106,8 +106,8 @@ public final class Sigv4Targets {
                             "what is sorted stays so");
                     query.only("X-Amz-Signature");
                     Target.require(!query.without("X-Amz-Signature").has("X-Amz-Signature"), "without is without");
-                    String path = PercentCode.respellPath(text);
-                    Target.require(PercentCode.respellPath(path).equals(path), "an encoded path stays so");
+                    String path = PercentCode.canonicalizePath(text);
+                    Target.require(PercentCode.canonicalizePath(path).equals(path), "an encoded path stays so");
                 });
     }
 

@@ -114,7 +114,7 @@ public final class LocalDisk implements Disk {
 
     @Override
     public Closeable lock(Path file) throws IOException {
-        return LockFile.take(file).orElseThrow(() -> new LockedException(file));
+        return LockFile.tryAcquire(file).orElseThrow(() -> new LockedException(file));
     }
 
     private record LocalFile(FileChannel channel) implements DiskFile {

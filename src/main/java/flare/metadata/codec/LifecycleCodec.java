@@ -31,13 +31,13 @@ public final class LifecycleCodec {
                 .setEnabled(rule.enabled())
                 .setForm(filter.form().name())
                 .addAllTags(ValueCodec.encode(filter.tags()).getTagsList())
-                .setLoneMarkersOff(rule.loneMarkersOff())
+                .setLoneMarkersOff(rule.expiredMarkersDisabled())
                 .setAbortDays(rule.abortUploadsAfterDays().orElse(0));
         filter.prefix().ifPresent(encoded::setPrefix);
         filter.largerThan().ifPresent(encoded::setLargerThan);
         filter.smallerThan().ifPresent(encoded::setSmallerThan);
         rule.expiration().ifPresent(expiration -> {
-            encoded.setExpireDays(expiration.days().orElse(0)).setExpireLoneMarkers(expiration.loneMarkers());
+            encoded.setExpireDays(expiration.days().orElse(0)).setExpireLoneMarkers(expiration.expiredMarkers());
             expiration.date().ifPresent(date -> encoded.setExpireMillis(date.toEpochMilli()));
         });
         rule.noncurrent()

@@ -42,7 +42,7 @@ public final class LockCodec {
 
     public static BucketLockValue encode(BucketLock lock) {
         BucketLockValue.Builder encoded = BucketLockValue.newBuilder();
-        lock.byDefault()
+        lock.defaultRetention()
                 .ifPresent(retention -> encoded.setCompliance(retention.mode() == Mode.COMPLIANCE)
                         .setDays(retention.days())
                         .setYears(retention.years()));

@@ -72,7 +72,7 @@ public final class OutcomeCodec {
                     .setKey(ValueCodec.bytes(info.key()))
                     .setRow(ValueCodec.encode(info))
                     .setOlder(!info.mark().latest())
-                    .setRules(info.mark().rules()));
+                    .setRules(info.mark().rulesRevision()));
         } else if (value instanceof Command.Done) {
             to.setDone(true);
         } else if (value instanceof Long number) {
@@ -136,7 +136,7 @@ public final class OutcomeCodec {
                                 key,
                                 outcome.getObject().getRow(),
                                 !outcome.getObject().getOlder())
-                        .underRules(outcome.getObject().getRules()));
+                        .withRulesRevision(outcome.getObject().getRules()));
             }
             case UPLOAD -> new Outcome.Accepted(new UploadId(outcome.getUpload()));
             case PART -> new Outcome.Accepted(ValueCodec.decode(outcome.getPart()));

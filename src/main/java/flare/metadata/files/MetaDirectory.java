@@ -47,7 +47,7 @@ public final class MetaDirectory implements AutoCloseable {
         Path absolute = root.toAbsolutePath().normalize();
         Files.createDirectories(absolute.resolve("raft"));
         Files.createDirectories(absolute.resolve("state"));
-        LockFile lock = LockFile.take(absolute.resolve("lock"))
+        LockFile lock = LockFile.tryAcquire(absolute.resolve("lock"))
                 .orElseThrow(() -> new IOException("the metadata directory " + absolute
                         + " is in use by another process: two of them would destroy it"));
         try {

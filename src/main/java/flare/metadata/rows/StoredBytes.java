@@ -30,7 +30,7 @@ public final class StoredBytes {
     }
 
     private static ByteRange pieces(SliceRow slice) {
-        return CiphertextSize.piecesOf(
+        return CiphertextSize.framesOf(
                 new ByteRange(slice.getOffset(), slice.getLength()),
                 slice.getSeal().getSize());
     }

@@ -86,7 +86,7 @@ final class AgeIndex {
         ObjectExtras old = ValueCodec.decode(before.getExtras());
         ObjectExtras now = ValueCodec.decode(row.getExtras());
         boolean same = old.tags().equals(now.tags()) && old.lock().equals(now.lock());
-        if (!same && !now.lock().holds(entry.surelyNow(), false)) {
+        if (!same && !now.lock().preventsDeletion(entry.surelyNow(), false)) {
             lookNow(bucket, key, row);
         }
     }

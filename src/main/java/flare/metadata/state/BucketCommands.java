@@ -156,8 +156,9 @@ final class BucketCommands {
         if (!bucket.hasLock() || asked.retention().isPresent()) {
             return asked;
         }
-        return asked.withRetention(
-                LockCodec.decode(bucket.getLock()).byDefault().map(retention -> retention.from(entry.surelyNow())));
+        return asked.withRetention(LockCodec.decode(bucket.getLock())
+                .defaultRetention()
+                .map(retention -> retention.from(entry.surelyNow())));
     }
 
     static Versioning versioning(BucketRowOrBuilder bucket) {

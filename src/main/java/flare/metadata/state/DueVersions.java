@@ -133,7 +133,7 @@ final class DueVersions {
         if (!older || row == null) {
             return;
         }
-        if (isNewest && rules.mostKept() > 0) {
+        if (isNewest && rules.maxNewerKept() > 0) {
             judgeAll(key, newest, rules);
         }
         ObjectRow before = look ? null : versions.predecessor(bucket, key, version);
@@ -146,7 +146,7 @@ final class DueVersions {
         if (!row.getDeleteMarker()) {
             rules.ofCurrent(version(key, row), list.days()).ifPresent(that -> add(key, row, 0, that));
         } else if (versions.isAlone(bucket, key, row)) {
-            rules.ofLoneMarker(key, written(row), list.days()).ifPresent(that -> add(key, row, 0, that));
+            rules.ofExpiredMarker(key, written(row), list.days()).ifPresent(that -> add(key, row, 0, that));
         }
     }
 
@@ -163,7 +163,7 @@ final class DueVersions {
 
     private void judgeNoncurrent(ObjectKey key, ObjectRow row, @Nullable ObjectRow successor, LifecycleRules rules) {
         if (successor != null) {
-            int newer = versions.between(bucket, key, row.getVersion(), rules.mostKept());
+            int newer = versions.between(bucket, key, row.getVersion(), rules.maxNewerKept());
             judgeNoncurrent(key, row, successor, newer, rules);
         }
     }

@@ -52,7 +52,7 @@ final class LockCommands {
         set.retention().ifPresent(this::requireToCome);
         return change(set.bucket(), set.key(), set.version(), old -> {
             ApplyContext.require(
-                    old.mayBecome(set.retention(), entry.surelyNow(), set.bypass()),
+                    old.allowsRetentionChange(set.retention(), entry.surelyNow(), set.bypass()),
                     Fault.ACCESS_DENIED,
                     () -> "the retention of " + set.key() + " holds until "
                             + old.retention().orElseThrow().until() + ": it can't be shortened or removed before"

@@ -115,7 +115,7 @@ final class ObjectCommands {
                         made.extras(),
                         new VersionMark(id, true, false),
                         made.parts())
-                .underRules(bucket.getRules());
+                .withRulesRevision(bucket.getRules());
         references.put(info.version(), extents);
         versions.add(bucket, key, ValueCodec.encode(info));
         return info;

@@ -188,8 +188,8 @@ final class StateQueries {
         BucketRow in = bucket(bucket);
         ObjectRow row = versions.readable(in, key, version);
         boolean latest = version.isEmpty() || versions.isLatest(bucket, key, row);
-        ObjectInfo info = ValueCodec.decode(key, row, latest).underRules(latest ? in.getRules() : 0);
-        return in.getVersioning().isEmpty() ? info : info.inVersions();
+        ObjectInfo info = ValueCodec.decode(key, row, latest).withRulesRevision(latest ? in.getRules() : 0);
+        return in.getVersioning().isEmpty() ? info : info.withVisibleId();
     }
 
     private Query.OpenedObject open(Query.OpenObject open) {

@@ -121,7 +121,7 @@ final class VersionCommands {
 
     /** @param bypass whether governance is lifted */
     boolean isLocked(ObjectRow row, boolean bypass) {
-        return ValueCodec.decode(row.getExtras()).lock().holds(entry.surelyNow(), bypass);
+        return ValueCodec.decode(row.getExtras()).lock().preventsDeletion(entry.surelyNow(), bypass);
     }
 
     /** The row with another content in the same place. */
@@ -141,7 +141,7 @@ final class VersionCommands {
                 + lock.retention()
                         .map(retention -> " until " + retention.until() + " (" + retention.mode() + ")")
                         .orElse("")
-                + (lock.isHeld() ? ", by a legal hold" : "")
+                + (lock.hasLegalHold() ? ", by a legal hold" : "")
                 + ", and stays";
     }
 

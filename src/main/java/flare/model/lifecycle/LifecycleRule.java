@@ -16,7 +16,7 @@ import java.util.TreeMap;
  *
  * @param id unique in its bucket
  * @param enabled else it only stands there
- * @param loneMarkersOff true if the client wrote {@code ExpiredObjectDeleteMarker = false}. That is the default and has no effect,
+ * @param expiredMarkersDisabled true if the client wrote {@code ExpiredObjectDeleteMarker = false}. That is the default and has no effect,
  *     but clients compare the rule they read with the rule they wrote
  */
 public record LifecycleRule(
@@ -26,7 +26,7 @@ public record LifecycleRule(
         Optional<Expiration> expiration,
         Optional<Noncurrent> noncurrent,
         Optional<Integer> abortUploadsAfterDays,
-        boolean loneMarkersOff) {
+        boolean expiredMarkersDisabled) {
 
     public static final int MAX_ID_LENGTH = 255;
 
@@ -64,26 +64,27 @@ public record LifecycleRule(
             return largerThan.isPresent() || smallerThan.isPresent();
         }
 
-        boolean fits(ObjectKey key) {
-            byte[] wanted = prefix.orElse("").getBytes(StandardCharsets.UTF_8);
+        boolean matches(ObjectKey key) {
+            byte[] prefixBytes = prefix.orElse("").getBytes(StandardCharsets.UTF_8);
             byte[] bytes = key.bytes();
-            return bytes.length >= wanted.length && Arrays.equals(bytes, 0, wanted.length, wanted, 0, wanted.length);
+            return bytes.length >= prefixBytes.length
+                    && Arrays.equals(bytes, 0, prefixBytes.length, prefixBytes, 0, prefixBytes.length);
         }
 
-        boolean fits(ObjectKey key, long size, Map<String, String> ofVersion) {
-            return fits(key)
-                    && ofVersion.entrySet().containsAll(tags.entrySet())
+        boolean matches(ObjectKey key, long size, Map<String, String> versionTags) {
+            return matches(key)
+                    && versionTags.entrySet().containsAll(tags.entrySet())
                     && largerThan.map(least -> size > least).orElse(true)
                     && smallerThan.map(most -> size < most).orElse(true);
         }
     }
 
     /** When a key's newest version goes; exactly one of the three. */
-    public record Expiration(Optional<Integer> days, Optional<Instant> date, boolean loneMarkers) {
+    public record Expiration(Optional<Integer> days, Optional<Instant> date, boolean expiredMarkers) {
 
         public Expiration {
-            int said = (days.isPresent() ? 1 : 0) + (date.isPresent() ? 1 : 0) + (loneMarkers ? 1 : 0);
-            if (said != 1 || days.filter(number -> number < 1).isPresent()) {
+            int specified = (days.isPresent() ? 1 : 0) + (date.isPresent() ? 1 : 0) + (expiredMarkers ? 1 : 0);
+            if (specified != 1 || days.filter(number -> number < 1).isPresent()) {
                 throw new IllegalArgumentException(
                         "an expiration has either days, at least 1, or a date, or is of delete markers");
             }
@@ -105,9 +106,9 @@ public record LifecycleRule(
         public static final int MAX_KEPT = 100;
 
         public Noncurrent {
-            boolean kept =
+            boolean valid =
                     newerKept.map(number -> number >= 1 && number <= MAX_KEPT).orElse(days.isPresent());
-            if (!kept || days.filter(number -> number < 1).isPresent()) {
+            if (!valid || days.filter(number -> number < 1).isPresent()) {
                 throw new IllegalArgumentException(
                         "noncurrent versions stay for at least 1 day, or at least 1 and at most " + MAX_KEPT
                                 + " of them do");
@@ -117,8 +118,8 @@ public record LifecycleRule(
 
     public LifecycleRule {
         Objects.requireNonNull(filter);
-        boolean acts = expiration.isPresent() || noncurrent.isPresent() || abortUploadsAfterDays.isPresent();
-        if (!acts || abortUploadsAfterDays.filter(number -> number < 1).isPresent()) {
+        boolean hasAction = expiration.isPresent() || noncurrent.isPresent() || abortUploadsAfterDays.isPresent();
+        if (!hasAction || abortUploadsAfterDays.filter(number -> number < 1).isPresent()) {
             throw new IllegalArgumentException("rule " + id + " does nothing, or aborts uploads after no day");
         }
     }
@@ -133,7 +134,7 @@ public record LifecycleRule(
         this(id, enabled, filter, expiration, noncurrent, abortUploadsAfterDays, false);
     }
 
-    /** Returns a rule with the same effect, with sorted tags and without {@link #loneMarkersOff}. */
+    /** Returns a rule with the same effect, with sorted tags and without {@link #expiredMarkersDisabled}. */
     public LifecycleRule normalized() {
         Filter sorted = new Filter(
                 filter.form(),

@@ -69,7 +69,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
     /** When an object goes that is its key's newest version. */
     public Optional<Due> ofCurrent(Version version, LifecycleDays days) {
         return earliest(enabled()
-                .filter(rule -> rule.filter().fits(version.key(), version.size(), version.tags()))
+                .filter(rule -> rule.filter().matches(version.key(), version.size(), version.tags()))
                 .flatMap(rule -> rule
                         .expiration()
                         .flatMap(expiration -> at(expiration, version.written(), days))
@@ -88,14 +88,14 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
     }
 
     /** When a delete marker goes that is the last of its key. It has no tags and no size by which a rule could find it. */
-    public Optional<Due> ofLoneMarker(ObjectKey key, Instant written, LifecycleDays days) {
+    public Optional<Due> ofExpiredMarker(ObjectKey key, Instant written, LifecycleDays days) {
         return earliest(enabled()
-                .filter(rule -> rule.filter().fits(key)
+                .filter(rule -> rule.filter().matches(key)
                         && rule.filter().tags().isEmpty()
                         && !rule.filter().isBySize())
                 .flatMap(rule -> rule
                         .expiration()
-                        .flatMap(expiration -> expiration.loneMarkers()
+                        .flatMap(expiration -> expiration.expiredMarkers()
                                 ? Optional.of(days.after(written, 0))
                                 : at(expiration, written, days))
                         .map(at -> new Due(at, rule))
@@ -110,7 +110,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
      */
     public Optional<Due> ofNoncurrent(Version version, Instant since, int newer, LifecycleDays days) {
         return earliest(enabled()
-                .filter(rule -> rule.filter().fits(version.key(), version.size(), version.tags()))
+                .filter(rule -> rule.filter().matches(version.key(), version.size(), version.tags()))
                 .flatMap(rule -> rule
                         .noncurrent()
                         .filter(action -> newer >= action.newerKept().orElse(0))
@@ -119,15 +119,18 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
     }
 
     /** When an upload that nobody finishes is given up; empty: no rule is about it. */
-    public Optional<Due> ofUpload(ObjectKey key, Instant begun, LifecycleDays days) {
+    public Optional<Due> ofUpload(ObjectKey key, Instant initiated, LifecycleDays days) {
         return earliest(enabled()
-                .filter(rule -> rule.filter().fits(key))
+                .filter(rule -> rule.filter().matches(key))
                 .flatMap(rule ->
-                        rule.abortUploadsAfterDays().map(number -> new Due(days.after(begun, number), rule)).stream()));
+                        rule
+                                .abortUploadsAfterDays()
+                                .map(number -> new Due(days.after(initiated, number), rule))
+                                .stream()));
     }
 
     /** The most versions behind the newest that a rule keeps; 0 where none counts them. */
-    public int mostKept() {
+    public int maxNewerKept() {
         return enabled()
                 .flatMap(rule -> rule.noncurrent().flatMap(Noncurrent::newerKept).stream())
                 .mapToInt(kept -> kept)

@@ -41,7 +41,7 @@ public final class LifecycleWindows {
                 });
             }
         }
-        return joined(windows);
+        return merge(windows);
     }
 
     private static Window of(Expiration expiration, Optional<Instant> handled, Instant midnight, LifecycleDays days) {
@@ -62,21 +62,21 @@ public final class LifecycleWindows {
                 days.dueBefore(midnight, number).toEpochMilli());
     }
 
-    private static List<Window> joined(List<Window> windows) {
-        List<Window> joined = new ArrayList<>();
+    private static List<Window> merge(List<Window> windows) {
+        List<Window> merged = new ArrayList<>();
         List<Window> ordered = windows.stream()
                 .filter(window -> !window.isEmpty())
                 .sorted(Comparator.comparingLong(Window::fromMillis))
                 .toList();
         for (Window window : ordered) {
-            Window last = joined.isEmpty() ? null : joined.get(joined.size() - 1);
+            Window last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
             if (last != null && window.fromMillis() <= last.toMillis()) {
-                joined.set(
-                        joined.size() - 1, new Window(last.fromMillis(), Math.max(last.toMillis(), window.toMillis())));
+                merged.set(
+                        merged.size() - 1, new Window(last.fromMillis(), Math.max(last.toMillis(), window.toMillis())));
             } else {
-                joined.add(window);
+                merged.add(window);
             }
         }
-        return joined;
+        return merged;
     }
 }

@@ -43,8 +43,8 @@ public final class Buckets {
     }
 
     private <R> CompletionStage<R> with(BucketRef bucket, boolean writes, Function<Target, CompletionStage<R>> act) {
-        if (bucket.authorised().isPresent()) {
-            return act.apply(target(bucket.authorised().get()));
+        if (bucket.authorized().isPresent()) {
+            return act.apply(target(bucket.authorized().get()));
         }
         BucketName name = bucket.name();
         Target remembered = known.get(name);
@@ -66,7 +66,7 @@ public final class Buckets {
 
     /** The bucket that was authorised, or else the one that has the name now. */
     public CompletionStage<Target> current(BucketRef bucket) {
-        return bucket.authorised()
+        return bucket.authorized()
                 .<CompletionStage<Target>>map(authorised -> CompletableFuture.completedFuture(target(authorised)))
                 .orElseGet(() -> lookUp(bucket.name()));
     }

@@ -56,19 +56,19 @@ final class Decryptor {
     }
 
     private int pieceBytes() {
-        return (int) Math.min(CiphertextSize.PIECE_BYTES, left.length());
+        return (int) Math.min(CiphertextSize.FRAME_BYTES, left.length());
     }
 
     /** Opens what lies at {@code from} into the same place of {@code plain}, and goes on to the next piece. */
     private ByteString piece(EncryptedRange of, byte[] pieces, int from, int length, byte[] plain) {
-        long number = left.offset() / CiphertextSize.PIECE_BYTES;
+        long number = left.offset() / CiphertextSize.FRAME_BYTES;
         int plainBytes;
         try {
             plainBytes = of.cipher().open(cipher, number, pieces, from, length, plain);
         } catch (FrameCipher.WrongPieceException e) {
             throw damaged(e.getMessage(), e);
         }
-        long start = number * CiphertextSize.PLAIN_PIECE_BYTES;
+        long start = number * CiphertextSize.PLAIN_FRAME_BYTES;
         int wantedFrom = (int) Math.max(0, of.wanted().offset() - start);
         int wantedUntil = (int) Math.min(plainBytes, of.wanted().end() - start);
         if (length == left.length()) {

@@ -13,6 +13,6 @@ public record EncryptedRange(FrameCipher cipher, long plainBytes, ByteRange want
 
     /** Encrypted bytes that hold the range. */
     public ByteRange pieces() {
-        return CiphertextSize.piecesOf(wanted, plainBytes);
+        return CiphertextSize.framesOf(wanted, plainBytes);
     }
 }

@@ -29,14 +29,14 @@ final class Encryptor {
         byte[] bytes = plain.toArrayUnsafe();
         byte[] sealed = new byte
                 [bytes.length
-                        + CiphertextSize.TAG_BYTES * (bytes.length / CiphertextSize.PLAIN_PIECE_BYTES + 2)
+                        + CiphertextSize.TAG_BYTES * (bytes.length / CiphertextSize.PLAIN_FRAME_BYTES + 2)
                         + BLOCK_BYTES];
         int at = 0;
         int from = 0;
         while (from < bytes.length) {
             if (leftInPiece == 0) {
                 pieces.beginSealing(cipher, piece++);
-                leftInPiece = CiphertextSize.PLAIN_PIECE_BYTES;
+                leftInPiece = CiphertextSize.PLAIN_FRAME_BYTES;
             }
             int length = Math.min(leftInPiece, bytes.length - from);
             leftInPiece -= length;

@@ -135,7 +135,7 @@ public final class KeyFile {
     }
 
     private void refuseIfExpected() throws IOException {
-        DurableFiles.refuseDanglingLink(path);
+        DurableFiles.rejectDanglingLink(path);
         if (existed || isMarked()) {
             throw new IOException(path + " no longer exists");
         }

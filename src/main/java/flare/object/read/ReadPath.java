@@ -54,7 +54,7 @@ public final class ReadPath {
     private static final int ASIDE_FROM_BYTES = 1024 * 1024;
     private static final int PIECES_BETWEEN = 4;
     /** Before and behind the decrypting, which holds two itself. */
-    private static final long BYTES_BETWEEN = (2 * PIECES_BETWEEN + 2) * (long) CiphertextSize.PIECE_BYTES;
+    private static final long BYTES_BETWEEN = (2 * PIECES_BETWEEN + 2) * (long) CiphertextSize.FRAME_BYTES;
 
     private final ObjectEnvironment environment;
     private final ObjectMetrics metrics;

@@ -40,7 +40,7 @@ public sealed interface Segment {
     }
 
     private static ByteRange pieces(Query.Sealed run) {
-        return CiphertextSize.piecesOf(new ByteRange(run.offset(), run.length()), run.size());
+        return CiphertextSize.framesOf(new ByteRange(run.offset(), run.length()), run.size());
     }
 
     /** What a range covers of extents laid end to end. */

@@ -232,7 +232,7 @@ public final class ObjectLocator {
         if (pages.isEnd(at) || found.size() >= cut.asked().limit()) {
             return done(found);
         }
-        long begin = CiphertextSize.piecesOf(new ByteRange(run.offset(), run.length()), run.size())
+        long begin = CiphertextSize.framesOf(new ByteRange(run.offset(), run.length()), run.size())
                 .offset();
         return pages.page(at).thenCompose(page -> {
             long offset = begin + at.doneBytes();
@@ -241,7 +241,7 @@ public final class ObjectLocator {
                 offset += part.wanted().length();
                 long until = Math.min(
                         run.offset() + run.length(),
-                        offset % CiphertextSize.PIECE_BYTES == 0 ? CiphertextSize.plainBefore(offset) : run.size());
+                        offset % CiphertextSize.FRAME_BYTES == 0 ? CiphertextSize.plainBefore(offset) : run.size());
                 found.add(new Piece(cut.end(found), until - from, Optional.of(part.chunk()), List.of()));
             }
             return sealed(cut, run, pages, page.next(), found);

@@ -25,11 +25,11 @@ record UploadEncryption(FrameCipher cipher, Salt salt) {
 
     /** Plain bytes of each chunk but the last, so that chunks are as long as any: borders of pieces are borders of chunks. */
     static int plainBytes(int chunkBytes) {
-        return chunkBytes / CiphertextSize.PIECE_BYTES * CiphertextSize.PLAIN_PIECE_BYTES;
+        return chunkBytes / CiphertextSize.FRAME_BYTES * CiphertextSize.PLAIN_FRAME_BYTES;
     }
 
     Source<ByteString, NotUsed> chunk(int ordinal, int chunkBytes, Source<ByteString, NotUsed> plain) {
-        return plain.via(CipherFlows.sealing(cipher, (long) ordinal * (chunkBytes / CiphertextSize.PIECE_BYTES)));
+        return plain.via(CipherFlows.sealing(cipher, (long) ordinal * (chunkBytes / CiphertextSize.FRAME_BYTES)));
     }
 
     ByteString whole(ByteString plain) {

@@ -84,7 +84,7 @@ final class WriteFacts {
      */
     private static void addObjectSettings(RequestContext.Builder facts, Headers headers, Instant now) {
         VersionLock lock = LockHeaders.of(headers);
-        addLock(facts, headers.has(HeaderList.LOCK_HOLD) ? lock.withLegalHold(lock.isHeld()) : lock, now);
+        addLock(facts, headers.has(HeaderList.LOCK_HOLD) ? lock.withLegalHold(lock.hasLegalHold()) : lock, now);
         facts.put(
                 "s3:" + HeaderList.ENCRYPTION,
                 headers.first(HeaderList.ENCRYPTION).map(String::strip));

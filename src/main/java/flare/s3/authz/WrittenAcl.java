@@ -74,7 +74,7 @@ public final class WrittenAcl {
         if (lock.retention().isPresent()) {
             actions.add("s3:PutObjectRetention");
         }
-        if (lock.isHeld()) {
+        if (lock.hasLegalHold()) {
             actions.add("s3:PutObjectLegalHold");
         }
         return actions;

@@ -62,7 +62,7 @@ public final class BucketHandlers {
 
     /** Fails with NO_SUCH_BUCKET. */
     <T> CompletionStage<T> with(BucketRef name, Function<BucketInfo, CompletionStage<T>> act) {
-        return name.authorised()
+        return name.authorized()
                 .map(act)
                 .orElseGet(() -> buckets.find(name.name())
                         .thenApply(found -> found.orElseThrow(() -> S3Errors.noSuchBucket(name.name())))

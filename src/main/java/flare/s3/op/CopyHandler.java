@@ -128,7 +128,7 @@ public final class CopyHandler {
 
     /** Of a null version S3 tells the id here, unlike with PutObject, if the bucket's versioning is suspended. */
     private static List<HttpHeader> version(ObjectInfo copy, BucketInfo to) {
-        return ObjectHeaders.version(to.versioning() == BucketInfo.Versioning.SUSPENDED ? copy.inVersions() : copy);
+        return ObjectHeaders.version(to.versioning() == BucketInfo.Versioning.SUSPENDED ? copy.withVisibleId() : copy);
     }
 
     static ObjectService.CopySource from(

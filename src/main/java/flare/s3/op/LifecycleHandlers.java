@@ -92,10 +92,10 @@ public final class LifecycleHandlers {
 
     /** Adds when the object goes, if its bucket has a rule by which it does. What can't be told is left out. */
     CompletionStage<HttpResponse> telling(HttpResponse response, BucketRef bucket, ObjectInfo object) {
-        if (object.mark().rules() == 0 || !object.mark().latest()) {
+        if (object.mark().rulesRevision() == 0 || !object.mark().latest()) {
             return CompletableFuture.completedFuture(response);
         }
-        return service.lifecycle(bucket, object.mark().rules())
+        return service.lifecycle(bucket, object.mark().rulesRevision())
                 .thenApply(rules -> rules.flatMap(known -> known.ofCurrent(LifecycleRules.Version.of(object), days))
                         .map(due -> response.addHeaders(List.of(expiration(due))))
                         .orElse(response))

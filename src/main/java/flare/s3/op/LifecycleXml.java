@@ -92,7 +92,7 @@ final class LifecycleXml {
         if (picks && abort.isPresent()) {
             throw unfit("AbortIncompleteMultipartUpload");
         }
-        if (picks && expiration.filter(Expiration::loneMarkers).isPresent()) {
+        if (picks && expiration.filter(Expiration::expiredMarkers).isPresent()) {
             throw unfit("ExpiredObjectDeleteMarker");
         }
         boolean loneMarkersOff = rule.child("Expiration")
@@ -324,14 +324,14 @@ final class LifecycleXml {
 
     private static void writeExpiration(XmlWriter out, LifecycleRule rule) {
         Optional<Expiration> expiration = rule.expiration();
-        if (expiration.isEmpty() && !rule.loneMarkersOff()) {
+        if (expiration.isEmpty() && !rule.expiredMarkersDisabled()) {
             return;
         }
         out.open("Expiration");
         expiration.flatMap(Expiration::days).ifPresent(days -> out.element("Days", days.toString()));
         expiration.flatMap(Expiration::date).ifPresent(date -> out.element("Date", XmlWriter.iso(date)));
-        boolean loneMarkers = expiration.filter(Expiration::loneMarkers).isPresent();
-        if (loneMarkers || rule.loneMarkersOff()) {
+        boolean loneMarkers = expiration.filter(Expiration::expiredMarkers).isPresent();
+        if (loneMarkers || rule.expiredMarkersDisabled()) {
             out.element("ExpiredObjectDeleteMarker", Boolean.toString(loneMarkers));
         }
         out.close();

@@ -68,7 +68,7 @@ public final class ObjectLockHandler {
             return completed(Responses.xml(200, XmlWriter.document(out -> {
                 out.root("ObjectLockConfiguration");
                 out.element("ObjectLockEnabled", "Enabled");
-                lock.byDefault().ifPresent(retention -> write(out, retention));
+                lock.defaultRetention().ifPresent(retention -> write(out, retention));
             })));
         });
     }

@@ -154,7 +154,7 @@ public final class ObjectHeaders {
 
     /** The version's id, where it is told. */
     public static List<HttpHeader> version(ObjectInfo info) {
-        return version(Optional.of(info.versionId()).filter(id -> info.mark().told()));
+        return version(Optional.of(info.versionId()).filter(id -> info.mark().idVisible()));
     }
 
     public static List<HttpHeader> version(Optional<VersionId> id) {

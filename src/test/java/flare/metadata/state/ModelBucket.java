@@ -107,8 +107,8 @@ final class ModelBucket {
     /** As a query answers it. */
     Version read(ObjectKey key, Optional<VersionId> id) {
         Version found = readable(key, id);
-        ObjectInfo info = found.info().underRules(found.info().mark().latest() ? lifecycle.number : 0);
-        return new Version(versioning == Versioning.UNVERSIONED ? info : info.inVersions(), found.content());
+        ObjectInfo info = found.info().withRulesRevision(found.info().mark().latest() ? lifecycle.number : 0);
+        return new Version(versioning == Versioning.UNVERSIONED ? info : info.withVisibleId(), found.content());
     }
 
     Version readable(ObjectKey key, Optional<VersionId> id) {

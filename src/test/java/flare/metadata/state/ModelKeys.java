@@ -90,7 +90,7 @@ final class ModelKeys {
     /** The blob that an extent is of, and the bytes of it that are needed to read it; empty for bytes that are here. */
     static Optional<Query.Slice> slice(Query.Extent extent) {
         if (extent instanceof Query.Sealed sealed) {
-            ByteRange pieces = CiphertextSize.piecesOf(new ByteRange(sealed.offset(), sealed.length()), sealed.size());
+            ByteRange pieces = CiphertextSize.framesOf(new ByteRange(sealed.offset(), sealed.length()), sealed.size());
             return slice(sealed.stored()).map(whole -> new Query.Slice(whole.blob(), pieces.offset(), pieces.length()));
         }
         return extent instanceof Query.Slice slice ? Optional.of(slice) : Optional.empty();

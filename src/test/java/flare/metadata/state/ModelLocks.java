@@ -42,11 +42,11 @@ final class ModelLocks {
 
     VersionLock ofNew(ModelBucket bucket, VersionLock asked) {
         if (asked.retention().isPresent()
-                || bucket.lock.flatMap(lock -> lock.byDefault()).isEmpty()) {
+                || bucket.lock.flatMap(lock -> lock.defaultRetention()).isEmpty()) {
             return asked;
         }
         return new VersionLock(
-                Optional.of(bucket.lock.get().byDefault().get().from(entry.surelyNow())), asked.legalHold());
+                Optional.of(bucket.lock.get().defaultRetention().get().from(entry.surelyNow())), asked.legalHold());
     }
 
     void requireFree(Version version, boolean bypass) {

@@ -84,7 +84,7 @@ final class ModelObjects {
         VersionId id = named ? new VersionId(info.version()) : VersionId.NULL;
         ObjectInfo made = info.withMark(new VersionMark(id, true, info.mark().deleteMarker()));
         bucket.add(new Version(made, content)).forEach(gone -> blobs.count(gone.content(), -1));
-        return made.underRules(bucket.lifecycle.number);
+        return made.withRulesRevision(bucket.lifecycle.number);
     }
 
     ObjectInfo copy(Command.CopyObject copy) {

@@ -218,7 +218,7 @@ final class ModelUploads {
         bucket.uploads--;
         ModelBucket.Content content = join(used);
         ObjectInfo made = objects.add(bucket, locked(bucket, info(upload.info, complete, content.parts())), content);
-        upload.completed = made.underRules(0);
+        upload.completed = made.withRulesRevision(0);
         return made;
     }
 

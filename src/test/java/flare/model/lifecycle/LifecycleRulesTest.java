@@ -91,7 +91,7 @@ class LifecycleRulesTest {
         assertThat(rules.ofNoncurrent(version(), since, 3, DAYS).map(Due::at))
                 .contains(Instant.parse("2026-05-04T00:00:00Z"));
         assertThat(rules.ofCurrent(version(), DAYS)).isEmpty();
-        assertThat(rules.mostKept()).isEqualTo(3);
+        assertThat(rules.maxNewerKept()).isEqualTo(3);
     }
 
     @Test
@@ -209,7 +209,7 @@ class LifecycleRulesTest {
 
     private static Optional<Instant> marker(LifecycleRule rule) {
         return new LifecycleRules(List.of(rule))
-                .ofLoneMarker(KEY, WRITTEN, DAYS)
+                .ofExpiredMarker(KEY, WRITTEN, DAYS)
                 .map(Due::at);
     }
 }

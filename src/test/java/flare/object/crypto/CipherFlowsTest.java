@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CipherFlowsTest {
 
-    private static final int PIECE = CiphertextSize.PLAIN_PIECE_BYTES;
+    private static final int PIECE = CiphertextSize.PLAIN_FRAME_BYTES;
     private static final SecretKey256 KEY = SecretKey256.of(new byte[SecretKey256.BYTES]);
 
     private static ActorSystem system;
@@ -72,11 +72,11 @@ class CipherFlowsTest {
     void readsNoPieceThatARangeDoesNotTouch() {
         long length = 10L * PIECE;
 
-        assertThat(CiphertextSize.piecesOf(new ByteRange(PIECE, 1), length))
-                .isEqualTo(new ByteRange(CiphertextSize.PIECE_BYTES, CiphertextSize.PIECE_BYTES));
-        assertThat(CiphertextSize.piecesOf(new ByteRange(PIECE - 1, 2), length))
-                .isEqualTo(new ByteRange(0, 2 * CiphertextSize.PIECE_BYTES));
-        assertThat(CiphertextSize.piecesOf(new ByteRange(length - 1, 1), length).end())
+        assertThat(CiphertextSize.framesOf(new ByteRange(PIECE, 1), length))
+                .isEqualTo(new ByteRange(CiphertextSize.FRAME_BYTES, CiphertextSize.FRAME_BYTES));
+        assertThat(CiphertextSize.framesOf(new ByteRange(PIECE - 1, 2), length))
+                .isEqualTo(new ByteRange(0, 2 * CiphertextSize.FRAME_BYTES));
+        assertThat(CiphertextSize.framesOf(new ByteRange(length - 1, 1), length).end())
                 .isEqualTo(CiphertextSize.of(length));
     }
 
@@ -135,7 +135,7 @@ class CipherFlowsTest {
         ByteString rest =
                 behind.seal(ByteString.fromArray(plain).drop(2 * PIECE)).concat(behind.finish());
 
-        assertThat(rest).isEqualTo(whole.drop(2 * CiphertextSize.PIECE_BYTES));
+        assertThat(rest).isEqualTo(whole.drop(2 * CiphertextSize.FRAME_BYTES));
     }
 
     @Test
@@ -157,7 +157,7 @@ class CipherFlowsTest {
 
         assertDamaged(length, sealed.dropRight(1));
         assertDamaged(length, sealed.dropRight(CiphertextSize.TAG_BYTES));
-        assertDamaged(length, sealed.take(2 * CiphertextSize.PIECE_BYTES));
+        assertDamaged(length, sealed.take(2 * CiphertextSize.FRAME_BYTES));
         assertDamaged(length, ByteString.emptyByteString());
         assertDamaged(length, sealed.concat(ByteString.fromString("x")));
     }
@@ -166,9 +166,9 @@ class CipherFlowsTest {
     void refusesPiecesThatChangedPlaces() {
         int length = 3 * PIECE;
         ByteString sealed = CipherFlows.seal(cipher, ByteString.fromArray(bytes(length)));
-        ByteString first = sealed.take(CiphertextSize.PIECE_BYTES);
-        ByteString second = sealed.slice(CiphertextSize.PIECE_BYTES, 2 * CiphertextSize.PIECE_BYTES);
-        ByteString third = sealed.drop(2 * CiphertextSize.PIECE_BYTES);
+        ByteString first = sealed.take(CiphertextSize.FRAME_BYTES);
+        ByteString second = sealed.slice(CiphertextSize.FRAME_BYTES, 2 * CiphertextSize.FRAME_BYTES);
+        ByteString third = sealed.drop(2 * CiphertextSize.FRAME_BYTES);
 
         assertDamaged(length, second.concat(first).concat(third));
         assertDamaged(length, first.concat(first).concat(third));
@@ -198,7 +198,7 @@ class CipherFlowsTest {
     void saysWhereBytesAre() {
         assertThat(CiphertextSize.of(0)).isZero();
         assertThat(CiphertextSize.of(1)).isEqualTo(17);
-        assertThat(CiphertextSize.of(PIECE)).isEqualTo(CiphertextSize.PIECE_BYTES);
+        assertThat(CiphertextSize.of(PIECE)).isEqualTo(CiphertextSize.FRAME_BYTES);
         for (int i = 0; i < 1000; i++) {
             int plain = random.nextInt(10 * PIECE);
             long border = CiphertextSize.plainBefore(CiphertextSize.of(plain));

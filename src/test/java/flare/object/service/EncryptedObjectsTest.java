@@ -311,7 +311,7 @@ class EncryptedObjectsTest {
         put("cluster", source, CLUSTER);
         put("client", source, with(key(7)));
         put("small", Arrays.copyOf(source, 1000), CLUSTER);
-        int border = CiphertextSize.PLAIN_PIECE_BYTES;
+        int border = CiphertextSize.PLAIN_FRAME_BYTES;
         for (Optional<Encryption> how : List.of(Optional.<Encryption>empty(), CLUSTER, with(KEY))) {
             Optional<CustomerKey> key = how.flatMap(Encryption::key);
             UploadRef upload = begin("whole", how);
