@@ -19,7 +19,7 @@ import flare.admin.json.UploadFilter;
 import flare.admin.json.UploadList;
 import flare.backup.BackupSource;
 import flare.metadata.Command;
-import flare.metadata.Command.WorkerOrder;
+import flare.metadata.Command.WorkerAction;
 import flare.metadata.Query;
 import flare.metadata.RaftChange;
 import flare.model.BucketName;
@@ -112,7 +112,7 @@ public interface AdminOperations {
     CompletionStage<ScrubStatus> scrubbing();
 
     /** Orders it about; the order is kept, whoever leads. */
-    CompletionStage<ScrubStatus> orderScrubbing(WorkerOrder order);
+    CompletionStage<ScrubStatus> orderScrubbing(WorkerAction order);
 
     /** How far buckets' lifecycle rules have been acted on. */
     CompletionStage<LifecycleStatus> lifecycle();

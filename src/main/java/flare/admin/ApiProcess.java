@@ -267,7 +267,7 @@ public final class ApiProcess implements AdminOperations {
 
     @Override
     public CompletionStage<NodeStatus> placeNode(NodeId node, Optional<String> zone, Optional<Double> weight) {
-        return CommitLimit.order(metadata, new Command.PlaceNode(node, zone, weight))
+        return CommitLimit.submitAdmin(metadata, new Command.PlaceNode(node, zone, weight))
                 .thenCompose(done -> dataNodes.find(node));
     }
 
@@ -300,13 +300,13 @@ public final class ApiProcess implements AdminOperations {
 
     @Override
     public CompletionStage<Status.Cluster> changeSettings(Command.SetClusterSettings change) {
-        return CommitLimit.order(metadata, change).thenApply(ApiProcess::cluster);
+        return CommitLimit.submitAdmin(metadata, change).thenApply(ApiProcess::cluster);
     }
 
     @Override
     public CompletionStage<BucketQuota> setQuota(BucketName bucket, Quota quota) {
         return read(new Query.FindBucket(bucket))
-                .thenCompose(id -> CommitLimit.order(
+                .thenCompose(id -> CommitLimit.submitAdmin(
                         metadata,
                         new Command.SetQuota(
                                 id.orElseThrow(() -> new FlareException(
@@ -333,7 +333,7 @@ public final class ApiProcess implements AdminOperations {
     /** One step after the other, as the log takes them; a level that is no step up is the log's to refuse. */
     private CompletionStage<Status.Cluster> raise(int from, int to) {
         int next = Math.min(from + 1, to);
-        return CommitLimit.order(metadata, new Command.RaiseFeatureLevel(next))
+        return CommitLimit.submitAdmin(metadata, new Command.RaiseFeatureLevel(next))
                 .thenCompose(done -> next < to ? raise(next, to) : settings());
     }
 
@@ -363,7 +363,7 @@ public final class ApiProcess implements AdminOperations {
     }
 
     @Override
-    public CompletionStage<ScrubStatus> orderScrubbing(Command.WorkerOrder order) {
+    public CompletionStage<ScrubStatus> orderScrubbing(Command.WorkerAction order) {
         return work.orderScrubbing(order);
     }
 

@@ -7,7 +7,7 @@ import flare.admin.json.ReclaimResult;
 import flare.admin.json.RepairStatus;
 import flare.admin.json.ScrubStatus;
 import flare.admin.json.WorkerStatus;
-import flare.metadata.Command.WorkerOrder;
+import flare.metadata.Command.WorkerAction;
 import flare.model.NodeId;
 import java.net.URI;
 import java.util.Iterator;
@@ -50,7 +50,7 @@ public interface BackgroundWork {
     CompletionStage<ScrubStatus> scrubbing();
 
     /** Orders it about, wherever it runs, and answers as {@link #scrubbing}. */
-    CompletionStage<ScrubStatus> orderScrubbing(WorkerOrder order);
+    CompletionStage<ScrubStatus> orderScrubbing(WorkerAction order);
 
     /** How far buckets' lifecycle rules have been acted on. */
     CompletionStage<LifecycleStatus> lifecycle();

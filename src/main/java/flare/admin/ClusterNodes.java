@@ -79,7 +79,8 @@ final class ClusterNodes {
         CompletionStage<?> judged = forced
                 ? CompletableFuture.completedStage(node)
                 : recorded().thenAccept(recorded -> refuseMistake(recorded, node, state));
-        return judged.thenCompose(allowed -> CommitLimit.order(metadata, order)).thenCompose(done -> find(node));
+        return judged.thenCompose(allowed -> CommitLimit.submitAdmin(metadata, order))
+                .thenCompose(done -> find(node));
     }
 
     private void refuseMistake(Recorded recorded, NodeId id, NodeState state) {

@@ -19,7 +19,7 @@ import flare.admin.json.UploadFilter;
 import flare.admin.json.UploadList;
 import flare.backup.BackupSource;
 import flare.metadata.Command;
-import flare.metadata.Command.WorkerOrder;
+import flare.metadata.Command.WorkerAction;
 import flare.metadata.Query;
 import flare.metadata.RaftChange;
 import flare.model.BucketName;
@@ -204,7 +204,7 @@ public final class LocalProcess implements AdminOperations {
     }
 
     @Override
-    public CompletionStage<ScrubStatus> orderScrubbing(WorkerOrder order) {
+    public CompletionStage<ScrubStatus> orderScrubbing(WorkerAction order) {
         return refused();
     }
 

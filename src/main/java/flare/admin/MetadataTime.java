@@ -35,7 +35,7 @@ final class MetadataTime {
             if (!isAhead(before)) {
                 return CompletableFuture.completedFuture(new TimeReset(false, before.toString(), before.toString()));
             }
-            return CommitLimit.order(metadata, new Command.ResetTime(clock.instant()))
+            return CommitLimit.submitAdmin(metadata, new Command.ResetTime(clock.instant()))
                     .thenCompose(done -> reader.read(new Query.GetTime()))
                     .thenApply(after -> report(before, after));
         });

@@ -96,7 +96,7 @@ final class OpenUploads {
     }
 
     private CompletionStage<Boolean> abort(Found found) {
-        return CommitLimit.order(metadata, new Command.AbortUpload(found.ref()))
+        return CommitLimit.submitAdmin(metadata, new Command.AbortUpload(found.ref()))
                 .thenApply(done -> true)
                 .exceptionally(failure -> unlessGone(failure, false));
     }
@@ -111,7 +111,7 @@ final class OpenUploads {
                                 bucket.orElseThrow(() -> new FlareException(
                                         Fault.NO_SUCH_BUCKET,
                                         "there is no bucket '" + filter.bucket().get() + "'")),
-                                Query.UploadsMark.START));
+                                Query.UploadsMarker.START));
         return searched.thenApply(ended -> {
             if (filter.id().isPresent() && ended.found().isEmpty()) {
                 throw new FlareException(
@@ -126,7 +126,7 @@ final class OpenUploads {
         return metadata.read(new Query.ListBuckets(Set.of(), "", after, PAGE)).thenCompose(page -> {
             CompletionStage<Search> searched = CompletableFuture.completedStage(search);
             for (BucketInfo bucket : page.buckets()) {
-                searched = searched.thenCompose(so -> inBucket(so, bucket, Query.UploadsMark.START));
+                searched = searched.thenCompose(so -> inBucket(so, bucket, Query.UploadsMarker.START));
             }
             return searched.thenCompose(so -> page.next().isEmpty() || so.isDone()
                     ? CompletableFuture.completedStage(so)
@@ -134,7 +134,7 @@ final class OpenUploads {
         });
     }
 
-    private CompletionStage<Search> inBucket(Search search, BucketInfo bucket, Query.UploadsMark after) {
+    private CompletionStage<Search> inBucket(Search search, BucketInfo bucket, Query.UploadsMarker after) {
         if (search.isDone()) {
             return CompletableFuture.completedStage(search);
         }
@@ -154,7 +154,7 @@ final class OpenUploads {
                     int allParts = parts + page.parts().size();
                     long allBytes = bytes
                             + page.parts().stream().mapToLong(PartInfo::size).sum();
-                    return page.more()
+                    return page.truncated()
                             ? status(
                                     found,
                                     page.parts().get(page.parts().size() - 1).number(),

@@ -1,8 +1,8 @@
 package flare.housekeeping;
 
 import flare.config.LifecycleSettings;
-import flare.metadata.Command.OrderWorker;
-import flare.metadata.Command.WorkerOrder;
+import flare.metadata.Command.ControlWorker;
+import flare.metadata.Command.WorkerAction;
 import flare.metadata.CommitLimit;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
@@ -59,14 +59,14 @@ public final class Lifecycle {
 
     private CompletionStage<LifecycleReport> count(
             Standing standing, Optional<BucketId> after, long before, List<String> waiting) {
-        return metadata.read(new Query.ListAgedBuckets(after, PAGE)).thenCompose(page -> {
+        return metadata.read(new Query.ListLifecycleBuckets(after, PAGE)).thenCompose(page -> {
             Instant midnight = days.midnight(page.now());
             long ruled = page.buckets().stream()
                     .filter(bucket -> bucket.rules() != 0)
                     .count();
             page.buckets().stream()
                     .filter(bucket -> bucket.rules() != 0
-                            && bucket.handled().map(midnight::isAfter).orElse(true))
+                            && bucket.processedUntil().map(midnight::isAfter).orElse(true))
                     .limit(MAX_NAMED - waiting.size())
                     .forEach(bucket -> waiting.add(bucket.name().value()));
             return page.next().isPresent()
@@ -91,8 +91,8 @@ public final class Lifecycle {
 
     /** The order is kept, whoever leads. */
     public CompletionStage<LifecycleReport> pause(boolean paused) {
-        WorkerOrder order = paused ? WorkerOrder.PAUSE : WorkerOrder.RESUME;
-        return CommitLimit.order(metadata, new OrderWorker(LifecycleWorker.NAME, order))
+        WorkerAction order = paused ? WorkerAction.PAUSE : WorkerAction.RESUME;
+        return CommitLimit.submitAdmin(metadata, new ControlWorker(LifecycleWorker.NAME, order))
                 .thenCompose(done -> report());
     }
 }

@@ -4,7 +4,7 @@ import flare.config.LifecycleSettings;
 import flare.housekeeping.LifecycleMetrics.Kind;
 import flare.metadata.Command;
 import flare.metadata.Query;
-import flare.metadata.Query.AgedBucket;
+import flare.metadata.Query.LifecycleBucket;
 import flare.model.BucketId;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -51,9 +51,9 @@ final class LifecycleWorker implements Worker {
     private final int batch;
     private final LifecycleMetrics metrics;
     private final long term;
-    private final Deque<AgedBucket> waiting = new ArrayDeque<>();
+    private final Deque<LifecycleBucket> waiting = new ArrayDeque<>();
     /** Of these, where nothing was due. */
-    private final List<Command.RuledBucket> quiet = new ArrayList<>();
+    private final List<Command.BucketRules> quiet = new ArrayList<>();
 
     private Instant now = Instant.EPOCH;
     private Optional<BucketId> after = Optional.empty();
@@ -82,7 +82,7 @@ final class LifecycleWorker implements Worker {
             UPLOADS
         }
 
-        private final AgedBucket bucket;
+        private final LifecycleBucket bucket;
         private final Instant midnight;
         private Part part = Part.VERSIONS;
         /** Whether no version could have become due. */
@@ -90,7 +90,7 @@ final class LifecycleWorker implements Worker {
 
         private Optional<byte[]> after = Optional.empty();
 
-        private Pass(AgedBucket bucket, Instant midnight) {
+        private Pass(LifecycleBucket bucket, Instant midnight) {
             this.bucket = bucket;
             this.midnight = midnight;
         }
@@ -123,7 +123,7 @@ final class LifecycleWorker implements Worker {
             return going.part == Pass.Part.UPLOADS ? uploads(going) : versions(going);
         }
         // What fails is found again by the next look.
-        AgedBucket next = waiting.poll();
+        LifecycleBucket next = waiting.poll();
         if (next == null) {
             return quiet.isEmpty() ? look() : passQuiet();
         }
@@ -137,7 +137,7 @@ final class LifecycleWorker implements Worker {
 
     /** One command for all buckets where nothing was due: mostly these are nearly all. */
     private Step passQuiet() {
-        List<Command.RuledBucket> buckets = List.copyOf(quiet);
+        List<Command.BucketRules> buckets = List.copyOf(quiet);
         quiet.clear();
         ask.submit(new Command.PassMidnight(buckets, days.midnight(now), term));
         return new Step.Busy(0);
@@ -145,11 +145,12 @@ final class LifecycleWorker implements Worker {
 
     /** For buckets where there is something to do. */
     private Step look() {
-        Query.AgedBuckets page = ask.read(new Query.ListAgedBuckets(after, batch));
+        Query.LifecycleBuckets page = ask.read(new Query.ListLifecycleBuckets(after, batch));
         now = page.now();
         Instant midnight = days.midnight(now);
-        for (AgedBucket bucket : page.buckets()) {
-            if (!bucket.complete() || bucket.handled().map(midnight::isAfter).orElse(true)) {
+        for (LifecycleBucket bucket : page.buckets()) {
+            if (!bucket.complete()
+                    || bucket.processedUntil().map(midnight::isAfter).orElse(true)) {
                 waiting.add(bucket);
             }
         }
@@ -174,23 +175,23 @@ final class LifecycleWorker implements Worker {
         if (page.rules() != going.bucket.rules()) {
             return end();
         }
-        metrics.read(page.read());
+        metrics.read(page.rowsRead());
         boolean last = page.next().isEmpty();
-        going.quiet = going.part == Pass.Part.VERSIONS && last && going.after.isEmpty() && page.read() == 0;
+        going.quiet = going.part == Pass.Part.VERSIONS && last && going.after.isEmpty() && page.rowsRead() == 0;
         int removed = 0;
-        if (!going.quiet && (going.part == Pass.Part.VERSIONS || page.read() > 0)) {
+        if (!going.quiet && (going.part == Pass.Part.VERSIONS || page.rowsRead() > 0)) {
             List<Command.Expiry> expiries =
                     page.due().stream().map(Query.DueVersion::expiry).toList();
             Command.Expired done = ask.submit(new Command.ExpireVersions(
-                    bucket, page.rules(), going.midnight, expiries, page.looks(), last, term));
-            done.places().forEach(place -> tell(going, page.due().get(place)));
-            removed = done.places().size();
+                    bucket, page.rules(), going.midnight, expiries, page.rechecks(), last, term));
+            done.indexes().forEach(place -> tell(going, page.due().get(place)));
+            removed = done.indexes().size();
         }
         going.after = page.next();
         if (last) {
             boolean again = going.part == Pass.Part.VERSIONS && !going.quiet;
             going.part = again ? Pass.Part.LEFT_ALONE : Pass.Part.UPLOADS;
-            if (!again && !page.uploads()) {
+            if (!again && !page.abortsUploads()) {
                 end();
             }
         }
@@ -204,8 +205,8 @@ final class LifecycleWorker implements Worker {
                 return end();
             }
             // Each may have thousands of parts to give back.
-            ask.submit(
-                    new Command.ExpireUploads(List.of(upload.id()), upload.beganBeforeMillis(), term, upload.rules()));
+            ask.submit(new Command.ExpireUploads(
+                    List.of(upload.id()), upload.createdBeforeMillis(), term, upload.rules()));
             tell(going, Kind.UPLOAD, upload.key(), upload.id().toString(), upload.rule());
         }
         return due.size() < batch ? end() : paced(due.size());
@@ -214,7 +215,7 @@ final class LifecycleWorker implements Worker {
     private Step end() {
         Pass ended = pass;
         if (ended != null && ended.quiet) {
-            quiet.add(new Command.RuledBucket(ended.bucket.id(), ended.bucket.rules()));
+            quiet.add(new Command.BucketRules(ended.bucket.id(), ended.bucket.rules()));
         }
         pass = null;
         return new Step.Busy(0);

@@ -189,7 +189,7 @@ public sealed interface Command<R> {
      *
      * @param rules the number of the rules that the versions were judged by
      * @param midnight at which they are due
-     * @param looks that have been taken
+     * @param rechecks that have been taken
      * @param last whether nothing else is due at that midnight
      */
     record ExpireVersions(
@@ -197,26 +197,26 @@ public sealed interface Command<R> {
             long rules,
             Instant midnight,
             List<Expiry> expiries,
-            List<Look> looks,
+            List<Recheck> rechecks,
             boolean last,
             long term)
             implements Command<Expired> {
 
         public ExpireVersions {
             expiries = List.copyOf(expiries);
-            looks = List.copyOf(looks);
+            rechecks = List.copyOf(rechecks);
         }
     }
 
     /** Notes of buckets that nothing was due there at a midnight. Those that have other rules by now are passed over. */
-    record PassMidnight(List<RuledBucket> buckets, Instant midnight, long term) implements Command<Done> {
+    record PassMidnight(List<BucketRules> buckets, Instant midnight, long term) implements Command<Done> {
         public PassMidnight {
             buckets = List.copyOf(buckets);
         }
     }
 
     /** @param rules the number of its lifecycle rules */
-    record RuledBucket(BucketId bucket, long rules) {}
+    record BucketRules(BucketId bucket, long rules) {}
 
     /**
      * A version or delete marker that is due, with all that makes it so.
@@ -236,14 +236,14 @@ public sealed interface Command<R> {
      * A version was to be looked at, whatever its age.
      *
      * @param millis from when on
-     * @param asked when that was asked for: one asked for since then stays
+     * @param requestedAt when that was asked for: one asked for since then stays
      */
-    record Look(ObjectKey key, long millis, long version, long asked) {}
+    record Recheck(ObjectKey key, long millis, long version, long requestedAt) {}
 
-    /** @param places of those expiries that took effect */
-    record Expired(List<Integer> places) {
+    /** @param indexes of those expiries that took effect */
+    record Expired(List<Integer> indexes) {
         public Expired {
-            places = List.copyOf(places);
+            indexes = List.copyOf(indexes);
         }
     }
 
@@ -347,9 +347,9 @@ public sealed interface Command<R> {
      * Bytes to be shared.
      *
      * @param version empty: the key's newest
-     * @param seen the internal version that was authorised and whose conditions were judged
+     * @param expectedVersion the internal version that was authorised and whose conditions were judged
      */
-    record CopySource(BucketId bucket, ObjectKey key, Optional<VersionId> version, long seen) {}
+    record CopySource(BucketId bucket, ObjectKey key, Optional<VersionId> version, long expectedVersion) {}
 
     /**
      * Changes what may be changed of a version that is there: all its tags, its canned ACL. NO_SUCH_BUCKET, NO_SUCH_KEY,
@@ -513,9 +513,9 @@ public sealed interface Command<R> {
          *
          * @param salt of these bytes alone
          */
-        record Sealed(NewContent stored, Salt salt) implements NewContent {
-            public Sealed {
-                if (stored instanceof Sealed) {
+        record Encrypted(NewContent stored, Salt salt) implements NewContent {
+            public Encrypted {
+                if (stored instanceof Encrypted) {
                     throw new IllegalArgumentException("bytes are encrypted once");
                 }
             }
@@ -528,9 +528,9 @@ public sealed interface Command<R> {
      * Puts all master keys in place of those that are there; the last one wraps new keys. CONFLICT if others are there than were
      * seen; INVALID_REQUEST for leaving one out, since objects may need it.
      *
-     * @param seen {@link Query.MasterKeys#revision}
+     * @param expectedRevision {@link Query.MasterKeys#revision}
      */
-    record SetMasterKeys(List<MasterKey> keys, long seen) implements Command<Done> {
+    record SetMasterKeys(List<MasterKey> keys, long expectedRevision) implements Command<Done> {
         public SetMasterKeys {
             keys = List.copyOf(keys);
         }
@@ -625,10 +625,10 @@ public sealed interface Command<R> {
     record SaveCursor(String worker, WorkerCursor cursor, long term) implements Command<Done> {}
 
     /** What an operator wants of a worker, of whatever process leads. */
-    record OrderWorker(String worker, WorkerOrder order) implements Command<Done> {}
+    record ControlWorker(String worker, WorkerAction action) implements Command<Done> {}
 
     /** What can be wanted of a worker; what it makes of a start is its business. */
-    enum WorkerOrder {
+    enum WorkerAction {
         /** Begins anew, and ends a pause. */
         START,
         /** Rests until a start or a resumption, at the place it is at. */

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
 public final class CommitLimit {
 
     /** Of an operator who waits for an answer: less than the command line does. */
-    private static final Duration ORDER_LIMIT = Duration.ofSeconds(20);
+    private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(20);
 
     private final Metadata metadata;
     private final Duration limit;
@@ -30,29 +30,29 @@ public final class CommitLimit {
     }
 
     /** An operator's order, which nobody expects to take effect once it was refused. */
-    public static <T> CompletionStage<T> order(Metadata metadata, Command<T> command) {
-        return submit(metadata, ORDER_LIMIT, command);
+    public static <T> CompletionStage<T> submitAdmin(Metadata metadata, Command<T> command) {
+        return submit(metadata, ADMIN_TIMEOUT, command);
     }
 
     /** One command that has nothing to wait for. */
     public static <T> CompletionStage<T> submit(Metadata metadata, Duration limit, Command<T> command) {
         CommitLimit begun = begin(metadata, limit);
-        return begun.bound(begun.submit(command));
+        return begun.withTimeout(begun.submit(command));
     }
 
     /** Takes effect within the limit or never; the stage may say later which it was. */
     public <T> CompletionStage<T> submit(Command<T> command) {
-        return metadata.submit(command, left());
+        return metadata.submit(command, remaining());
     }
 
     /** The same answer, or UNAVAILABLE at the limit: that is no outcome, and what was submitted goes its way. */
-    public <T> CompletionStage<T> bound(CompletionStage<T> submitted) {
+    public <T> CompletionStage<T> withTimeout(CompletionStage<T> submitted) {
         CompletableFuture<T> outcome = submitted.toCompletableFuture();
         if (outcome.isDone()) {
             return outcome;
         }
         return outcome.copy()
-                .orTimeout(left().toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(remaining().toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     Throwable cause = FlareException.unwrap(failure);
                     if (cause instanceof TimeoutException) {
@@ -68,7 +68,7 @@ public final class CommitLimit {
                 });
     }
 
-    private Duration left() {
+    private Duration remaining() {
         return limit.minusNanos(System.nanoTime() - startNanos);
     }
 }

@@ -28,13 +28,13 @@ public final class FeatureLevel {
      * come back as it was.
      */
     public static List<String> votersWithout(int level, Set<String> voters, List<Query.SessionInfo> live) {
-        Set<String> able = live.stream()
+        Set<String> supporting = live.stream()
                 .filter(session -> session.featureLevel() >= level)
                 .map(Query.SessionInfo::process)
                 .collect(Collectors.toSet());
         return voters.stream()
-                .filter(voter ->
-                        !able.contains(Command.OpenSession.processOf(voter).toString()))
+                .filter(voter -> !supporting.contains(
+                        Command.OpenSession.processOf(voter).toString()))
                 .sorted()
                 .toList();
     }

@@ -17,15 +17,15 @@ import java.util.function.LongSupplier;
 /** Measures what waits for the metadata and for how long, refused or not. */
 public final class MeteredMetadata implements Metadata {
 
-    private final Metadata metered;
+    private final Metadata delegate;
     private final LongSupplier nanoClock;
     private final AtomicInteger commands = new AtomicInteger();
     private final AtomicInteger queries = new AtomicInteger();
     private final Timer commits;
     private final Timer reads;
 
-    public MeteredMetadata(Metadata metered, MeterRegistry registry, LongSupplier nanoClock) {
-        this.metered = metered;
+    public MeteredMetadata(Metadata delegate, MeterRegistry registry, LongSupplier nanoClock) {
+        this.delegate = delegate;
         this.nanoClock = nanoClock;
         commits = timer(registry, "flare.metadata.commit", "From a command's submission to its outcome");
         reads = timer(registry, "flare.metadata.read", "From a query to its confirmed answer");
@@ -36,53 +36,53 @@ public final class MeteredMetadata implements Metadata {
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
         long begin = begin(commands);
-        return metered.submit(command, limit).whenComplete((result, failure) -> end(commands, commits, begin));
+        return delegate.submit(command, limit).whenComplete((result, failure) -> end(commands, commits, begin));
     }
 
     @Override
     public <R> CompletionStage<R> read(Query<R> query) {
         long begin = begin(queries);
-        return metered.read(query).whenComplete((result, failure) -> end(queries, reads, begin));
+        return delegate.read(query).whenComplete((result, failure) -> end(queries, reads, begin));
     }
 
     @Override
     public Session session() {
-        return metered.session();
+        return delegate.session();
     }
 
     @Override
     public Optional<String> lostFiles() {
-        return metered.lostFiles();
+        return delegate.lostFiles();
     }
 
     @Override
     public Optional<String> shortage() {
-        return metered.shortage();
+        return delegate.shortage();
     }
 
     @Override
     public RaftStatus status() {
-        return metered.status();
+        return delegate.status();
     }
 
     @Override
     public CompletionStage<FsckReport> fsck() {
-        return metered.fsck();
+        return delegate.fsck();
     }
 
     @Override
     public CompletionStage<List<Referent>> referents(Set<ChunkId> chunks, int limit) {
-        return metered.referents(chunks, limit);
+        return delegate.referents(chunks, limit);
     }
 
     @Override
     public CompletionStage<BackupSource> export() {
-        return metered.export();
+        return delegate.export();
     }
 
     @Override
     public RaftPeers peers() {
-        return metered.peers();
+        return delegate.peers();
     }
 
     private long begin(AtomicInteger pending) {

@@ -82,7 +82,7 @@ public sealed interface Query<R> {
     record CheckQuota(BucketId bucket, ObjectKey key, long bytes) implements Query<Boolean> {}
 
     /** What whoever writes to a bucket must know of it; empty if there is none. */
-    record FindTarget(BucketName name) implements Query<Optional<Target>> {}
+    record FindWriteTarget(BucketName name) implements Query<Optional<WriteTarget>> {}
 
     /** The bucket with its configuration; empty if there is none. */
     record GetBucket(BucketName name) implements Query<Optional<BucketInfo>> {}
@@ -95,7 +95,7 @@ public sealed interface Query<R> {
      *
      * @param after exclusive
      */
-    record ListAgedBuckets(Optional<BucketId> after, int limit) implements Query<AgedBuckets> {}
+    record ListLifecycleBuckets(Optional<BucketId> after, int limit) implements Query<LifecycleBuckets> {}
 
     /**
      * Versions of a bucket that became due by its lifecycle rules since they were last acted on, up to a midnight; in the order of
@@ -165,7 +165,7 @@ public sealed interface Query<R> {
      * @param after to go on behind
      * @param limit results, at least 1; a common prefix counts as one
      */
-    record ListVersions(BucketId bucket, byte[] prefix, byte[] delimiter, VersionsMark after, int limit)
+    record ListVersions(BucketId bucket, byte[] prefix, byte[] delimiter, VersionsMarker after, int limit)
             implements Query<VersionPage> {}
 
     /** An upload while it is open, and for a while what it became. NO_SUCH_UPLOAD. */
@@ -175,7 +175,7 @@ public sealed interface Query<R> {
     record ListParts(UploadRef upload, int after, int limit) implements Query<PartPage> {}
 
     /** One page of a bucket's open uploads: keys in byte order, of a key the oldest first. NO_SUCH_BUCKET. */
-    record ListUploads(BucketId bucket, byte[] prefix, byte[] delimiter, UploadsMark after, int limit)
+    record ListUploads(BucketId bucket, byte[] prefix, byte[] delimiter, UploadsMarker after, int limit)
             implements Query<UploadPage> {}
 
     /**
@@ -214,15 +214,15 @@ public sealed interface Query<R> {
     record FindUser(UserName name) implements Query<Optional<UserInfo>> {}
 
     /** What others see of these users; those that are not there are left out. */
-    record NameUsers(Set<CanonicalId> ids) implements Query<Map<CanonicalId, String>> {
-        public NameUsers {
+    record GetDisplayNames(Set<CanonicalId> ids) implements Query<Map<CanonicalId, String>> {
+        public GetDisplayNames {
             ids = Set.copyOf(ids);
         }
     }
 
     /** Which of these names are users'. */
-    record KnownUsers(Set<UserName> names) implements Query<Set<UserName>> {
-        public KnownUsers {
+    record FindUserNames(Set<UserName> names) implements Query<Set<UserName>> {
+        public FindUserNames {
             names = Set.copyOf(names);
         }
     }
@@ -293,13 +293,13 @@ public sealed interface Query<R> {
     }
 
     /** @param encrypts whether its objects are to be encrypted */
-    record Target(BucketId id, boolean encrypts) {}
+    record WriteTarget(BucketId id, boolean encrypts) {}
 
     /** A run of a blob's bytes. */
     record Slice(BlobId blob, long offset, long length) implements Extent {}
 
     /** A run of bytes that are here. */
-    record Run(byte[] bytes) implements Extent {
+    record InlineBytes(byte[] bytes) implements Extent {
         @Override
         public long length() {
             return bytes.length;
@@ -313,7 +313,8 @@ public sealed interface Query<R> {
      * @param size plain bytes of all of that
      * @param offset in plain bytes, as the length is
      */
-    record Sealed(Extent stored, WrappedKey key, Salt salt, long size, long offset, long length) implements Extent {}
+    record EncryptedSlice(Extent stored, WrappedKey key, Salt salt, long size, long offset, long length)
+            implements Extent {}
 
     /** @param version the internal one that has them */
     record ContentKeys(long version, List<WrappedKey> keys) {
@@ -351,22 +352,22 @@ public sealed interface Query<R> {
      * @param key a key or a common prefix; empty: the start
      * @param version empty: behind all versions of the key
      */
-    record VersionsMark(byte[] key, Optional<VersionId> version) {
+    record VersionsMarker(byte[] key, Optional<VersionId> version) {
 
-        public static final VersionsMark START = new VersionsMark(new byte[0], Optional.empty());
+        public static final VersionsMarker START = new VersionsMarker(new byte[0], Optional.empty());
     }
 
     /** @param next what to pass as {@code after} for the next page; empty on the last page */
-    record VersionPage(List<ObjectInfo> versions, List<byte[]> commonPrefixes, Optional<VersionsMark> next) {}
+    record VersionPage(List<ObjectInfo> versions, List<byte[]> commonPrefixes, Optional<VersionsMarker> next) {}
 
-    /** @param more whether there are parts behind these */
-    record ObjectParts(ObjectInfo info, List<ObjectPart> parts, boolean more) {}
+    /** @param truncated whether there are parts behind these */
+    record ObjectParts(ObjectInfo info, List<ObjectPart> parts, boolean truncated) {}
 
     /** Exactly one of the two. */
     record UploadState(Optional<UploadInfo> open, Optional<ObjectInfo> completed) {}
 
-    /** @param more whether there are parts behind these */
-    record PartPage(UploadInfo upload, List<PartInfo> parts, boolean more) {}
+    /** @param truncated whether there are parts behind these */
+    record PartPage(UploadInfo upload, List<PartInfo> parts, boolean truncated) {}
 
     /**
      * A place in a listing of uploads.
@@ -374,13 +375,13 @@ public sealed interface Query<R> {
      * @param key a key or a common prefix; empty: the start
      * @param upload empty: behind all uploads of the key
      */
-    record UploadsMark(byte[] key, Optional<UploadId> upload) {
+    record UploadsMarker(byte[] key, Optional<UploadId> upload) {
 
-        public static final UploadsMark START = new UploadsMark(new byte[0], Optional.empty());
+        public static final UploadsMarker START = new UploadsMarker(new byte[0], Optional.empty());
     }
 
     /** @param next what to pass as {@code after} for the next page; empty on the last page */
-    record UploadPage(List<UploadInfo> uploads, List<byte[]> commonPrefixes, Optional<UploadsMark> next) {}
+    record UploadPage(List<UploadInfo> uploads, List<byte[]> commonPrefixes, Optional<UploadsMarker> next) {}
 
     /**
      * @param createdBeforeMillis what {@link Command.ExpireUploads} is to say, in the log's time
@@ -395,34 +396,35 @@ public sealed interface Query<R> {
     record NumberedRules(long number, LifecycleRules rules) {}
 
     /** @param next what to pass as {@code after}; empty at the end */
-    record AgedBuckets(List<AgedBucket> buckets, Instant now, Optional<BucketId> next) {}
+    record LifecycleBuckets(List<LifecycleBucket> buckets, Instant now, Optional<BucketId> next) {}
 
     /**
      * @param rules the number of its lifecycle rules; 0: it has none any more, and its ages are to be removed
      * @param complete whether the ages of all its versions are entered
-     * @param handled the midnight up to which its rules have been acted on; empty: never
+     * @param processedUntil the midnight up to which its rules have been acted on; empty: never
      */
-    record AgedBucket(BucketId id, BucketName name, long rules, boolean complete, Optional<Instant> handled) {}
+    record LifecycleBucket(
+            BucketId id, BucketName name, long rules, boolean complete, Optional<Instant> processedUntil) {}
 
     /**
      * @param rules the number of those by which this was judged; 0: the bucket has none
-     * @param read ages
-     * @param uploads whether the rules are about uploads, too
+     * @param rowsRead ages
+     * @param abortsUploads whether the rules are about uploads, too
      * @param next what to pass as {@code after}; empty at the end
      */
     record DueVersions(
             long rules,
             List<DueVersion> due,
-            List<Command.Look> looks,
-            int read,
-            boolean uploads,
+            List<Command.Recheck> rechecks,
+            int rowsRead,
+            boolean abortsUploads,
             Optional<byte[]> next) {}
 
     /** @param rule by whose word */
     record DueVersion(Command.Expiry expiry, VersionId id, boolean deleteMarker, String rule) {}
 
-    /** @param beganBeforeMillis what {@link Command.ExpireUploads} is to say */
-    record DueUpload(UploadId id, ObjectKey key, long beganBeforeMillis, long rules, String rule) {}
+    /** @param createdBeforeMillis what {@link Command.ExpireUploads} is to say */
+    record DueUpload(UploadId id, ObjectKey key, long createdBeforeMillis, long rules, String rule) {}
 
     /**
      * @param copies chunks with a location on the node

@@ -17,21 +17,21 @@ public sealed interface RaftChange {
      */
     record Add(List<String> peers, Optional<String> replaced, boolean even) implements RaftChange {
         public Add {
-            peers = named(peers);
+            peers = requireDistinct(peers);
         }
     }
 
     /** Takes members out of the group, voters or listeners. Their ids never come back. */
     record Remove(List<String> peers, boolean even) implements RaftChange {
         public Remove {
-            peers = named(peers);
+            peers = requireDistinct(peers);
         }
     }
 
     /** @param to empty: the voter that is furthest */
     record Transfer(Optional<String> to) implements RaftChange {}
 
-    private static List<String> named(List<String> peers) {
+    private static List<String> requireDistinct(List<String> peers) {
         if (peers.isEmpty() || new HashSet<>(peers).size() < peers.size()) {
             throw new FlareException(Fault.INVALID_ARGUMENT, "at least one peer is to be named, and each once");
         }

@@ -16,11 +16,11 @@ public interface Session {
     /** The live session's id: cluster epoch and the log index of its opening. */
     long id();
 
-    /** A fresh blob id, in flight until {@link #settled} or {@link #abandon} is called for it. */
+    /** A fresh blob id, in flight until {@link #settle} or {@link #abandon} is called for it. */
     BlobId newBlob();
 
     /** The blob's outcome is known and needs nothing more: committed, or nothing of it was ever sent to a node. */
-    void settled(BlobId blob);
+    void settle(BlobId blob);
 
     /**
      * The blob will never be committed. {@code chunks} name the copies that may exist; the next renewal reports them and
@@ -34,7 +34,7 @@ public interface Session {
      * become FREED unless repair has made use of them by then. Call it when what became of them is known: one that
      * appears later is found by the sweep.
      */
-    void leftOver(BlobId blob, List<ChunkRecord> chunks);
+    void reportUnusedCopies(BlobId blob, List<ChunkRecord> chunks);
 
     /** Registers a read before it asks: nothing freed at or after the pinned index is deleted until it is closed (I13). */
     Pin pin();

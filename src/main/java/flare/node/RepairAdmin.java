@@ -11,7 +11,7 @@ import flare.admin.json.RepairStatus;
 import flare.admin.json.ScrubStatus;
 import flare.admin.json.WorkerStatus;
 import flare.housekeeping.LifecycleReport;
-import flare.metadata.Command.WorkerOrder;
+import flare.metadata.Command.WorkerAction;
 import flare.model.NodeId;
 import flare.repair.Repair;
 import flare.repair.heal.RebalanceReport;
@@ -109,7 +109,7 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
     }
 
     @Override
-    public CompletionStage<ScrubStatus> orderScrubbing(WorkerOrder order) {
+    public CompletionStage<ScrubStatus> orderScrubbing(WorkerAction order) {
         return repair.scrub().order(order).thenApply(ScrubAnswer::of);
     }
 

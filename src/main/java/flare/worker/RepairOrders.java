@@ -63,21 +63,21 @@ public final class RepairOrders {
 
     /** Ends after the copies under way. A chunk that loses copies meanwhile stays short of them. */
     public CompletionStage<Report> pause() {
-        return order(HEAL, Command.WorkerOrder.PAUSE).thenCompose(done -> report());
+        return order(HEAL, Command.WorkerAction.PAUSE).thenCompose(done -> report());
     }
 
     /** @param orphans whether deleting goes on after a restore, and an orphan sweep that has stopped, which takes any number of orphans this once */
     public CompletionStage<Report> resume(boolean orphans) {
-        CompletionStage<Command.Done> resumed = order(HEAL, Command.WorkerOrder.RESUME);
+        CompletionStage<Command.Done> resumed = order(HEAL, Command.WorkerAction.RESUME);
         return (orphans
-                        ? resumed.thenCompose(done -> order(WorkerCursor.RECLAIM, Command.WorkerOrder.RESUME))
-                                .thenCompose(done -> order(ORPHAN_SWEEP, Command.WorkerOrder.START))
+                        ? resumed.thenCompose(done -> order(WorkerCursor.RECLAIM, Command.WorkerAction.RESUME))
+                                .thenCompose(done -> order(ORPHAN_SWEEP, Command.WorkerAction.START))
                         : resumed)
                 .thenCompose(done -> report());
     }
 
-    private CompletionStage<Command.Done> order(String worker, Command.WorkerOrder order) {
-        return CommitLimit.order(metadata, new Command.OrderWorker(worker, order));
+    private CompletionStage<Command.Done> order(String worker, Command.WorkerAction order) {
+        return CommitLimit.submitAdmin(metadata, new Command.ControlWorker(worker, order));
     }
 
     /** The worker, resting while repair is paused. */

@@ -98,7 +98,7 @@ public final class LifecycleBench {
     }
 
     private void pass(String what) {
-        metadata.order(new Command.OrderWorker("clock", Command.WorkerOrder.RESUME));
+        metadata.order(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         LifecycleWorker worker = new LifecycleWorker(
                 new BlockingMetadata(metadata, Duration.ofMinutes(1)),
@@ -120,7 +120,7 @@ public final class LifecycleBench {
         long read = 0;
         long due = 0;
         for (BucketId bucket : buckets) {
-            Optional<Query.VersionsMark> after = Optional.of(Query.VersionsMark.START);
+            Optional<Query.VersionsMarker> after = Optional.of(Query.VersionsMarker.START);
             while (after.isPresent()) {
                 Query.VersionPage page =
                         metadata.state.query(new Query.ListVersions(bucket, NONE, NONE, after.get(), 1_000));
@@ -141,7 +141,7 @@ public final class LifecycleBench {
         for (BucketId bucket : buckets) {
             Query.DueVersions page = metadata.state.query(
                     new Query.ListDueVersions(bucket, midnight, LifecycleDays.REAL, Optional.empty(), 10_000));
-            read += page.read();
+            read += page.rowsRead();
             due += page.due().size();
         }
         print("found by ages, due " + due, System.nanoTime() - start, read);

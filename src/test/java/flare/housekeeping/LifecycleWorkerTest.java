@@ -92,7 +92,7 @@ class LifecycleWorkerTest {
     private void pass(int days) {
         metadata.now = metadata.now.plus(Duration.ofDays(days));
         // The log's time moves with its entries.
-        metadata.order(new Command.OrderWorker("clock", Command.WorkerOrder.RESUME));
+        metadata.order(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
         for (int step = 0; !(worker.step() instanceof Step.Idle); step++) {
             assertThat(step).isLessThan(10_000);
         }
@@ -125,7 +125,7 @@ class LifecycleWorkerTest {
 
     private List<ObjectInfo> versions() {
         return metadata.state
-                .query(new Query.ListVersions(bucket, new byte[0], new byte[0], Query.VersionsMark.START, 10_000))
+                .query(new Query.ListVersions(bucket, new byte[0], new byte[0], Query.VersionsMarker.START, 10_000))
                 .versions();
     }
 
@@ -271,7 +271,7 @@ class LifecycleWorkerTest {
             rules(expire(tagged, 1));
             pass(0);
             metadata.now = metadata.now.plus(Duration.ofDays(2));
-            metadata.order(new Command.OrderWorker("clock", Command.WorkerOrder.RESUME));
+            metadata.order(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
             Runnable change = changes.get(i);
             // The first step looks for buckets, the second begins with one, the third reads and then orders.
             worker.step();
@@ -294,7 +294,7 @@ class LifecycleWorkerTest {
         pass(0);
         metadata.doubt = Duration.ofDays(30);
         metadata.now = metadata.now.plus(Duration.ofDays(20));
-        metadata.order(new Command.OrderWorker("clock", Command.WorkerOrder.RESUME));
+        metadata.order(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
         worker.step();
         worker.step();
         assertThatThrownBy(() -> worker.step()).hasMessageContaining("a clock went ahead");
@@ -308,7 +308,7 @@ class LifecycleWorkerTest {
     private void withClockAhead(Duration ahead, Runnable action) {
         Instant right = metadata.now;
         metadata.now = right.plus(ahead);
-        metadata.order(new Command.OrderWorker("clock", Command.WorkerOrder.RESUME));
+        metadata.order(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
         action.run();
         metadata.now = right;
     }
@@ -401,7 +401,7 @@ class LifecycleWorkerTest {
         metadata.order(new Command.SetLifecycle(bucket, Optional.empty()));
         pass(1);
         assertThat(metadata.state
-                        .query(new Query.ListAgedBuckets(Optional.empty(), 10))
+                        .query(new Query.ListLifecycleBuckets(Optional.empty(), 10))
                         .buckets())
                 .isEmpty();
         rules(expire(Filter.prefix(""), 5));
@@ -428,7 +428,7 @@ class LifecycleWorkerTest {
                 .hasValueSatisfying(last -> assertThat(last.objects()).isEqualTo(1));
         assertThat(ask.await(door.pause(true)).state()).isEqualTo(LifecycleReport.State.PAUSED);
         assertThat(ask.await(door.pause(false)).state()).isEqualTo(LifecycleReport.State.WAITING);
-        metadata.order(new Command.OrderWorker(WorkerCursor.RECLAIM, Command.WorkerOrder.PAUSE));
+        metadata.order(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
         assertThat(ask.await(door.report()).state()).isEqualTo(LifecycleReport.State.RESTORED);
     }
 
@@ -468,7 +468,7 @@ class LifecycleWorkerTest {
     private List<UploadId> uploads() {
         return metadata
                 .state
-                .query(new Query.ListUploads(bucket, new byte[0], new byte[0], Query.UploadsMark.START, 100))
+                .query(new Query.ListUploads(bucket, new byte[0], new byte[0], Query.UploadsMarker.START, 100))
                 .uploads()
                 .stream()
                 .map(info -> info.id())
@@ -518,7 +518,7 @@ class LifecycleWorkerTest {
 
     private void midnight(LifecycleRules rules, String where) {
         metadata.now = LifecycleDays.REAL.after(metadata.now, 0);
-        metadata.order(new Command.OrderWorker("clock", Command.WorkerOrder.RESUME));
+        metadata.order(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
         List<ObjectInfo> before = versions();
         Set<Long> due = due(before, rules, Set.of());
         pass(0);

@@ -96,7 +96,7 @@ class SessionExpiryTest {
 
     /** By whatever others do. */
     private void logMoves() {
-        world.ask.submit(new Command.OrderWorker(RepairOrders.ORPHAN_SWEEP, Command.WorkerOrder.START));
+        world.ask.submit(new Command.ControlWorker(RepairOrders.ORPHAN_SWEEP, Command.WorkerAction.START));
     }
 
     private void pass(int seconds, boolean renewing) {

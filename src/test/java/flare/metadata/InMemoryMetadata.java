@@ -197,7 +197,7 @@ public final class InMemoryMetadata implements Metadata {
         }
 
         @Override
-        public void settled(BlobId blob) {
+        public void settle(BlobId blob) {
             synchronized (InMemoryMetadata.this) {
                 if (blob.session() == number) {
                     inFlight.remove(blob.counter());
@@ -215,7 +215,7 @@ public final class InMemoryMetadata implements Metadata {
         }
 
         @Override
-        public void leftOver(BlobId blob, List<ChunkRecord> chunks) {
+        public void reportUnusedCopies(BlobId blob, List<ChunkRecord> chunks) {
             abandon(blob, chunks);
         }
 

@@ -27,7 +27,7 @@ final class InMemoryMetadataTest {
         BlobId blob = metadata.session().newBlob();
         ChunkRecord chunk = new ChunkRecord(new ChunkId(blob, 0), 10, 7, List.of(new NodeId(1)));
         put(key, 10, new Command.NewContent.Blob(blob, 1, List.of(chunk)));
-        metadata.session().settled(blob);
+        metadata.session().settle(blob);
         try (Session.Pin pin = metadata.session().pin()) {
             Query.OpenedObject opened = metadata.read(new Query.OpenObject(BUCKET, key, pin.session()))
                     .toCompletableFuture()

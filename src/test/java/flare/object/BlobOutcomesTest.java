@@ -168,7 +168,7 @@ class BlobOutcomesTest {
                         WriteCondition.NONE);
                 CompletableFuture<ByteString> body = new CompletableFuture<>();
                 CompletionStage<ObjectInfo> upload = flare.service.put(request, Source.completionStage(body));
-                await().until(() -> flare.metadata.queries.stream().anyMatch(Query.FindTarget.class::isInstance));
+                await().until(() -> flare.metadata.queries.stream().anyMatch(Query.FindWriteTarget.class::isInstance));
                 await(flare.metadata.submit(new Command.DeleteBucket(first)));
                 flare.metadata.failsLookUps = failure;
                 body.complete(ByteString.fromArray(BYTES));

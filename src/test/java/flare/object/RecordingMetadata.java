@@ -62,7 +62,7 @@ public final class RecordingMetadata implements Metadata, Session {
         queries.add(query);
         meanwhile.accept(query);
         RuntimeException failure = failsLookUps;
-        if (failure != null && (query instanceof Query.FindTarget || query instanceof Query.ListChunks)) {
+        if (failure != null && (query instanceof Query.FindWriteTarget || query instanceof Query.ListChunks)) {
             return CompletableFuture.failedFuture(failure);
         }
         return twin.read(query);
@@ -103,9 +103,9 @@ public final class RecordingMetadata implements Metadata, Session {
     }
 
     @Override
-    public void settled(BlobId blob) {
+    public void settle(BlobId blob) {
         settled.add(blob);
-        twin.session().settled(blob);
+        twin.session().settle(blob);
     }
 
     @Override
@@ -115,9 +115,9 @@ public final class RecordingMetadata implements Metadata, Session {
     }
 
     @Override
-    public void leftOver(BlobId blob, List<ChunkRecord> chunks) {
+    public void reportUnusedCopies(BlobId blob, List<ChunkRecord> chunks) {
         leftOver.put(blob, chunks);
-        twin.session().leftOver(blob, chunks);
+        twin.session().reportUnusedCopies(blob, chunks);
     }
 
     @Override

@@ -101,12 +101,12 @@ final class Simulation implements MemoryNode.Hooks {
         if (random.nextInt(3) > 0) {
             faults.changeNode();
         } else {
-            order(random.nextInt(3) > 0 ? Command.WorkerOrder.START : Command.WorkerOrder.PAUSE);
+            order(random.nextInt(3) > 0 ? Command.WorkerAction.START : Command.WorkerAction.PAUSE);
         }
     }
 
-    private void order(Command.WorkerOrder rebalance) {
-        world.ask.submit(new Command.OrderWorker(WorkerCursor.REBALANCE, rebalance));
+    private void order(Command.WorkerAction rebalance) {
+        world.ask.submit(new Command.ControlWorker(WorkerCursor.REBALANCE, rebalance));
     }
 
     private void converge() {
@@ -116,7 +116,7 @@ final class Simulation implements MemoryNode.Hooks {
         late.landAll();
         scrub();
         coordinators.replace();
-        order(Command.WorkerOrder.START);
+        order(Command.WorkerAction.START);
         for (int round = 0; round < 40; round++) {
             for (int look = 0; look < 12; look++) {
                 world.nowNanos += Duration.ofMillis(500).toNanos();

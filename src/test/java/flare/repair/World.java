@@ -189,7 +189,7 @@ public final class World {
 
     /** An operator's word that what a stopped sweep has found may go. */
     public void resumeSweep() {
-        ask.submit(new Command.OrderWorker(RepairOrders.ORPHAN_SWEEP, Command.WorkerOrder.START));
+        ask.submit(new Command.ControlWorker(RepairOrders.ORPHAN_SWEEP, Command.WorkerAction.START));
     }
 
     public HealWorker heal(Metadata through, Placement placement) {
@@ -276,7 +276,7 @@ public final class World {
     public BlobId put(String key, int chunks, int wanted, int... on) {
         BlobId blob = metadata.session().newBlob();
         commit(key, blob, wanted, write(blob, chunks, on));
-        metadata.session().settled(blob);
+        metadata.session().settle(blob);
         return blob;
     }
 

@@ -78,7 +78,7 @@ class RepairOrdersTest {
         if (!isStillThere) {
             world.node(3).copies.remove(chunk);
         }
-        world.ask.submit(new Command.OrderWorker(WorkerCursor.RECLAIM, Command.WorkerOrder.PAUSE));
+        world.ask.submit(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(1), new NodeId(2), new NodeId(3));
         assertThat(Objects.requireNonNull(world.node(3).copies.get(chunk)).generation())

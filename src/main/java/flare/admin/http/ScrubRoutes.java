@@ -1,6 +1,6 @@
 package flare.admin.http;
 
-import flare.metadata.Command.WorkerOrder;
+import flare.metadata.Command.WorkerAction;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -13,8 +13,8 @@ final class ScrubRoutes {
     private ScrubRoutes() {}
 
     /** Empty where the path is none of these. */
-    static Optional<WorkerOrder> order(String path) {
-        return Arrays.stream(WorkerOrder.values())
+    static Optional<WorkerAction> order(String path) {
+        return Arrays.stream(WorkerAction.values())
                 .filter(order -> path.equals(SCRUB + "/" + order.name().toLowerCase(Locale.ROOT)))
                 .findFirst();
     }

@@ -88,7 +88,7 @@ public final class CommandCheck {
     }
 
     static void content(Command.NewContent content, long size) {
-        if (content instanceof Command.NewContent.Sealed sealed) {
+        if (content instanceof Command.NewContent.Encrypted sealed) {
             require(size > 0, "size of encrypted bytes", size);
             content(sealed.stored(), CiphertextSize.of(size), CiphertextSize.of(ObjectSettings.MAX_INLINE.bytes()));
         } else {
@@ -98,7 +98,7 @@ public final class CommandCheck {
 
     /** All bytes of what says so are encrypted, and none of others. */
     static void encrypted(boolean said, Command.NewContent content, long size) {
-        boolean is = content instanceof Command.NewContent.Sealed;
+        boolean is = content instanceof Command.NewContent.Encrypted;
         require(said == is || (said && size == 0), "encryption of bytes that are encrypted: " + is, said);
     }
 

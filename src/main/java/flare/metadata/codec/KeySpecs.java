@@ -16,7 +16,7 @@ final class KeySpecs {
                     Command.SetMasterKeys.class,
                     CommandCase.SET_MASTER_KEYS,
                     (set, to) -> to.getSetMasterKeysBuilder()
-                            .setSeen(set.seen())
+                            .setSeen(set.expectedRevision())
                             .addAllKeys(
                                     set.keys().stream().map(KeyCodec::encode).toList()),
                     from -> read(from.getSetMasterKeys()))

@@ -50,7 +50,7 @@ final class LifecycleSpecs {
                             from -> read(from.getExpireVersions()))
                     .checked(expire -> {
                         CommandCheck.rows("versions", expire.expiries().size());
-                        CommandCheck.rows("looks", expire.looks().size());
+                        CommandCheck.rows("looks", expire.rechecks().size());
                     })
                     .since(4),
             CommandSpec.of(
@@ -105,12 +105,12 @@ final class LifecycleSpecs {
                     .setNewerKept(expiry.newerKept())
                     .addAllTags(ValueCodec.encode(expiry.tags()).getTagsList());
         }
-        for (Command.Look look : expire.looks()) {
+        for (Command.Recheck look : expire.rechecks()) {
             order.addLooksBuilder()
                     .setKey(ValueCodec.bytes(look.key()))
                     .setMillis(look.millis())
                     .setVersion(look.version())
-                    .setAsked(look.asked());
+                    .setAsked(look.requestedAt());
         }
     }
 
@@ -124,9 +124,10 @@ final class LifecycleSpecs {
                     expiry.getNewerKept(),
                     ValueCodec.map(expiry.getTagsList())));
         }
-        List<Command.Look> looks = new ArrayList<>();
+        List<Command.Recheck> looks = new ArrayList<>();
         for (LookValue look : expire.getLooksList()) {
-            looks.add(new Command.Look(Field.key(look.getKey()), look.getMillis(), look.getVersion(), look.getAsked()));
+            looks.add(new Command.Recheck(
+                    Field.key(look.getKey()), look.getMillis(), look.getVersion(), look.getAsked()));
         }
         return new Command.ExpireVersions(
                 Field.bucket(expire.getBucket()),
@@ -147,9 +148,9 @@ final class LifecycleSpecs {
 
     private static Command.PassMidnight read(PassMidnightOrder pass) throws MalformedEntryException {
         Field.require(pass.getBucketsCount() == pass.getRulesCount(), "rules");
-        List<Command.RuledBucket> buckets = new ArrayList<>();
+        List<Command.BucketRules> buckets = new ArrayList<>();
         for (int i = 0; i < pass.getBucketsCount(); i++) {
-            buckets.add(new Command.RuledBucket(Field.bucket(pass.getBuckets(i)), pass.getRules(i)));
+            buckets.add(new Command.BucketRules(Field.bucket(pass.getBuckets(i)), pass.getRules(i)));
         }
         return new Command.PassMidnight(buckets, Instant.ofEpochMilli(pass.getMidnightMillis()), pass.getTerm());
     }

@@ -134,7 +134,7 @@ final class ObjectSpecs {
             order.setExtras(ValueCodec.encode(put.extras()));
         }
         Command.NewContent content = put.content();
-        if (content instanceof Command.NewContent.Sealed sealed) {
+        if (content instanceof Command.NewContent.Encrypted sealed) {
             order.setSalt(KeyCodec.encode(sealed.salt()));
             content = sealed.stored();
         }
@@ -157,7 +157,7 @@ final class ObjectSpecs {
                 put.getEtag(),
                 Field.of("attributes", () -> ValueCodec.decode(put.getAttributes())),
                 put.hasExtras() ? ValueCodec.decode(put.getExtras()) : ObjectExtras.NONE,
-                put.hasSalt() ? new Command.NewContent.Sealed(content, KeyCodec.decode(put.getSalt())) : content,
+                put.hasSalt() ? new Command.NewContent.Encrypted(content, KeyCodec.decode(put.getSalt())) : content,
                 read(put.getCondition()));
     }
 
@@ -262,7 +262,7 @@ final class ObjectSpecs {
         CopySourceValue.Builder encoded = CopySourceValue.newBuilder()
                 .setBucket(source.bucket().value())
                 .setKey(ValueCodec.bytes(source.key()))
-                .setSeen(source.seen());
+                .setSeen(source.expectedVersion());
         source.version().ifPresent(id -> encoded.setVersion(ValueCodec.encode(id)));
         return encoded.build();
     }

@@ -92,7 +92,7 @@ public final class OutcomeCodec {
         } else if (value instanceof Deletion deletion) {
             to.setDeletion(ValueCodec.encode(deletion));
         } else if (value instanceof Command.Expired expired) {
-            to.getExpiredBuilder().addAllPlaces(expired.places());
+            to.getExpiredBuilder().addAllPlaces(expired.indexes());
         } else if (value instanceof List<?> copies) {
             to.getFreedBuilder();
             copies.forEach(copy -> to.getFreedBuilder().addCopies(ValueCodec.encode((Command.FreedCopy) copy)));

@@ -44,8 +44,9 @@ final class UploadSpecs {
                             UploadSpecs::write,
                             from -> read(from.getPutPart()))
                     .checked(UploadSpecs::check)
-                    .since(put ->
-                            put.content() instanceof Command.NewContent.Sealed ? 4 : ObjectSpecs.level(put.checksum()))
+                    .since(put -> put.content() instanceof Command.NewContent.Encrypted
+                            ? 4
+                            : ObjectSpecs.level(put.checksum()))
                     .with(Trait.GROWS),
             CommandSpec.of(
                             Command.CopyPart.class,
@@ -111,7 +112,7 @@ final class UploadSpecs {
                 .setEtag(put.etag());
         put.checksum().ifPresent(checksum -> order.setChecksum(ValueCodec.encode(checksum)));
         Command.NewContent content = put.content();
-        if (content instanceof Command.NewContent.Sealed sealed) {
+        if (content instanceof Command.NewContent.Encrypted sealed) {
             order.setSalt(KeyCodec.encode(sealed.salt()));
             content = sealed.stored();
         }
@@ -133,7 +134,7 @@ final class UploadSpecs {
                 put.getSize(),
                 put.getEtag(),
                 put.hasChecksum() ? Optional.of(ValueCodec.decode(put.getChecksum())) : Optional.empty(),
-                put.hasSalt() ? new Command.NewContent.Sealed(content, KeyCodec.decode(put.getSalt())) : content);
+                put.hasSalt() ? new Command.NewContent.Encrypted(content, KeyCodec.decode(put.getSalt())) : content);
     }
 
     private static void check(Command.PutPart put) {

@@ -21,11 +21,11 @@ final class WorkerSpecs {
                             from -> read(from.getSaveCursor()))
                     .checked(WorkerSpecs::check),
             CommandSpec.of(
-                            Command.OrderWorker.class,
+                            Command.ControlWorker.class,
                             CommandCase.ORDER_WORKER,
                             (order, to) -> to.getOrderWorkerBuilder()
                                     .setWorker(order.worker())
-                                    .setOrder(order.order().name()),
+                                    .setOrder(order.action().name()),
                             from -> read(from.getOrderWorker()))
                     .checked(order -> CommandCheck.worker(order.worker())),
             CommandSpec.of(
@@ -59,7 +59,7 @@ final class WorkerSpecs {
         cursor.numbers().keySet().forEach(CommandCheck::worker);
     }
 
-    private static Command.OrderWorker read(OrderWorkerOrder order) {
-        return new Command.OrderWorker(order.getWorker(), Command.WorkerOrder.valueOf(order.getOrder()));
+    private static Command.ControlWorker read(OrderWorkerOrder order) {
+        return new Command.ControlWorker(order.getWorker(), Command.WorkerAction.valueOf(order.getOrder()));
     }
 }

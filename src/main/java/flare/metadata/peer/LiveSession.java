@@ -70,7 +70,7 @@ final class LiveSession implements Session {
     }
 
     @Override
-    public void settled(BlobId blob) {
+    public void settle(BlobId blob) {
         synchronized (lock) {
             Registration current = registration;
             if (current != null && current.id == blob.session()) {
@@ -91,7 +91,7 @@ final class LiveSession implements Session {
     }
 
     @Override
-    public void leftOver(BlobId blob, List<ChunkRecord> chunks) {
+    public void reportUnusedCopies(BlobId blob, List<ChunkRecord> chunks) {
         synchronized (lock) {
             Registration current = registration;
             if (current != null && current.id == blob.session() && !chunks.isEmpty()) {

@@ -422,7 +422,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     private static boolean isLookup(Query<?> query) {
         return query instanceof Query.GetCluster
                 || query instanceof Query.FindBucket
-                || query instanceof Query.FindTarget
+                || query instanceof Query.FindWriteTarget
                 || query instanceof Query.GetBucket
                 || query instanceof Query.CheckQuota
                 || query instanceof Query.StatObject

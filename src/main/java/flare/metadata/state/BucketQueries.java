@@ -39,8 +39,8 @@ final class BucketQueries {
                 .map(bytes -> new BucketId(ByteBuffer.wrap(bytes).getLong()));
     }
 
-    Optional<Query.Target> target(BucketName name) {
-        return find(name).map(id -> new Query.Target(id, BucketCommands.encrypts(existing(id))));
+    Optional<Query.WriteTarget> target(BucketName name) {
+        return find(name).map(id -> new Query.WriteTarget(id, BucketCommands.encrypts(existing(id))));
     }
 
     Optional<BucketInfo> get(BucketName name) {

@@ -42,7 +42,7 @@ final class DueVersions {
     private final Optional<Instant> handled;
     private final boolean older;
     private final Map<Place, Query.DueVersion> due = new LinkedHashMap<>();
-    private final List<Command.Look> looks = new ArrayList<>();
+    private final List<Command.Recheck> looks = new ArrayList<>();
     private int read;
 
     DueVersions(RowReader rows, LifecycleQueries lifecycles, Query.ListDueVersions list) {
@@ -106,7 +106,7 @@ final class DueVersions {
                 long version = Keys.versionOfAged(aged);
                 if (Keys.isLook(aged)) {
                     long asked = ByteBuffer.wrap(scan.value()).getLong();
-                    looks.add(new Command.Look(key, Keys.millisOfAged(aged), version, asked));
+                    looks.add(new Command.Recheck(key, Keys.millisOfAged(aged), version, asked));
                 }
                 judge(key, version, Keys.isLook(aged), rules);
                 read++;

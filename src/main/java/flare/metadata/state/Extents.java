@@ -42,13 +42,13 @@ final class Extents {
 
     private static Query.Extent stored(SliceRow slice, long offset, long length) {
         return slice.hasInline()
-                ? new Query.Run(slice.getInline().toByteArray())
+                ? new Query.InlineBytes(slice.getInline().toByteArray())
                 : new Query.Slice(new BlobId(slice.getSession(), slice.getCounter()), offset, length);
     }
 
     private static Query.Extent sealed(SliceRow slice, List<WrappedKey> keys) {
         SealRow seal = slice.getSeal();
-        return new Query.Sealed(
+        return new Query.EncryptedSlice(
                 stored(slice, 0, CiphertextSize.of(seal.getSize())),
                 keys.get(seal.getKey()),
                 KeyCodec.decode(seal.getSalt()),

@@ -38,7 +38,7 @@ final class KeyCommands {
     Command.Done set(Command.SetMasterKeys set) {
         Query.MasterKeys known = read(batch);
         ApplyContext.require(
-                known.revision() == set.seen(),
+                known.revision() == set.expectedRevision(),
                 Fault.CONFLICT,
                 () -> "the master keys were changed meanwhile: look at them again");
         List<String> ids = set.keys().stream().map(MasterKey::id).toList();

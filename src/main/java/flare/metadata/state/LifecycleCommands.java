@@ -175,7 +175,7 @@ final class LifecycleCommands {
                 places.add(place);
             }
         }
-        expire.looks().forEach(look -> taken(expire.bucket(), look));
+        expire.rechecks().forEach(look -> taken(expire.bucket(), look));
         if (expire.last()) {
             handled(expire.bucket(), expire.midnight());
         }
@@ -185,7 +185,7 @@ final class LifecycleCommands {
     Command.Done pass(Command.PassMidnight pass) {
         entry.fence(pass.term());
         requireToBeOver(pass.midnight());
-        for (Command.RuledBucket one : pass.buckets()) {
+        for (Command.BucketRules one : pass.buckets()) {
             BucketRow.Builder bucket = batch.bucket(one.bucket());
             if (bucket != null && bucket.getRules() != 0 && bucket.getRules() == one.rules()) {
                 handled(one.bucket(), pass.midnight());
@@ -240,11 +240,11 @@ final class LifecycleCommands {
         return true;
     }
 
-    private void taken(BucketId bucket, Command.Look look) {
+    private void taken(BucketId bucket, Command.Recheck look) {
         byte[] place =
                 Keys.look(bucket, look.millis(), look.version(), look.key().bytes());
         byte[] asked = batch.get(Family.AGE, place);
-        if (asked != null && ByteBuffer.wrap(asked).getLong() == look.asked()) {
+        if (asked != null && ByteBuffer.wrap(asked).getLong() == look.requestedAt()) {
             batch.delete(Family.AGE, place);
         }
     }

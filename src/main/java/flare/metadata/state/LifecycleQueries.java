@@ -85,14 +85,14 @@ public final class LifecycleQueries {
                 : Optional.of(Instant.ofEpochMilli(row.getHandledMillis()));
     }
 
-    Query.AgedBuckets buckets(Query.ListAgedBuckets list) {
+    Query.LifecycleBuckets buckets(Query.ListLifecycleBuckets list) {
         CopyQueries.checkLimit(list.limit());
-        List<Query.AgedBucket> found = new ArrayList<>();
+        List<Query.LifecycleBucket> found = new ArrayList<>();
         byte[] from = list.after().map(id -> Keys.after(Keys.agedBucket(id))).orElse(Keys.FIRST);
         try (RowScan scan = rows.scan(Family.AGE, from, Keys.number(1))) {
             while (scan.next()) {
                 if (found.size() == list.limit()) {
-                    return new Query.AgedBuckets(
+                    return new Query.LifecycleBuckets(
                             found,
                             TimeCommands.read(rows),
                             Optional.of(found.get(found.size() - 1).id()));
@@ -103,10 +103,10 @@ public final class LifecycleQueries {
                 if (bucket == null) {
                     throw new IllegalStateException("bucket " + id.value() + " has ages, and no row");
                 }
-                found.add(new Query.AgedBucket(
+                found.add(new Query.LifecycleBucket(
                         id, new BucketName(bucket.getName()), row.getRules(), isComplete(row), handled(row)));
             }
         }
-        return new Query.AgedBuckets(found, TimeCommands.read(rows), Optional.empty());
+        return new Query.LifecycleBuckets(found, TimeCommands.read(rows), Optional.empty());
     }
 }

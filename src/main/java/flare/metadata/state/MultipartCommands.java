@@ -96,7 +96,7 @@ final class MultipartCommands {
     PartInfo put(Command.PutPart put) {
         BucketRow.Builder bucket = buckets.get(put.upload().bucket());
         Optional<WrappedKey> key = key(rows.open(put.upload()));
-        boolean isSealed = put.content() instanceof Command.NewContent.Sealed;
+        boolean isSealed = put.content() instanceof Command.NewContent.Encrypted;
         requireAlike(put.upload(), key, isSealed, isSealed || put.size() == 0);
         requireRoom(bucket, put.upload(), put.number(), put.size());
         ExtentsRow extents = objects.take(put.content(), put.size(), key, isCounted(put.upload(), put.number()));

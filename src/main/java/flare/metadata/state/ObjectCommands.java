@@ -154,10 +154,10 @@ final class ObjectCommands {
     ObjectRow source(Command.CopySource source) {
         ObjectRow row = versions.rows().readable(buckets.get(source.bucket()), source.key(), source.version());
         ApplyContext.require(
-                row.getVersion() == source.seen(),
+                row.getVersion() == source.expectedVersion(),
                 Fault.CONFLICT,
-                () -> "key " + source.key() + " is version " + row.getVersion() + " now, not " + source.seen()
-                        + " as it was seen");
+                () -> "key " + source.key() + " is version " + row.getVersion() + " now, not "
+                        + source.expectedVersion() + " as it was seen");
         return row;
     }
 
@@ -239,7 +239,7 @@ final class ObjectCommands {
      * @param counted whether bytes are kept count of where the extents will be
      */
     ExtentsRow take(Command.NewContent content, long size, Optional<WrappedKey> key, boolean counted) {
-        if (content instanceof Command.NewContent.Sealed sealed) {
+        if (content instanceof Command.NewContent.Encrypted sealed) {
             WrappedKeyValue wrapped = KeyCodec.encode(key.orElseThrow());
             ExtentsRow stored = take(sealed.stored(), CiphertextSize.of(size), counted);
             return Extents.seal(stored, sealed.salt(), size, wrapped);

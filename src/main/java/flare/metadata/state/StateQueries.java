@@ -85,7 +85,7 @@ final class StateQueries {
             return buckets.find(find.name());
         } else if (query instanceof Query.CheckQuota room) {
             return roomFor(room);
-        } else if (query instanceof Query.FindTarget find) {
+        } else if (query instanceof Query.FindWriteTarget find) {
             return buckets.target(find.name());
         } else if (query instanceof Query.GetBucket get) {
             return buckets.get(get.name());
@@ -119,9 +119,9 @@ final class StateQueries {
             return users.byId(get.id());
         } else if (query instanceof Query.FindUser find) {
             return users.byName(find.name());
-        } else if (query instanceof Query.NameUsers name) {
+        } else if (query instanceof Query.GetDisplayNames name) {
             return users.names(name.ids());
-        } else if (query instanceof Query.KnownUsers known) {
+        } else if (query instanceof Query.FindUserNames known) {
             return users.known(known.names());
         } else if (query instanceof Query.ListUsers list) {
             return users.list(list);
@@ -149,7 +149,7 @@ final class StateQueries {
             return KeyCommands.read(rows);
         } else if (query instanceof Query.GetLifecycle get) {
             return lifecycles.rules(bucket(get.bucket()));
-        } else if (query instanceof Query.ListAgedBuckets list) {
+        } else if (query instanceof Query.ListLifecycleBuckets list) {
             return lifecycles.buckets(list);
         } else if (query instanceof Query.ListDueVersions list) {
             return new DueVersions(rows, lifecycles, list).page();
@@ -241,7 +241,7 @@ final class StateQueries {
     }
 
     private static Query.Extent stored(Query.Extent extent) {
-        return extent instanceof Query.Sealed sealed ? sealed.stored() : extent;
+        return extent instanceof Query.EncryptedSlice sealed ? sealed.stored() : extent;
     }
 
     /** The first by a point read: with the usual object of one chunk, no iterator is needed. */

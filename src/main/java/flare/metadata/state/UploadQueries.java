@@ -84,7 +84,7 @@ final class UploadQueries {
         List<byte[]> commonPrefixes = new ArrayList<>();
         byte[] end = Keys.behind(Keys.object(list.bucket(), list.prefix()));
         byte[] from = from(list, groups);
-        Query.UploadsMark last = Query.UploadsMark.START;
+        Query.UploadsMarker last = Query.UploadsMarker.START;
         try (RowScan scan = rows.scan(Family.UPLOAD, Arrays.compareUnsigned(from, end) < 0 ? from : end, end)) {
             boolean more = scan.next();
             while (more) {
@@ -97,11 +97,11 @@ final class UploadQueries {
                     UploadId id = new UploadId(Keys.numberOfUpload(scan.key()));
                     UploadRow row = EntryBatch.parse(Family.UPLOAD, scan.value(), UploadRow.parser());
                     found.add(UploadRows.info(id, ObjectKey.of(key), row));
-                    last = new Query.UploadsMark(key, Optional.of(id));
+                    last = new Query.UploadsMarker(key, Optional.of(id));
                     more = scan.next();
                 } else {
                     commonPrefixes.add(group);
-                    last = new Query.UploadsMark(group, Optional.empty());
+                    last = new Query.UploadsMarker(group, Optional.empty());
                     more = scan.seek(Keys.behind(Keys.object(list.bucket(), group)));
                 }
             }

@@ -55,7 +55,7 @@ final class VersionListing {
     private Query.VersionPage merge(RowScan newest, RowScan older) {
         boolean inNewest = newest.next();
         boolean inOlder = older.next();
-        Query.VersionsMark last = Query.VersionsMark.START;
+        Query.VersionsMarker last = Query.VersionsMarker.START;
         byte @Nullable [] keyBefore = null;
         while (inNewest || inOlder) {
             if (found.size() + commonPrefixes.size() == list.limit()) {
@@ -68,7 +68,7 @@ final class VersionListing {
             byte[] group = groups.group(key);
             if (group != null) {
                 commonPrefixes.add(group);
-                last = new Query.VersionsMark(group, Optional.empty());
+                last = new Query.VersionsMarker(group, Optional.empty());
                 byte[] behind = Keys.behind(Keys.object(bucket, group));
                 inNewest = inNewest && newest.seek(behind);
                 inOlder = inOlder && older.seek(behind);
@@ -83,7 +83,7 @@ final class VersionListing {
                     || (!Arrays.equals(key, keyBefore)
                             && (!found.isEmpty() || !isResumed(key) || versions.isLatest(bucket, objectKey, row)));
             found.add(ValueCodec.decode(objectKey, row, latest));
-            last = new Query.VersionsMark(key, Optional.of(ValueCodec.id(row)));
+            last = new Query.VersionsMarker(key, Optional.of(ValueCodec.id(row)));
             keyBefore = key;
             if (takeNewest) {
                 inNewest = newest.next();

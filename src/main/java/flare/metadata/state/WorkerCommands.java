@@ -13,7 +13,7 @@ public final class WorkerCommands {
 
     static final Effects<WorkerCommands> EFFECTS = new Effects<WorkerCommands>()
             .on(Command.SaveCursor.class, WorkerCommands::save)
-            .on(Command.OrderWorker.class, WorkerCommands::order);
+            .on(Command.ControlWorker.class, WorkerCommands::order);
 
     private final ApplyContext entry;
     private final EntryBatch batch;
@@ -29,9 +29,9 @@ public final class WorkerCommands {
         return new Command.Done();
     }
 
-    public Command.Done order(Command.OrderWorker order) {
-        WorkerRow.Builder row = row(order.worker()).setPaused(order.order() == Command.WorkerOrder.PAUSE);
-        if (order.order() == Command.WorkerOrder.START) {
+    public Command.Done order(Command.ControlWorker order) {
+        WorkerRow.Builder row = row(order.worker()).setPaused(order.action() == Command.WorkerAction.PAUSE);
+        if (order.action() == Command.WorkerAction.START) {
             row.setStarted(entry.version());
         }
         put(order.worker(), row);

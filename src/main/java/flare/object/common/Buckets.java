@@ -2,7 +2,7 @@ package flare.object.common;
 
 import flare.metadata.Metadata;
 import flare.metadata.Query;
-import flare.metadata.Query.Target;
+import flare.metadata.Query.WriteTarget;
 import flare.model.BucketId;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.DocumentKind;
@@ -26,7 +26,7 @@ public final class Buckets {
     private static final int MAX_REMEMBERED = 10_000;
 
     private final Metadata metadata;
-    private final Map<BucketName, Target> known = new ConcurrentHashMap<>();
+    private final Map<BucketName, WriteTarget> known = new ConcurrentHashMap<>();
 
     public Buckets(Metadata metadata) {
         this.metadata = metadata;
@@ -38,16 +38,17 @@ public final class Buckets {
     }
 
     /** The same for a write. A bucket that encrypted is looked up again: no refusal would tell that it no longer does. */
-    public <R> CompletionStage<R> withTarget(BucketRef bucket, Function<Target, CompletionStage<R>> act) {
+    public <R> CompletionStage<R> withTarget(BucketRef bucket, Function<WriteTarget, CompletionStage<R>> act) {
         return with(bucket, true, act);
     }
 
-    private <R> CompletionStage<R> with(BucketRef bucket, boolean writes, Function<Target, CompletionStage<R>> act) {
+    private <R> CompletionStage<R> with(
+            BucketRef bucket, boolean writes, Function<WriteTarget, CompletionStage<R>> act) {
         if (bucket.authorized().isPresent()) {
             return act.apply(target(bucket.authorized().get()));
         }
         BucketName name = bucket.name();
-        Target remembered = known.get(name);
+        WriteTarget remembered = known.get(name);
         if (remembered == null || (writes && remembered.encrypts())) {
             return lookUp(name).thenCompose(act);
         }
@@ -65,19 +66,19 @@ public final class Buckets {
     }
 
     /** The bucket that was authorised, or else the one that has the name now. */
-    public CompletionStage<Target> current(BucketRef bucket) {
+    public CompletionStage<WriteTarget> current(BucketRef bucket) {
         return bucket.authorized()
-                .<CompletionStage<Target>>map(authorised -> CompletableFuture.completedFuture(target(authorised)))
+                .<CompletionStage<WriteTarget>>map(authorised -> CompletableFuture.completedFuture(target(authorised)))
                 .orElseGet(() -> lookUp(bucket.name()));
     }
 
-    private static Target target(BucketInfo authorised) {
-        return new Target(authorised.id(), authorised.documents().containsKey(DocumentKind.ENCRYPTION));
+    private static WriteTarget target(BucketInfo authorised) {
+        return new WriteTarget(authorised.id(), authorised.documents().containsKey(DocumentKind.ENCRYPTION));
     }
 
-    private CompletionStage<Target> lookUp(BucketName name) {
-        return metadata.read(new Query.FindTarget(name)).thenApply(found -> {
-            Target target = found.orElseThrow(
+    private CompletionStage<WriteTarget> lookUp(BucketName name) {
+        return metadata.read(new Query.FindWriteTarget(name)).thenApply(found -> {
+            WriteTarget target = found.orElseThrow(
                     () -> new FlareException(Fault.NO_SUCH_BUCKET, "there is no bucket '" + name + "'")
                             .with("BucketName", name));
             if (known.size() >= MAX_REMEMBERED) {

@@ -185,7 +185,8 @@ public final class ReadPath {
     private static Flow<ByteString, ByteString, NotUsed> decrypting(
             Segment.SealedChunks sealed, Iterable<EncryptedRange> runs) {
         Flow<ByteString, ByteString, NotUsed> decrypting = CipherFlows.opening(runs);
-        long bytes = sealed.runs().stream().mapToLong(Query.Sealed::length).sum();
+        long bytes =
+                sealed.runs().stream().mapToLong(Query.EncryptedSlice::length).sum();
         return bytes < ASIDE_FROM_BYTES
                 ? decrypting
                 : decrypting
@@ -198,7 +199,8 @@ public final class ReadPath {
     }
 
     /** What opens them, each made when it is its turn: there may be tens of thousands. */
-    private CompletionStage<Iterable<EncryptedRange>> runs(List<Query.Sealed> runs, Optional<CustomerKey> customerKey) {
+    private CompletionStage<Iterable<EncryptedRange>> runs(
+            List<Query.EncryptedSlice> runs, Optional<CustomerKey> customerKey) {
         Set<WrappedKey> wrapped = new HashSet<>();
         runs.forEach(run -> wrapped.add(run.key()));
         return keys.opening(wrapped, customerKey).thenApply(opening -> {

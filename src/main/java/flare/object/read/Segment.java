@@ -16,7 +16,7 @@ public sealed interface Segment {
     record Inline(ByteString bytes) implements Segment {}
 
     /** Encrypted bytes of blobs. */
-    record SealedChunks(List<Query.Sealed> runs) implements Segment {
+    record SealedChunks(List<Query.EncryptedSlice> runs) implements Segment {
 
         /** The whole pieces that hold the bytes. */
         public List<Slice> slices() {
@@ -30,16 +30,16 @@ public sealed interface Segment {
     }
 
     /** Encrypted bytes that are here. */
-    record SealedHere(Query.Sealed run) implements Segment {
+    record SealedHere(Query.EncryptedSlice run) implements Segment {
 
         ByteString pieces() {
             ByteRange pieces = Segment.pieces(run);
-            return ByteString.fromArrayUnsafe(((Query.Run) run.stored()).bytes())
+            return ByteString.fromArrayUnsafe(((Query.InlineBytes) run.stored()).bytes())
                     .slice((int) pieces.offset(), (int) pieces.end());
         }
     }
 
-    private static ByteRange pieces(Query.Sealed run) {
+    private static ByteRange pieces(Query.EncryptedSlice run) {
         return CiphertextSize.framesOf(new ByteRange(run.offset(), run.length()), run.size());
     }
 
@@ -47,7 +47,7 @@ public sealed interface Segment {
     static List<Segment> of(List<? extends Query.Extent> extents, ByteRange range) {
         List<Segment> segments = new ArrayList<>();
         List<Slice> slices = new ArrayList<>();
-        List<Query.Sealed> sealed = new ArrayList<>();
+        List<Query.EncryptedSlice> sealed = new ArrayList<>();
         long start = 0;
         for (Query.Extent extent : extents) {
             long from = Math.max(range.offset(), start) - start;
@@ -56,12 +56,12 @@ public sealed interface Segment {
                 if (extent instanceof Slice slice) {
                     close(List.of(), sealed, segments);
                     slices.add(new Slice(slice.blob(), slice.offset() + from, until - from));
-                } else if (extent instanceof Query.Run run) {
+                } else if (extent instanceof Query.InlineBytes run) {
                     close(slices, sealed, segments);
                     segments.add(
                             new Inline(ByteString.fromArrayUnsafe(run.bytes()).slice((int) from, (int) until)));
-                } else if (extent instanceof Query.Sealed run) {
-                    Query.Sealed wanted = cut(run, from, until);
+                } else if (extent instanceof Query.EncryptedSlice run) {
+                    Query.EncryptedSlice wanted = cut(run, from, until);
                     close(slices, wanted.stored() instanceof Slice ? List.of() : sealed, segments);
                     if (wanted.stored() instanceof Slice) {
                         sealed.add(wanted);
@@ -79,12 +79,13 @@ public sealed interface Segment {
         return segments;
     }
 
-    private static Query.Sealed cut(Query.Sealed run, long from, long until) {
-        return new Query.Sealed(run.stored(), run.key(), run.salt(), run.size(), run.offset() + from, until - from);
+    private static Query.EncryptedSlice cut(Query.EncryptedSlice run, long from, long until) {
+        return new Query.EncryptedSlice(
+                run.stored(), run.key(), run.salt(), run.size(), run.offset() + from, until - from);
     }
 
     /** At most one of the two has anything. */
-    private static void close(List<Slice> slices, List<Query.Sealed> sealed, List<Segment> segments) {
+    private static void close(List<Slice> slices, List<Query.EncryptedSlice> sealed, List<Segment> segments) {
         if (!slices.isEmpty()) {
             segments.add(new Chunks(List.copyOf(slices)));
             slices.clear();

@@ -53,12 +53,12 @@ public final class MetadataUserService implements UserService {
 
     @Override
     public CompletionStage<Map<CanonicalId, String>> names(Set<CanonicalId> ids) {
-        return ids.isEmpty() ? CompletableFuture.completedFuture(Map.of()) : read(new Query.NameUsers(ids));
+        return ids.isEmpty() ? CompletableFuture.completedFuture(Map.of()) : read(new Query.GetDisplayNames(ids));
     }
 
     @Override
     public CompletionStage<Set<UserName>> known(Set<UserName> names) {
-        return names.isEmpty() ? CompletableFuture.completedFuture(Set.of()) : read(new Query.KnownUsers(names));
+        return names.isEmpty() ? CompletableFuture.completedFuture(Set.of()) : read(new Query.FindUserNames(names));
     }
 
     @Override

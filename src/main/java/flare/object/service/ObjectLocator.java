@@ -216,11 +216,11 @@ public final class ObjectLocator {
     }
 
     /** One after the other: only of each by itself is it known where its bytes end. */
-    private CompletionStage<List<Piece>> sealed(Cut cut, List<Query.Sealed> runs, List<Piece> found) {
+    private CompletionStage<List<Piece>> sealed(Cut cut, List<Query.EncryptedSlice> runs, List<Piece> found) {
         if (runs.isEmpty() || found.size() >= cut.asked().limit()) {
             return done(found);
         }
-        Query.Sealed run = runs.get(0);
+        Query.EncryptedSlice run = runs.get(0);
         ChunkPages pages = ChunkPages.of(metadata, new Segment.SealedChunks(List.of(run)).slices(), cut.known());
         return sealed(cut, run, pages, ChunkPages.start(), found)
                 .thenCompose(all -> sealed(cut, runs.subList(1, runs.size()), all));
@@ -228,7 +228,7 @@ public final class ObjectLocator {
 
     /** A chunk begins and ends with whole pieces, so the plain bytes in it are a run, too. */
     private CompletionStage<List<Piece>> sealed(
-            Cut cut, Query.Sealed run, ChunkPages pages, ChunkPages.Position at, List<Piece> found) {
+            Cut cut, Query.EncryptedSlice run, ChunkPages pages, ChunkPages.Position at, List<Piece> found) {
         if (pages.isEnd(at) || found.size() >= cut.asked().limit()) {
             return done(found);
         }

@@ -133,7 +133,7 @@ final class ServerSideCopy {
     private CompletionStage<ObjectInfo> submit(
             CopyRequest request, ObjectInfo seen, Optional<Checksum> checksum, Optional<Command.NewKeys> keys) {
         CommitLimit limit = CommitLimit.begin(environment.metadata(), commitTimeout());
-        return limit.bound(buckets.with(
+        return limit.withTimeout(buckets.with(
                 request.bucket(),
                 bucket -> limit.submit(new Command.CopyObject(
                         named(request.source(), seen),

@@ -128,7 +128,7 @@ final class StreamingMultipartService implements MultipartService {
     @Override
     public CompletionStage<PartsPage> parts(UploadRef upload, int after, int limit) {
         return read(new Query.ListParts(upload, after, limit))
-                .thenApply(page -> new PartsPage(page.upload(), page.parts(), page.more()));
+                .thenApply(page -> new PartsPage(page.upload(), page.parts(), page.truncated()));
     }
 
     @Override
@@ -137,7 +137,7 @@ final class StreamingMultipartService implements MultipartService {
                         request.bucket(),
                         request.prefix(),
                         request.delimiter(),
-                        new Query.UploadsMark(request.keyMarker(), request.uploadMarker()),
+                        new Query.UploadsMarker(request.keyMarker(), request.uploadMarker()),
                         request.limit()))
                 .thenApply(page -> new UploadsPage(
                         page.uploads(),

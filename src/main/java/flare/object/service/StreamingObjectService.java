@@ -106,7 +106,7 @@ public final class StreamingObjectService implements ObjectService {
                         id -> environment
                                 .metadata()
                                 .read(new Query.ListObjectParts(id, object.key(), object.version(), after, limit))))
-                .thenApply(parts -> new PartsPage(parts.info(), parts.parts(), parts.more()));
+                .thenApply(parts -> new PartsPage(parts.info(), parts.parts(), parts.truncated()));
     }
 
     @Override
@@ -148,7 +148,7 @@ public final class StreamingObjectService implements ObjectService {
 
     @Override
     public CompletionStage<VersionListing> listVersions(VersionsRequest request) {
-        Query.VersionsMark after = new Query.VersionsMark(request.keyMarker(), request.versionMarker());
+        Query.VersionsMarker after = new Query.VersionsMarker(request.keyMarker(), request.versionMarker());
         int limit = Math.max(1, request.limit());
         return named(buckets.with(
                         request.bucket(),
@@ -190,7 +190,7 @@ public final class StreamingObjectService implements ObjectService {
     private <T> CompletionStage<T> submit(BucketRef bucket, Function<BucketId, Command<T>> command) {
         CommitLimit limit =
                 CommitLimit.begin(environment.metadata(), environment.settings().commitTimeout());
-        return named(limit.bound(buckets.with(bucket, id -> limit.submit(command.apply(id)))));
+        return named(limit.withTimeout(buckets.with(bucket, id -> limit.submit(command.apply(id)))));
     }
 
     @Override

@@ -57,7 +57,7 @@ final class AttemptedCopies {
     void leaveOver(Session session, BlobId blob, List<ChunkRecord> committed, Duration limit) {
         List<ChunkRecord> others = begunOtherThan(committed);
         if (!others.isEmpty()) {
-            whenAnswered(limit, () -> session.leftOver(blob, others));
+            whenAnswered(limit, () -> session.reportUnusedCopies(blob, others));
         }
     }
 

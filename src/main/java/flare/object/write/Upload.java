@@ -278,7 +278,7 @@ final class Upload {
                     metrics.committed(environment.nanos().getAsLong() - startNanos);
                     conclude(written, failure);
                 });
-        return limit.bound(submitted);
+        return limit.withTimeout(submitted);
     }
 
     /**
@@ -335,7 +335,7 @@ final class Upload {
     }
 
     private NewContent sealed(NewContent content, long plainBytes) {
-        return sealing == null || plainBytes == 0 ? content : new NewContent.Sealed(content, sealing.salt());
+        return sealing == null || plainBytes == 0 ? content : new NewContent.Encrypted(content, sealing.salt());
     }
 
     /** The command was answered, or could not be submitted: says what becomes of the blob. */
@@ -358,7 +358,7 @@ final class Upload {
     }
 
     private void settle(BlobId leased) {
-        AttemptedCopies.report(() -> environment.metadata().session().settled(leased));
+        AttemptedCopies.report(() -> environment.metadata().session().settle(leased));
     }
 
     private String etag(Stored stored, byte[] content) {

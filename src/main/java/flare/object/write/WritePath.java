@@ -87,7 +87,7 @@ public final class WritePath {
 
     private CompletionStage<ObjectInfo> put(
             PutRequest request,
-            Function<Function<Query.Target, CompletionStage<ObjectInfo>>, CompletionStage<ObjectInfo>> inBucket,
+            Function<Function<Query.WriteTarget, CompletionStage<ObjectInfo>>, CompletionStage<ObjectInfo>> inBucket,
             Function<Upload, CompletionStage<Upload.Stored>> store,
             Runnable discard) {
         UploadBody body = new UploadBody(request.length(), request.contentMd5(), request.checks());

@@ -74,8 +74,8 @@ public final class Scrub {
     }
 
     /** The order is kept, whoever leads. */
-    public CompletionStage<ScrubReport> order(Command.WorkerOrder order) {
-        return CommitLimit.order(metadata, new Command.OrderWorker(ScrubWorker.NAME, order))
+    public CompletionStage<ScrubReport> order(Command.WorkerAction order) {
+        return CommitLimit.submitAdmin(metadata, new Command.ControlWorker(ScrubWorker.NAME, order))
                 .thenCompose(done -> report());
     }
 }

@@ -53,16 +53,16 @@ public final class Rebalance {
 
     /** Moves copies until all stand well, also where nothing has changed since they last did. Answers at once. */
     public CompletionStage<RebalanceReport> start() {
-        return order(Command.WorkerOrder.START);
+        return order(Command.WorkerAction.START);
     }
 
     /** Ends it after the copies under way; nothing is moved from then on until {@link #start}. */
     public CompletionStage<RebalanceReport> cancel() {
-        return order(Command.WorkerOrder.PAUSE);
+        return order(Command.WorkerAction.PAUSE);
     }
 
-    private CompletionStage<RebalanceReport> order(Command.WorkerOrder order) {
-        return CommitLimit.order(metadata, new Command.OrderWorker(WorkerCursor.REBALANCE, order))
+    private CompletionStage<RebalanceReport> order(Command.WorkerAction order) {
+        return CommitLimit.submitAdmin(metadata, new Command.ControlWorker(WorkerCursor.REBALANCE, order))
                 .thenCompose(done -> report());
     }
 

@@ -54,7 +54,7 @@ public final class NodeAdmission {
             refuseForeign(url, health, cluster.join().map(ClusterState::clusterId));
             refuseKnown(url, health, nodes.join());
             String place = zone.isEmpty() ? DefaultZone.of(url, nodes.join()) : zone;
-            return CommitLimit.order(metadata, new Command.AddNode(health.uuid(), url, place, weight));
+            return CommitLimit.submitAdmin(metadata, new Command.AddNode(health.uuid(), url, place, weight));
         });
     }
 

@@ -119,7 +119,7 @@ final class IdleWork implements BackgroundWork {
     }
 
     @Override
-    public CompletionStage<ScrubStatus> orderScrubbing(Command.WorkerOrder order) {
+    public CompletionStage<ScrubStatus> orderScrubbing(Command.WorkerAction order) {
         return CompletableFuture.completedStage(new ScrubStatus(order.toString(), true, null, null, 7, 70, 100, null));
     }
 }

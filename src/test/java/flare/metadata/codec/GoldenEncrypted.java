@@ -50,7 +50,7 @@ final class GoldenEncrypted {
 
     private static NewContent blob(long counter) {
         BlobId id = new BlobId(1, counter);
-        return new NewContent.Sealed(
+        return new NewContent.Encrypted(
                 new NewContent.Blob(
                         id,
                         1,
@@ -82,7 +82,7 @@ final class GoldenEncrypted {
                         "etag",
                         ObjectAttributes.NONE,
                         extras(1),
-                        new NewContent.Sealed(
+                        new NewContent.Encrypted(
                                 new NewContent.Inline(new byte[1 + CiphertextSize.TAG_BYTES]), new Salt(1, 2)),
                         WriteCondition.NONE),
                 new Command.PutObject(

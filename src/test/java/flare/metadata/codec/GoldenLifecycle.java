@@ -45,12 +45,12 @@ final class GoldenLifecycle {
                         List.of(
                                 new Command.Expiry(KEY, first + 2, first + 3, 0, Map.of("tag", "one")),
                                 new Command.Expiry(KEY, first + 3, 0, 7, Map.of())),
-                        List.of(new Command.Look(KEY, 1, first + 2, 3)),
+                        List.of(new Command.Recheck(KEY, 1, first + 2, 3)),
                         true,
                         Golden.SECOND.term()),
                 new Command.ExpireUploads(List.of(new UploadId(17)), 5, Golden.SECOND.term(), first + 4),
                 new Command.PassMidnight(
-                        List.of(new Command.RuledBucket(BUCKET, first + 4)),
+                        List.of(new Command.BucketRules(BUCKET, first + 4)),
                         Instant.ofEpochMilli(GoldenEntry.STAMP_MILLIS + 1),
                         Golden.SECOND.term()));
         List<Envelope> envelopes = new ArrayList<>();

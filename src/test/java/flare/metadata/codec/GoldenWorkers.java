@@ -13,11 +13,11 @@ final class GoldenWorkers {
 
     static EntryCodec.Entry entry() {
         List<Command<?>> commands = List.of(
-                new Command.OrderWorker("scrub", Command.WorkerOrder.START),
+                new Command.ControlWorker("scrub", Command.WorkerAction.START),
                 new Command.SaveCursor("scrub", new WorkerCursor("1/7/1", Map.of("started", 7L, "bad", 1L)), 3),
                 new Command.SaveCursor("rebalance", WorkerCursor.NONE, 3),
-                new Command.OrderWorker("rebalance", Command.WorkerOrder.PAUSE),
-                new Command.OrderWorker("heal", Command.WorkerOrder.RESUME));
+                new Command.ControlWorker("rebalance", Command.WorkerAction.PAUSE),
+                new Command.ControlWorker("heal", Command.WorkerAction.RESUME));
         List<Envelope> envelopes = new ArrayList<>();
         for (int i = 0; i < commands.size(); i++) {
             envelopes.add(new Envelope(1, 300 + i, 300, commands.get(i)));

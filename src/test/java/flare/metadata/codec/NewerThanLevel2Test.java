@@ -10,7 +10,7 @@ import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import flare.config.PlacementSettings.Strategy;
-import flare.metadata.Command.WorkerOrder;
+import flare.metadata.Command.WorkerAction;
 import flare.metadata.wire.Operation;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.ChecksumAlgorithm;
@@ -74,7 +74,7 @@ class NewerThanLevel2Test {
         // These have no levels yet: whoever adds a value adds that, too, and asks for it in the specs of the commands.
         assertThat(known)
                 .containsAll(names(NodeState.values()))
-                .containsAll(names(WorkerOrder.values()))
+                .containsAll(names(WorkerAction.values()))
                 .containsAll(names(Strategy.values()));
     }
 

@@ -86,14 +86,14 @@ class SessionKeeperTest {
         assertThat(renewal.writeMark()).isEqualTo(first.counter());
         assertThat(renewal.readMark()).isEqualTo(100);
 
-        session.settled(first);
+        session.settle(first);
         pin.close();
         pin.close();
         renewal = renewal();
         assertThat(renewal.writeMark()).isEqualTo(second.counter());
         assertThat(renewal.readMark()).isEqualTo(150);
 
-        session.settled(second);
+        session.settle(second);
         assertThat(renewal().writeMark()).isEqualTo(second.counter() + 1);
     }
 
@@ -119,8 +119,8 @@ class SessionKeeperTest {
     void reportsWhatACommittedBlobWentWithoutAndLetsTheMarkRise() throws Exception {
         open(7);
         BlobId blob = session.newBlob();
-        session.settled(blob);
-        session.leftOver(blob, List.of(chunk(blob)));
+        session.settle(blob);
+        session.reportUnusedCopies(blob, List.of(chunk(blob)));
         RenewSession renewal = renewal();
         assertThat(renewal.abandoned()).extracting(Command.NewContent.Blob::id).containsExactly(blob);
         assertThat(renewal.writeMark()).isEqualTo(blob.counter() + 1);
@@ -160,7 +160,7 @@ class SessionKeeperTest {
         next().result.completeExceptionally(new FlareException(Fault.UNAVAILABLE, "session 7 is not live"));
         open(9);
         assertThat(session.newBlob().session()).isEqualTo(9);
-        session.settled(old);
+        session.settle(old);
         session.abandon(old, List.of());
         assertThat(renewal().abandoned()).isEmpty();
     }

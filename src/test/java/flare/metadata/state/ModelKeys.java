@@ -27,7 +27,7 @@ final class ModelKeys {
     }
 
     Command.Done set(Command.SetMasterKeys set) {
-        ModelEntry.require(set.seen() == revision, Fault.CONFLICT, "others are there");
+        ModelEntry.require(set.expectedRevision() == revision, Fault.CONFLICT, "others are there");
         for (MasterKey old : masterKeys) {
             boolean stays = set.keys().stream().anyMatch(key -> key.id().equals(old.id()));
             ModelEntry.require(stays, Fault.INVALID_REQUEST, "one would go");
@@ -41,17 +41,17 @@ final class ModelKeys {
         return new Query.MasterKeys(masterKeys, revision);
     }
 
-    static Query.Sealed seal(ModelBucket.Content stored, Salt salt, long size, WrappedKey key) {
+    static Query.EncryptedSlice seal(ModelBucket.Content stored, Salt salt, long size, WrappedKey key) {
         byte[] inline = stored.inline();
-        return new Query.Sealed(
-                inline == null ? stored.extents().get(0) : new Query.Run(inline), key, salt, size, 0, size);
+        return new Query.EncryptedSlice(
+                inline == null ? stored.extents().get(0) : new Query.InlineBytes(inline), key, salt, size, 0, size);
     }
 
     /** Each once, in the order in which the content needs them. */
     static List<WrappedKey> of(ModelBucket.Content content) {
         LinkedHashSet<WrappedKey> keys = new LinkedHashSet<>();
         content.extents().forEach(extent -> {
-            if (extent instanceof Query.Sealed sealed) {
+            if (extent instanceof Query.EncryptedSlice sealed) {
                 keys.add(sealed.key());
             }
         });
@@ -66,8 +66,8 @@ final class ModelKeys {
             anew.put(old.get(i), keys.get(i));
         }
         List<Query.Extent> extents = content.extents().stream()
-                .map(extent -> extent instanceof Query.Sealed sealed
-                        ? new Query.Sealed(
+                .map(extent -> extent instanceof Query.EncryptedSlice sealed
+                        ? new Query.EncryptedSlice(
                                 sealed.stored(),
                                 Objects.requireNonNull(anew.get(sealed.key())),
                                 sealed.salt(),
@@ -83,13 +83,13 @@ final class ModelKeys {
     static void requireAlike(Optional<WrappedKey> ofUpload, ModelBucket.Content part) {
         byte[] inline = part.inline();
         boolean anyPlain = (inline != null && inline.length > 0)
-                || part.extents().stream().anyMatch(extent -> !(extent instanceof Query.Sealed));
+                || part.extents().stream().anyMatch(extent -> !(extent instanceof Query.EncryptedSlice));
         ModelEntry.require(ofUpload.isEmpty() || !anyPlain, Fault.INVALID_REQUEST, "plain bytes");
     }
 
     /** The blob that an extent is of, and the bytes of it that are needed to read it; empty for bytes that are here. */
     static Optional<Query.Slice> slice(Query.Extent extent) {
-        if (extent instanceof Query.Sealed sealed) {
+        if (extent instanceof Query.EncryptedSlice sealed) {
             ByteRange pieces = CiphertextSize.framesOf(new ByteRange(sealed.offset(), sealed.length()), sealed.size());
             return slice(sealed.stored()).map(whole -> new Query.Slice(whole.blob(), pieces.offset(), pieces.length()));
         }

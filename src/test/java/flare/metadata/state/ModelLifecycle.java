@@ -99,7 +99,7 @@ final class ModelLifecycle {
         ModelEntry.require(!pass.midnight().isAfter(entry.surelyNow()), Fault.UNAVAILABLE, "not yet");
         buckets.all.values().stream()
                 .filter(bucket -> bucket.lifecycle.number != 0
-                        && pass.buckets().contains(new Command.RuledBucket(bucket.id, bucket.lifecycle.number)))
+                        && pass.buckets().contains(new Command.BucketRules(bucket.id, bucket.lifecycle.number)))
                 .forEach(bucket -> handled(bucket.lifecycle, pass.midnight()));
         return new Command.Done();
     }
@@ -162,13 +162,13 @@ final class ModelLifecycle {
                         .isPresent();
     }
 
-    Query.AgedBuckets aged(Query.ListAgedBuckets list) {
-        List<Query.AgedBucket> aged = buckets.all.values().stream()
+    Query.LifecycleBuckets aged(Query.ListLifecycleBuckets list) {
+        List<Query.LifecycleBucket> aged = buckets.all.values().stream()
                 .filter(bucket -> bucket.lifecycle.aged)
                 .filter(bucket -> list.after()
                         .map(after -> bucket.id.value() > after.value())
                         .orElse(true))
-                .map(bucket -> new Query.AgedBucket(
+                .map(bucket -> new Query.LifecycleBucket(
                         bucket.id,
                         bucket.name,
                         bucket.lifecycle.number,
@@ -176,8 +176,8 @@ final class ModelLifecycle {
                         bucket.lifecycle.handled))
                 .toList();
         boolean more = aged.size() > list.limit();
-        List<Query.AgedBucket> page = more ? aged.subList(0, list.limit()) : aged;
-        return new Query.AgedBuckets(
+        List<Query.LifecycleBucket> page = more ? aged.subList(0, list.limit()) : aged;
+        return new Query.LifecycleBuckets(
                 page, entry.now(), more ? Optional.of(page.get(page.size() - 1).id()) : Optional.empty());
     }
 }

@@ -25,7 +25,7 @@ final class ModelListings {
     Query.VersionPage versions(Query.ListVersions list) {
         List<ObjectInfo> found = new ArrayList<>();
         TreeSet<byte[]> rolled = new TreeSet<>(Arrays::compareUnsigned);
-        Query.VersionsMark last = Query.VersionsMark.START;
+        Query.VersionsMarker last = Query.VersionsMarker.START;
         byte[] passed = passed(list.after().key(), list.prefix(), list.delimiter());
         ModelBucket bucket = state.buckets.get(list.bucket());
         for (ModelBucket.Version version : bucket.all()) {
@@ -43,10 +43,10 @@ final class ModelListings {
             }
             if (group == null) {
                 found.add(info);
-                last = new Query.VersionsMark(key, Optional.of(info.versionId()));
+                last = new Query.VersionsMarker(key, Optional.of(info.versionId()));
             } else {
                 rolled.add(group);
-                last = new Query.VersionsMark(group, Optional.empty());
+                last = new Query.VersionsMarker(group, Optional.empty());
             }
         }
         return new Query.VersionPage(found, List.copyOf(rolled), Optional.empty());
@@ -64,7 +64,7 @@ final class ModelListings {
         List<UploadInfo> found = new ArrayList<>();
         TreeSet<byte[]> rolled = new TreeSet<>(Arrays::compareUnsigned);
         byte[] passed = passed(list.after().key(), list.prefix(), list.delimiter());
-        Query.UploadsMark last = Query.UploadsMark.START;
+        Query.UploadsMarker last = Query.UploadsMarker.START;
         for (UploadInfo info : open) {
             byte[] key = info.key().bytes();
             byte[] group = group(key, list.prefix(), list.delimiter());
@@ -79,16 +79,16 @@ final class ModelListings {
             }
             if (group == null) {
                 found.add(info);
-                last = new Query.UploadsMark(key, Optional.of(info.id()));
+                last = new Query.UploadsMarker(key, Optional.of(info.id()));
             } else {
                 rolled.add(group);
-                last = new Query.UploadsMark(group, Optional.empty());
+                last = new Query.UploadsMarker(group, Optional.empty());
             }
         }
         return new Query.UploadPage(found, List.copyOf(rolled), Optional.empty());
     }
 
-    private static boolean isNotBehind(UploadInfo info, Query.UploadsMark after) {
+    private static boolean isNotBehind(UploadInfo info, Query.UploadsMarker after) {
         int order = Arrays.compareUnsigned(info.key().bytes(), after.key());
         return order < 0
                 || (order == 0
@@ -97,7 +97,7 @@ final class ModelListings {
                                 .orElse(true));
     }
 
-    private static boolean isNotBehind(ModelBucket bucket, ObjectInfo info, Query.VersionsMark after) {
+    private static boolean isNotBehind(ModelBucket bucket, ObjectInfo info, Query.VersionsMarker after) {
         int order = Arrays.compareUnsigned(info.key().bytes(), after.key());
         if (order != 0 || after.version().isEmpty()) {
             return order <= 0;

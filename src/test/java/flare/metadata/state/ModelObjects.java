@@ -65,7 +65,7 @@ final class ModelObjects {
 
     /** Its own references are not counted yet, unless it is a new blob, which begins with one. */
     ModelBucket.Content content(Command.NewContent content, long size, Optional<WrappedKey> key) {
-        if (content instanceof Command.NewContent.Sealed sealed) {
+        if (content instanceof Command.NewContent.Encrypted sealed) {
             ModelBucket.Content stored = content(sealed.stored(), CiphertextSize.of(size), key);
             Query.Extent all = ModelKeys.seal(stored, sealed.salt(), size, key.orElseThrow());
             return new ModelBucket.Content(null, List.of(all), List.of());
@@ -122,7 +122,7 @@ final class ModelObjects {
 
     Version source(Command.CopySource source) {
         Version from = buckets.get(source.bucket()).readable(source.key(), source.version());
-        ModelEntry.require(from.info().version() == source.seen(), Fault.CONFLICT, "another version");
+        ModelEntry.require(from.info().version() == source.expectedVersion(), Fault.CONFLICT, "another version");
         return from;
     }
 

@@ -66,10 +66,11 @@ final class ModelQueries {
         } else if (query instanceof Query.CheckQuota) {
             // It may let all pass: the command decides.
             return true;
-        } else if (query instanceof Query.FindTarget find) {
+        } else if (query instanceof Query.FindWriteTarget find) {
             return state.buckets
                     .named(find.name())
-                    .map(bucket -> new Query.Target(bucket.id, bucket.documents.containsKey(DocumentKind.ENCRYPTION)));
+                    .map(bucket ->
+                            new Query.WriteTarget(bucket.id, bucket.documents.containsKey(DocumentKind.ENCRYPTION)));
         } else if (query instanceof Query.GetBucket get) {
             return state.buckets.named(get.name()).map(bucket -> bucket.info(true));
         } else if (query instanceof Query.ListBuckets list) {
@@ -118,7 +119,7 @@ final class ModelQueries {
                     version.info(), behind.stream().limit(list.limit()).toList(), behind.size() > list.limit());
         } else if (query instanceof Query.GetLifecycle get) {
             return state.lifecycle.rules(get.bucket());
-        } else if (query instanceof Query.ListAgedBuckets list) {
+        } else if (query instanceof Query.ListLifecycleBuckets list) {
             return state.lifecycle.aged(list);
         } else if (query instanceof Query.StatObject stat) {
             return state.buckets

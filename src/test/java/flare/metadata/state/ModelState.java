@@ -188,7 +188,7 @@ public final class ModelState implements ReplicatedState {
             return workers.save(save);
         } else if (command instanceof Command.SetMasterKeys set) {
             return keys.set(set);
-        } else if (command instanceof Command.OrderWorker order) {
+        } else if (command instanceof Command.ControlWorker order) {
             return workers.order(order);
         }
         return executeOnSessions(command);

@@ -101,7 +101,7 @@ final class ModelUploads {
             ModelBucket bucket = buckets.get(put.upload().bucket());
             Upload upload = open(put.upload());
             Optional<WrappedKey> key = upload.info.extras().encryption();
-            boolean sealed = put.content() instanceof Command.NewContent.Sealed;
+            boolean sealed = put.content() instanceof Command.NewContent.Encrypted;
             ModelEntry.require(key.isPresent() == sealed || put.size() == 0, Fault.INVALID_REQUEST, "not alike");
             requireRoom(bucket, upload, put.number(), put.size());
             ModelBucket.Content content = objects.content(put.content(), put.size(), key);
@@ -178,16 +178,17 @@ final class ModelUploads {
             long until = Math.min(range.end(), start + extent.length());
             if (from < until && extent instanceof Query.Slice slice) {
                 cut.add(new Query.Slice(slice.blob(), slice.offset() + from - start, until - from));
-            } else if (from < until && extent instanceof Query.Sealed sealed) {
-                cut.add(new Query.Sealed(
+            } else if (from < until && extent instanceof Query.EncryptedSlice sealed) {
+                cut.add(new Query.EncryptedSlice(
                         sealed.stored(),
                         sealed.key(),
                         sealed.salt(),
                         sealed.size(),
                         sealed.offset() + from - start,
                         until - from));
-            } else if (from < until && extent instanceof Query.Run run) {
-                cut.add(new Query.Run(Arrays.copyOfRange(run.bytes(), (int) (from - start), (int) (until - start))));
+            } else if (from < until && extent instanceof Query.InlineBytes run) {
+                cut.add(new Query.InlineBytes(
+                        Arrays.copyOfRange(run.bytes(), (int) (from - start), (int) (until - start))));
             }
             start += extent.length();
         }
@@ -255,7 +256,7 @@ final class ModelUploads {
             if (inline == null) {
                 extents.addAll(part.content().extents());
             } else if (inline.length > 0) {
-                extents.add(new Query.Run(inline));
+                extents.add(new Query.InlineBytes(inline));
                 here.writeBytes(inline);
             }
             sizes.add(new ObjectPart(

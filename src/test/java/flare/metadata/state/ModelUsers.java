@@ -117,8 +117,8 @@ final class ModelUsers {
         return query instanceof Query.FindAccessKey
                 || query instanceof Query.GetUser
                 || query instanceof Query.FindUser
-                || query instanceof Query.NameUsers
-                || query instanceof Query.KnownUsers
+                || query instanceof Query.GetDisplayNames
+                || query instanceof Query.FindUserNames
                 || query instanceof Query.ListUsers;
     }
 
@@ -129,13 +129,13 @@ final class ModelUsers {
             return find(user -> user.id().equals(get.id()));
         } else if (query instanceof Query.FindUser find) {
             return find(user -> user.name().equals(find.name()));
-        } else if (query instanceof Query.NameUsers names) {
+        } else if (query instanceof Query.GetDisplayNames names) {
             return all.values().stream()
                     .filter(user -> names.ids().contains(user.id()))
                     .collect(Collectors.toMap(
                             UserInfo::id, user -> user.profile().shownName()));
         }
-        if (query instanceof Query.KnownUsers known) {
+        if (query instanceof Query.FindUserNames known) {
             return all.values().stream()
                     .map(UserInfo::name)
                     .filter(known.names()::contains)

@@ -49,9 +49,9 @@ final class ModelWorkers {
         }
     }
 
-    Command.Done order(Command.OrderWorker order) {
+    Command.Done order(Command.ControlWorker order) {
         Query.WorkerState old = find(order.worker());
-        Query.WorkerState changed = switch (order.order()) {
+        Query.WorkerState changed = switch (order.action()) {
             case START -> new Query.WorkerState(old.cursor(), entry.version(), false);
             case PAUSE -> new Query.WorkerState(old.cursor(), old.started(), true);
             case RESUME -> new Query.WorkerState(old.cursor(), old.started(), false);

@@ -81,11 +81,11 @@ final class ObjectListingTest {
                 byte[] mark = bytes(text(random.nextInt(5)));
                 int limit = 1 + random.nextInt(random.nextBoolean() ? 3 : 50);
                 Query.ListVersions versions = new Query.ListVersions(
-                        BUCKET, prefix, delimiter, new Query.VersionsMark(mark, Optional.empty()), limit);
+                        BUCKET, prefix, delimiter, new Query.VersionsMarker(mark, Optional.empty()), limit);
                 Optional<UploadId> upload = Optional.of(new UploadId(1 + random.nextInt(200)))
                         .filter(id -> mark.length > 0 && random.nextBoolean());
                 Query.ListUploads uploads =
-                        new Query.ListUploads(BUCKET, prefix, delimiter, new Query.UploadsMark(mark, upload), limit);
+                        new Query.ListUploads(BUCKET, prefix, delimiter, new Query.UploadsMarker(mark, upload), limit);
                 String asked = "seed " + SEED + ": prefix '" + string(prefix) + "', delimiter '" + string(delimiter)
                         + "', after '" + string(mark) + "' " + upload + ", limit " + limit;
                 assertThat(text(state.query(versions))).as(asked).isEqualTo(text(model.query(versions)));
@@ -109,9 +109,9 @@ final class ObjectListingTest {
             byte[] mark = bytes("folder/aSubfolder/subFile1");
             Query.ObjectPage objects = state.query(new Query.ListObjects(BUCKET, prefix, slash, mark, 1));
             Query.VersionPage versions = state.query(
-                    new Query.ListVersions(BUCKET, prefix, slash, new Query.VersionsMark(mark, Optional.empty()), 1));
+                    new Query.ListVersions(BUCKET, prefix, slash, new Query.VersionsMarker(mark, Optional.empty()), 1));
             Query.UploadPage uploads = state.query(
-                    new Query.ListUploads(BUCKET, prefix, slash, new Query.UploadsMark(mark, Optional.empty()), 1));
+                    new Query.ListUploads(BUCKET, prefix, slash, new Query.UploadsMarker(mark, Optional.empty()), 1));
             ObjectKey next = ObjectKey.of("folder/file1");
             assertThat(objects.objects()).extracting(ObjectInfo::key).containsExactly(next);
             assertThat(objects.commonPrefixes()).isEmpty();

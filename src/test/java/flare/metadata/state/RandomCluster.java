@@ -154,9 +154,10 @@ final class RandomCluster {
             }
             case 2 -> new Command.CountSpace(1 + random.nextInt(29), term);
             default ->
-                new Command.OrderWorker(
+                new Command.ControlWorker(
                         worker,
-                        List.of(Command.WorkerOrder.values()).get(random.nextInt(Command.WorkerOrder.values().length)));
+                        List.of(Command.WorkerAction.values())
+                                .get(random.nextInt(Command.WorkerAction.values().length)));
         };
     }
 }

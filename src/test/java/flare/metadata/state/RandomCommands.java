@@ -227,7 +227,7 @@ public final class RandomCommands {
                 Optional.of("owner"),
                 Optional.empty(),
                 locks.lock(),
-                random.nextInt(3) > 0 ? Optional.empty() : Optional.of(newKeys(source.seen())),
+                random.nextInt(3) > 0 ? Optional.empty() : Optional.of(newKeys(source.expectedVersion())),
                 condition());
     }
 
@@ -279,7 +279,7 @@ public final class RandomCommands {
         ModelBucket bucket = model.buckets.all.get(source.bucket().value());
         if (bucket != null) {
             size = bucket.all().stream()
-                    .filter(version -> version.info().version() == source.seen())
+                    .filter(version -> version.info().version() == source.expectedVersion())
                     .mapToLong(version -> version.info().size())
                     .findFirst()
                     .orElse(20);
@@ -294,7 +294,7 @@ public final class RandomCommands {
                 range,
                 Optional.empty(),
                 Optional.empty(),
-                random.nextInt(3) > 0 ? List.of() : keys.anew(source.seen()));
+                random.nextInt(3) > 0 ? List.of() : keys.anew(source.expectedVersion()));
     }
 
     private Command<?> complete() {

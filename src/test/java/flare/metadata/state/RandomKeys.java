@@ -48,7 +48,7 @@ final class RandomKeys {
     }
 
     NewContent sealed(NewContent stored) {
-        return new NewContent.Sealed(stored, Salt.random(random));
+        return new NewContent.Encrypted(stored, Salt.random(random));
     }
 
     /** As many as the source has, most times. */

@@ -37,7 +37,7 @@ final class RandomLifecycle {
             case 3 ->
                 new Command.PassMidnight(
                         model.buckets.all.values().stream()
-                                .map(bucket -> new Command.RuledBucket(
+                                .map(bucket -> new Command.BucketRules(
                                         bucket.id, bucket.lifecycle.number - random.nextInt(4) / 3))
                                 .toList(),
                         Instant.ofEpochMilli(model.entry.nowMillis()),
@@ -62,13 +62,13 @@ final class RandomLifecycle {
                 .toList();
         ModelBucket bucket = ruled.isEmpty() ? null : ruled.get(random.nextInt(ruled.size()));
         List<Command.Expiry> expiries = new ArrayList<>();
-        List<Command.Look> looks = new ArrayList<>();
+        List<Command.Recheck> looks = new ArrayList<>();
         if (bucket != null) {
             List<Version> versions = bucket.all();
             for (int i = 0; i < versions.size(); i++) {
                 if (random.nextInt(3) == 0) {
                     expiries.add(expiry(versions, i));
-                    looks.add(new Command.Look(
+                    looks.add(new Command.Recheck(
                             versions.get(i).info().key(),
                             0,
                             versions.get(i).info().version(),

@@ -55,9 +55,9 @@ final class StateDump {
         }
         for (int bucket = 1; bucket <= 4; bucket++) {
             queries.add(new Query.GetLifecycle(new BucketId(bucket)));
-            queries.add(new Query.ListAgedBuckets(Optional.of(new BucketId(bucket)), bucket));
+            queries.add(new Query.ListLifecycleBuckets(Optional.of(new BucketId(bucket)), bucket));
             queries.add(new Query.FindBucket(new BucketName("bucket" + (bucket - 1))));
-            queries.add(new Query.FindTarget(new BucketName("bucket" + (bucket - 1))));
+            queries.add(new Query.FindWriteTarget(new BucketName("bucket" + (bucket - 1))));
             queries.add(new Query.GetBucket(new BucketName("bucket" + (bucket - 1))));
             queries.add(new Query.ListBuckets(Set.of(bucket % 2 == 0 ? "" : "someone"), "", "bucket0", bucket));
             for (int key = 0; key < 6; key++) {
@@ -99,11 +99,11 @@ final class StateDump {
         for (int user = 0; user < RandomUsers.USERS; user++) {
             queries.add(new Query.GetUser(RandomUsers.id(user)));
             queries.add(new Query.FindUser(RandomUsers.name(user)));
-            queries.add(new Query.KnownUsers(Set.of(RandomUsers.name(user))));
+            queries.add(new Query.FindUserNames(Set.of(RandomUsers.name(user))));
             queries.add(new Query.ListUsers(RandomUsers.name(user).value(), 1));
             dump.put(
                     "name of " + user,
-                    state.query(new Query.NameUsers(Set.of(RandomUsers.id(user))))
+                    state.query(new Query.GetDisplayNames(Set.of(RandomUsers.id(user))))
                             .toString());
         }
         for (int key = 0; key < RandomUsers.KEYS; key++) {
@@ -125,7 +125,7 @@ final class StateDump {
     private static void uploads(ReplicatedState state, BucketId bucket, Map<String, String> dump) {
         byte[] none = {};
         dump.put("old uploads", answer(state, new Query.ListOldUploads(Optional.empty(), Duration.ofMillis(300), ALL)));
-        Query.@Nullable UploadsMark after = Query.UploadsMark.START;
+        Query.@Nullable UploadsMarker after = Query.UploadsMarker.START;
         for (int page = 0; after != null; page++) {
             Query.ListUploads list = new Query.ListUploads(bucket, none, none, after, 1 + page % 3);
             after = null;
@@ -149,7 +149,7 @@ final class StateDump {
     /** All versions, in small pages, each also found by its id. */
     private static void versions(ReplicatedState state, BucketId bucket, Map<String, String> dump) {
         byte[] none = {};
-        Query.@Nullable VersionsMark after = Query.VersionsMark.START;
+        Query.@Nullable VersionsMarker after = Query.VersionsMarker.START;
         for (int page = 0; after != null; page++) {
             Query.ListVersions list = new Query.ListVersions(bucket, none, none, after, 1 + page % 3);
             dump.put("versions of " + bucket + ", page " + page, answer(state, list));
@@ -200,11 +200,11 @@ final class StateDump {
     }
 
     private static String text(Query.Extent extent) {
-        if (extent instanceof Query.Sealed sealed) {
+        if (extent instanceof Query.EncryptedSlice sealed) {
             return text(sealed.stored()) + sealed.key() + sealed.salt() + sealed.size() + " " + sealed.offset() + " "
                     + sealed.length();
         }
-        return extent instanceof Query.Run run ? Arrays.toString(run.bytes()) : extent.toString();
+        return extent instanceof Query.InlineBytes run ? Arrays.toString(run.bytes()) : extent.toString();
     }
 
     private static String text(Object answer) {

@@ -255,10 +255,10 @@ final class UserRulesTest {
                 new UserProfile(ANNA, new UserName("anna"), Optional.of("Anna of the North"), Optional.empty()),
                 Optional.empty()));
         accept(create(BOB, "bob", "B1"));
-        assertThat(state.query(new Query.NameUsers(Set.of(ANNA, BOB, new CanonicalId("c".repeat(64))))))
+        assertThat(state.query(new Query.GetDisplayNames(Set.of(ANNA, BOB, new CanonicalId("c".repeat(64))))))
                 .isEqualTo(Map.of(ANNA, "Anna of the North", BOB, "bob"));
         assertThat(state.query(
-                        new Query.KnownUsers(Set.of(new UserName("anna"), new UserName("bob"), new UserName("c")))))
+                        new Query.FindUserNames(Set.of(new UserName("anna"), new UserName("bob"), new UserName("c")))))
                 .containsExactlyInAnyOrder(new UserName("anna"), new UserName("bob"));
     }
 

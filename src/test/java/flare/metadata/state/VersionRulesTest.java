@@ -147,7 +147,7 @@ final class VersionRulesTest extends VersionRulesFixture {
         });
         for (int limit = 1; limit < 20; limit++) {
             List<String> found = new ArrayList<>();
-            Query.VersionsMark after = Query.VersionsMark.START;
+            Query.VersionsMarker after = Query.VersionsMarker.START;
             while (after != null) {
                 Query.VersionPage page = state.query(new Query.ListVersions(BUCKET, NONE, NONE, after, limit));
                 page.versions().forEach(info -> {
@@ -170,7 +170,7 @@ final class VersionRulesTest extends VersionRulesFixture {
             put("c");
             versioning(false);
             delete();
-            Query.VersionsMark after = Query.VersionsMark.START;
+            Query.VersionsMarker after = Query.VersionsMarker.START;
             while (after != null) {
                 Query.VersionPage page = state.query(new Query.ListVersions(BUCKET, NONE, NONE, after, limit));
                 for (ObjectInfo info : page.versions()) {
@@ -191,7 +191,8 @@ final class VersionRulesTest extends VersionRulesFixture {
         }
         accept(new Command.DeleteObject(BUCKET, ObjectKey.of("c/1"), WriteCondition.NONE));
         byte[] slash = bytes("/");
-        Query.VersionPage first = state.query(new Query.ListVersions(BUCKET, NONE, slash, Query.VersionsMark.START, 2));
+        Query.VersionPage first =
+                state.query(new Query.ListVersions(BUCKET, NONE, slash, Query.VersionsMarker.START, 2));
         assertThat(texts(first.commonPrefixes())).containsExactly("a/");
         assertThat(first.versions()).hasSize(1);
         Query.VersionPage second = state.query(
@@ -199,7 +200,7 @@ final class VersionRulesTest extends VersionRulesFixture {
         assertThat(second.versions()).hasSize(1);
         assertThat(texts(second.commonPrefixes())).containsExactly("c/");
         Query.VersionPage inside =
-                state.query(new Query.ListVersions(BUCKET, bytes("c/"), slash, Query.VersionsMark.START, 9));
+                state.query(new Query.ListVersions(BUCKET, bytes("c/"), slash, Query.VersionsMarker.START, 9));
         assertThat(inside.versions()).hasSize(3);
     }
 
@@ -250,7 +251,7 @@ final class VersionRulesTest extends VersionRulesFixture {
 
     private List<String> versions() {
         return state
-                .query(new Query.ListVersions(BUCKET, NONE, NONE, Query.VersionsMark.START, 100))
+                .query(new Query.ListVersions(BUCKET, NONE, NONE, Query.VersionsMarker.START, 100))
                 .versions()
                 .stream()
                 .map(info -> info.key() + " " + info.versionId() + (info.mark().latest() ? " latest" : "") + " "

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.metadata.Command;
-import flare.metadata.Command.WorkerOrder;
+import flare.metadata.Command.WorkerAction;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.metadata.codec.CommandCheck;
@@ -80,16 +80,16 @@ final class WorkerRulesTest {
 
     @Test
     void keepsOrdersApartFromCursors() throws Exception {
-        accept(new Command.OrderWorker("scrub", WorkerOrder.START));
+        accept(new Command.ControlWorker("scrub", WorkerAction.START));
         long first = worker("scrub").started();
         assertThat(first).isPositive();
-        accept(new Command.OrderWorker("scrub", WorkerOrder.PAUSE));
+        accept(new Command.ControlWorker("scrub", WorkerAction.PAUSE));
         accept(new Command.SaveCursor("scrub", CURSOR, TERM));
         assertThat(worker("scrub")).isEqualTo(new Query.WorkerState(CURSOR, first, true));
-        accept(new Command.OrderWorker("scrub", WorkerOrder.RESUME));
+        accept(new Command.ControlWorker("scrub", WorkerAction.RESUME));
         assertThat(worker("scrub")).isEqualTo(new Query.WorkerState(CURSOR, first, false));
-        accept(new Command.OrderWorker("scrub", WorkerOrder.PAUSE));
-        accept(new Command.OrderWorker("scrub", WorkerOrder.START));
+        accept(new Command.ControlWorker("scrub", WorkerAction.PAUSE));
+        accept(new Command.ControlWorker("scrub", WorkerAction.START));
         assertThat(worker("scrub").started()).isGreaterThan(first);
         assertThat(worker("scrub").paused()).isFalse();
         assertThat(worker("scrub").cursor()).isEqualTo(CURSOR);
@@ -113,7 +113,7 @@ final class WorkerRulesTest {
                 new Command.SaveCursor("scrub", new WorkerCursor("", many), TERM));
         for (String name : List.of("", "Scrub", "a/b", "n".repeat(CommandCheck.MAX_NAME_LENGTH + 1))) {
             refuse(Fault.INVALID_ARGUMENT, "name of a worker", new Command.SaveCursor(name, CURSOR, TERM));
-            refuse(Fault.INVALID_ARGUMENT, "name of a worker", new Command.OrderWorker(name, WorkerOrder.PAUSE));
+            refuse(Fault.INVALID_ARGUMENT, "name of a worker", new Command.ControlWorker(name, WorkerAction.PAUSE));
             assertThatThrownBy(() -> worker(name)).isInstanceOf(FlareException.class);
         }
     }

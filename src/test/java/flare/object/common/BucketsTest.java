@@ -83,7 +83,7 @@ class BucketsTest {
             CompletableFuture<ByteString> rest = new CompletableFuture<>();
             var upload = flare.service.put(request, Source.completionStage(rest));
             Awaitility.await()
-                    .until(() -> flare.metadata.queries.stream().anyMatch(Query.FindTarget.class::isInstance));
+                    .until(() -> flare.metadata.queries.stream().anyMatch(Query.FindWriteTarget.class::isInstance));
             await(flare.metadata.submit(new Command.DeleteBucket(first)));
             await(flare.metadata.submit(new Command.CreateBucket(name)));
             rest.complete(ByteString.fromArray(new byte[5]));
@@ -120,7 +120,7 @@ class BucketsTest {
             for (int i = 0; i < 5; i++) {
                 await(flare.service.head(BUCKET, KEY));
             }
-            assertThat(flare.metadata.queries.stream().filter(Query.FindTarget.class::isInstance))
+            assertThat(flare.metadata.queries.stream().filter(Query.FindWriteTarget.class::isInstance))
                     .isEmpty();
         }
     }

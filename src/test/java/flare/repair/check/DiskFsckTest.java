@@ -125,7 +125,7 @@ class DiskFsckTest {
         world.put("a", 4, 2, 1, 2);
         BlobId cutOff = world.metadata.session().newBlob();
         world.write(cutOff, 5, 2);
-        world.metadata.session().settled(cutOff);
+        world.metadata.session().settle(cutOff);
         world.metadata.renew();
         ChunkId foreign = new ChunkId(new BlobId(99_999, 1), 0);
         world.node(3).copies.put(foreign, new MemoryNode.Copy(0, World.CHUNK_BYTES, 1));

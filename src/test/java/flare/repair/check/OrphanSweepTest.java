@@ -31,13 +31,13 @@ class OrphanSweepTest {
         world.write(uploading, 1, 1);
         BlobId cutOff = world.metadata.session().newBlob();
         world.write(cutOff, 5, 1);
-        world.metadata.session().settled(cutOff);
+        world.metadata.session().settle(cutOff);
         world.metadata.renew();
         World.untilIdle(sweep);
         // The upload under way holds the write mark below the one that was cut off.
         assertThat(world.freed(1)).isEmpty();
         assertThat(sweep.lastPass().orElseThrow().inFlight()).isEqualTo(6);
-        world.metadata.session().settled(uploading);
+        world.metadata.session().settle(uploading);
         world.metadata.renew();
         world.nowNanos += World.SETTINGS.orphanInterval().toNanos();
         World.untilIdle(sweep);
@@ -167,7 +167,7 @@ class OrphanSweepTest {
         world.node(1).copies.put(new ChunkId(new BlobId(99_999, 1), 0), new MemoryNode.Copy(0, World.CHUNK_BYTES, 1));
         BlobId cutOff = world.metadata.session().newBlob();
         world.write(cutOff, 1, 1, 2);
-        world.metadata.session().settled(cutOff);
+        world.metadata.session().settle(cutOff);
         world.metadata.renew();
         World.untilIdle(sweep);
         assertThat(sweep.alarm().orElseThrow()).contains("never issued").contains("node 1");
@@ -183,7 +183,7 @@ class OrphanSweepTest {
         int tooMany = World.SETTINGS.orphanStopCount() + 1;
         BlobId cutOff = world.metadata.session().newBlob();
         world.write(cutOff, tooMany, 1);
-        world.metadata.session().settled(cutOff);
+        world.metadata.session().settle(cutOff);
         world.metadata.renew();
         World.untilIdle(sweep);
         assertThat(sweep.alarm().orElseThrow()).contains("more than 20 chunks");
@@ -202,7 +202,7 @@ class OrphanSweepTest {
         for (int node = 1; node <= 2; node++) {
             BlobId cutOff = world.metadata.session().newBlob();
             world.write(cutOff, most / 2 + 1, node);
-            world.metadata.session().settled(cutOff);
+            world.metadata.session().settle(cutOff);
         }
         world.metadata.renew();
         World.untilIdle(sweep);
@@ -220,7 +220,7 @@ class OrphanSweepTest {
         world.resumeSweep();
         BlobId cutOff = world.metadata.session().newBlob();
         world.write(cutOff, World.SETTINGS.orphanStopCount() + 1, 1);
-        world.metadata.session().settled(cutOff);
+        world.metadata.session().settle(cutOff);
         world.metadata.renew();
         World.untilIdle(sweep);
         World.untilIdle(sweep);
@@ -233,7 +233,7 @@ class OrphanSweepTest {
         int most = World.SETTINGS.orphanStopCount();
         BlobId cutOff = world.metadata.session().newBlob();
         world.write(cutOff, most, 1);
-        world.metadata.session().settled(cutOff);
+        world.metadata.session().settle(cutOff);
         world.metadata.renew();
         World.untilIdle(sweep);
         assertThat(world.freed(1)).hasSize(most);
@@ -255,7 +255,7 @@ class OrphanSweepTest {
         loseWithAllDeleted(tooMany);
         BlobId cutOff = world.metadata.session().newBlob();
         world.write(cutOff, tooMany, 1);
-        world.metadata.session().settled(cutOff);
+        world.metadata.session().settle(cutOff);
         world.metadata.renew();
         World.untilIdle(sweep);
         assertThat(sweep.alarm()).isPresent();
@@ -283,7 +283,7 @@ class OrphanSweepTest {
         world.node(2).up = false;
         BlobId cutOff = world.metadata.session().newBlob();
         world.write(cutOff, 1, 1, 3);
-        world.metadata.session().settled(cutOff);
+        world.metadata.session().settle(cutOff);
         world.metadata.renew();
         World.untilIdle(sweep);
         assertThat(world.freed(1)).hasSize(1);
@@ -300,7 +300,7 @@ class OrphanSweepTest {
         World slow = withInventoriesAfter(5);
         BlobId cutOff = slow.metadata.session().newBlob();
         slow.write(cutOff, 9, 1, 2);
-        slow.metadata.session().settled(cutOff);
+        slow.metadata.session().settle(cutOff);
         slow.metadata.renew();
         OrphanSweep patient = slow.sweep(slow.metadata);
         untilPassed(patient);
@@ -340,7 +340,7 @@ class OrphanSweepTest {
         World.untilIdle(sweep);
         BlobId cutOff = world.metadata.session().newBlob();
         world.write(cutOff, 1, 1);
-        world.metadata.session().settled(cutOff);
+        world.metadata.session().settle(cutOff);
         world.metadata.renew();
         world.nowNanos +=
                 World.SETTINGS.orphanInterval().minus(Duration.ofSeconds(1)).toNanos();

@@ -193,7 +193,7 @@ class ReclaimWorkerTest {
         world.metadata.renew();
         BlobId unreported = world.metadata.session().newBlob();
         world.write(unreported, 2, 3);
-        world.metadata.session().settled(unreported);
+        world.metadata.session().settle(unreported);
         ReclaimReport report = reclaimNow().run(Duration.ofHours(1));
         assertThat(report.remains()).isEmpty();
         assertThat(report.complete()).isTrue();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.config.ScrubSettings;
 import flare.metadata.Command;
-import flare.metadata.Command.WorkerOrder;
+import flare.metadata.Command.WorkerAction;
 import flare.metadata.Query;
 import flare.model.ByteSize;
 import flare.model.ChunkId;
@@ -77,8 +77,8 @@ class ScrubWorkerTest {
                 world.ask.read(new Query.GetWorker(ScrubWorker.NAME)).cursor());
     }
 
-    private void order(WorkerOrder order) {
-        world.ask.submit(new Command.OrderWorker(ScrubWorker.NAME, order));
+    private void order(WorkerAction order) {
+        world.ask.submit(new Command.ControlWorker(ScrubWorker.NAME, order));
     }
 
     private ChunkId chunk(int number) {
@@ -144,7 +144,7 @@ class ScrubWorkerTest {
                                     record.id(),
                                     copy -> assertThat(copy.crc32c()).isEqualTo(record.crc32c())));
         });
-        order(WorkerOrder.START);
+        order(WorkerAction.START);
         untilIdle();
         assertThat(kept().last().corrupt() + kept().last().missing()).isZero();
         assertThat(kept().last().copies()).isEqualTo(20);
@@ -164,7 +164,7 @@ class ScrubWorkerTest {
         scrub.step();
         assertThat(scrub.tally().alarm().orElseThrow()).contains("1 chunks have no good copy (the log names them)");
         world.node(1).copies.put(chunk(1), new MemoryNode.Copy(0, CHUNK_BYTES, World.crc(chunk(1))));
-        order(WorkerOrder.START);
+        order(WorkerAction.START);
         untilIdle();
         assertThat(scrub.tally().alarm()).isEmpty();
     }
@@ -279,11 +279,11 @@ class ScrubWorkerTest {
     void restsWhilePausedAndGoesOnWhereItWas() {
         world.put("key", 60, 2, 1, 2);
         go();
-        order(WorkerOrder.PAUSE);
+        order(WorkerAction.PAUSE);
         assertThat(go()).isFalse();
         assertThat(scrub.tally().note()).isEqualTo("paused");
         calls.clear();
-        order(WorkerOrder.RESUME);
+        order(WorkerAction.RESUME);
         untilIdle();
         assertThat(kept().last().copies()).isEqualTo(120);
         assertThat(calls.size()).isLessThan(120);
@@ -294,10 +294,10 @@ class ScrubWorkerTest {
         world.put("key", 20, 2, 1, 2);
         go();
         go();
-        order(WorkerOrder.PAUSE);
+        order(WorkerAction.PAUSE);
         go();
         calls.clear();
-        order(WorkerOrder.START);
+        order(WorkerAction.START);
         assertThat(go()).isTrue();
         assertThat(kept().byHand()).isTrue();
         untilIdle();
@@ -313,7 +313,7 @@ class ScrubWorkerTest {
         go();
         assertThat(scrub.tally().alarm()).isPresent();
         world.node(1).up = false;
-        order(WorkerOrder.START);
+        order(WorkerAction.START);
         go();
         assertThat(scrub.tally().alarm().orElseThrow()).startsWith("1 chunks have no good copy");
     }
@@ -325,7 +325,7 @@ class ScrubWorkerTest {
         assertThat(go()).isFalse();
         assertThat(calls).isEmpty();
         assertThat(scrub.tally().note()).contains("flare.scrub.enabled");
-        order(WorkerOrder.START);
+        order(WorkerAction.START);
         untilIdle();
         assertThat(calls).hasSize(4);
     }
@@ -349,14 +349,14 @@ class ScrubWorkerTest {
     void raisesAnAlarmWhenCopiesWereNotCheckedInTime() {
         world.put("key", 60, 2, 1, 2);
         go();
-        order(WorkerOrder.PAUSE);
+        order(WorkerAction.PAUSE);
         go();
         assertThat(scrub.tally().alarm()).isEmpty();
         world.nowNanos += PERIOD.plusSeconds(1).toNanos();
         go();
         assertThat(scrub.tally().alarm().orElseThrow())
                 .isEqualTo("not all copies were checked within 7 d: scrubbing is paused");
-        order(WorkerOrder.RESUME);
+        order(WorkerAction.RESUME);
         untilIdle();
         assertThat(scrub.tally().alarm()).isEmpty();
     }
@@ -374,9 +374,9 @@ class ScrubWorkerTest {
         assertThat(running.last()).isEmpty();
         assertThat(running.heldCopies()).isEqualTo(39);
         assertThat(running.bytesPerSecond()).isEqualTo(SETTINGS.floor().bytes());
-        order(WorkerOrder.PAUSE);
+        order(WorkerAction.PAUSE);
         assertThat(report(pace).state()).isEqualTo(ScrubReport.State.PAUSED);
-        order(WorkerOrder.START);
+        order(WorkerAction.START);
         assertThat(report(pace).state()).isEqualTo(ScrubReport.State.ORDERED);
         untilIdle();
         assertThat(report(pace).state()).isEqualTo(ScrubReport.State.WAITING);

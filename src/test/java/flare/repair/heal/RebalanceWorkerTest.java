@@ -68,7 +68,7 @@ class RebalanceWorkerTest {
         World.untilIdle(rebalance);
         assertThat(rebalance.tally().done()).isEqualTo(done);
 
-        world.ask.submit(order(Command.WorkerOrder.START));
+        world.ask.submit(order(Command.WorkerAction.START));
         World.untilIdle(rebalance);
         assertThat(rebalance.tally().done()).isGreaterThan(done);
     }
@@ -77,7 +77,7 @@ class RebalanceWorkerTest {
     void isCalledOffAndGoesOn() {
         world.put("key", 90, 2, 1, 2);
         rebalance.step();
-        world.ask.submit(order(Command.WorkerOrder.PAUSE));
+        world.ask.submit(order(Command.WorkerAction.PAUSE));
         World.untilIdle(rebalance);
         long done = rebalance.tally().done();
         assertThat(done).isBetween(1L, 10L);
@@ -88,7 +88,7 @@ class RebalanceWorkerTest {
         World.untilIdle(next);
         assertThat(next.tally().done()).as("another leader keeps to it").isZero();
 
-        world.ask.submit(order(Command.WorkerOrder.START));
+        world.ask.submit(order(Command.WorkerAction.START));
         World.untilIdle(next);
         assertThat(copiesPerNode()).allSatisfy(copies -> assertThat(copies).isBetween(40L, 50L));
     }
@@ -300,8 +300,8 @@ class RebalanceWorkerTest {
         assertThat(second.tally().note()).isEmpty();
     }
 
-    private static Command.OrderWorker order(Command.WorkerOrder order) {
-        return new Command.OrderWorker(WorkerCursor.REBALANCE, order);
+    private static Command.ControlWorker order(Command.WorkerAction order) {
+        return new Command.ControlWorker(WorkerCursor.REBALANCE, order);
     }
 
     private boolean isBalanced() {
