@@ -42,7 +42,7 @@ public final class BlockCrcs {
         int folded = 0;
         for (int i = 0; i < crcs.length; i++) {
             long blockLength = Math.min(BLOCK_BYTES, length - (long) i * BLOCK_BYTES);
-            folded = Crc32cMath.combine(folded, crcs[i], blockLength);
+            folded = CrcCombiner.combineCrc32c(folded, crcs[i], blockLength);
         }
         return folded;
     }

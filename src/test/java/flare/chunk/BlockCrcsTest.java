@@ -40,7 +40,8 @@ class BlockCrcsTest {
         for (int i = 0; i < 2_000; i++) {
             byte[] bytes = randomBytes(random, random.nextInt(5_000));
             int cut = random.nextInt(bytes.length + 1);
-            assertThat(Crc32cMath.combine(crc(bytes, 0, cut), crc(bytes, cut, bytes.length), (long) bytes.length - cut))
+            assertThat(CrcCombiner.combineCrc32c(
+                            crc(bytes, 0, cut), crc(bytes, cut, bytes.length), (long) bytes.length - cut))
                     .as("seed %s, cut %s of %s", seed, cut, bytes.length)
                     .isEqualTo(crc(bytes, 0, bytes.length));
         }
@@ -53,12 +54,12 @@ class BlockCrcsTest {
         int gibibytes = million;
         long length = 1 << 20;
         while (length < 1L << 33) {
-            gibibytes = Crc32cMath.combine(gibibytes, gibibytes, length);
+            gibibytes = CrcCombiner.combineCrc32c(gibibytes, gibibytes, length);
             length *= 2;
         }
         int pieces = million;
         for (long done = 1 << 20; done < 1L << 33; done += 1 << 20) {
-            pieces = Crc32cMath.combine(pieces, million, 1 << 20);
+            pieces = CrcCombiner.combineCrc32c(pieces, million, 1 << 20);
         }
         assertThat(gibibytes).isEqualTo(pieces);
     }

@@ -1,5 +1,6 @@
 package flare.object.service;
 
+import flare.chunk.CrcCombiner;
 import flare.chunk.Digests;
 import flare.metadata.Command;
 import flare.model.Checksum;
@@ -12,7 +13,6 @@ import flare.object.CustomerKey;
 import flare.object.MultipartService.CompleteRequest;
 import flare.object.MultipartService.CompletedPart;
 import flare.object.RunningChecksum;
-import flare.object.write.CrcJoin;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -169,12 +169,12 @@ final class MultipartCompletion {
             throw new FlareException(
                     Fault.INVALID_REQUEST, algorithm + " of a whole object does not follow from its parts'");
         }
-        CrcJoin join = CrcJoin.of(algorithm);
+        CrcCombiner combiner = CrcCombiner.of(algorithm);
         long crc = 0;
         for (PartInfo part : parts) {
-            crc = join.join(crc, number(value(part)), part.size());
+            crc = combiner.combine(crc, number(value(part)), part.size());
         }
-        return new Checksum(algorithm, join.text(crc), Checksum.Type.FULL_OBJECT);
+        return new Checksum(algorithm, combiner.toBase64(crc), Checksum.Type.FULL_OBJECT);
     }
 
     private static long number(byte[] value) {

@@ -1,5 +1,6 @@
 package flare.object.write;
 
+import flare.chunk.CrcCombiner;
 import flare.metadata.Command.NewContent;
 import flare.model.Checksum;
 import flare.model.ChecksumAlgorithm;
@@ -15,7 +16,7 @@ final class BodyCrc {
     private BodyCrc() {}
 
     static Checksum of(NewContent content) {
-        CrcJoin join = CrcJoin.of(ChecksumAlgorithm.CRC32C);
+        CrcCombiner combiner = CrcCombiner.CRC32C;
         long crc = 0;
         if (content instanceof NewContent.Inline inline) {
             CRC32C running = new CRC32C();
@@ -23,9 +24,9 @@ final class BodyCrc {
             crc = running.getValue();
         } else if (content instanceof NewContent.Blob blob) {
             for (ChunkRecord chunk : blob.chunks()) {
-                crc = join.join(crc, Integer.toUnsignedLong(chunk.crc32c()), chunk.length());
+                crc = combiner.combine(crc, Integer.toUnsignedLong(chunk.crc32c()), chunk.length());
             }
         }
-        return new Checksum(ChecksumAlgorithm.CRC32C, join.text(crc), Checksum.Type.FULL_OBJECT);
+        return new Checksum(ChecksumAlgorithm.CRC32C, combiner.toBase64(crc), Checksum.Type.FULL_OBJECT);
     }
 }
