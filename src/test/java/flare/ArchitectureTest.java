@@ -80,7 +80,8 @@ class ArchitectureTest {
             .resideInAPackage("flare.access..")
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
-                    "flare.access..", "flare.model..", "java..", "com.fasterxml.jackson..", "org.jspecify.."));
+                            "flare.access..", "flare.model..", "java..", "com.fasterxml.jackson..", "org.jspecify..")
+                    .or(nameMatching("flare\\.iam\\.Principal(\\$.*)?")));
 
     @ArchTest
     static final ArchRule CONFIG_USES_ONLY_MODEL_AND_IO = noClasses()
@@ -107,7 +108,7 @@ class ArchitectureTest {
                     .and(resideOutsideOf("flare.metadata", "flare.metadata.peer"))
                     .and(DescribedPredicate.not(simpleName("RaftTransport"))));
 
-    /** Beside the port only what it is made with: the services it calls, and the root account. */
+    /** Other packages use only the S3 endpoint's top-level package and the services that it is constructed with. */
     @ArchTest
     static final ArchRule S3_IS_ITS_PORT = noClasses()
             .that()
@@ -115,7 +116,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("flare.s3..")
                     .and(resideOutsideOf("flare.s3"))
-                    .and(DescribedPredicate.not(simpleName("Services").or(simpleName("RootAccount")))));
+                    .and(DescribedPredicate.not(simpleName("Services"))));
 
     /** Beside the contract only who keeps it, and what they are made with. */
     @ArchTest

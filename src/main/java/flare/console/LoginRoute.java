@@ -1,9 +1,9 @@
 package flare.console;
 
 import flare.admin.json.AdminJson;
+import flare.iam.Logins;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.s3.Logins;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -6,7 +6,7 @@ import flare.config.SettingsFile;
 import flare.data.store.StoreIdentity;
 import flare.http.tls.NodeCertificate;
 import flare.http.tls.ServedCertificate;
-import flare.s3.authn.RootAccount;
+import flare.iam.RootAccount;
 import flare.telemetry.Metrics;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -1,5 +1,6 @@
 package flare.s3;
 
+import flare.iam.Login;
 import flare.model.BucketName;
 import flare.model.PercentCode;
 import flare.s3.wire.XmlElement;

@@ -1,5 +1,6 @@
 package flare.s3;
 
+import flare.iam.Login;
 import flare.model.FlareException;
 import flare.s3.wire.XmlElement;
 import java.net.InetAddress;

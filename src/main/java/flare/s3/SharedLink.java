@@ -1,10 +1,10 @@
 package flare.s3;
 
+import flare.iam.Login;
 import flare.model.BucketName;
 import flare.model.ObjectKey;
 import flare.model.PercentCode;
 import flare.model.VersionId;
-import flare.sigv4.Signer;
 import flare.sigv4.WireRequest;
 import java.net.URI;
 import java.time.Duration;
@@ -27,12 +27,9 @@ public record SharedLink(BucketName bucket, ObjectKey key, Optional<VersionId> v
         String path = "/" + bucket + "/" + path(key.text());
         String query = version.map(id -> "versionId=" + id).orElse("");
         String root = server.getScheme() + "://" + authority(server);
-        return login.pair()
-                .map(pair -> new Signer(pair.accessKey(), pair.secret(), region)
-                        .presign(
-                                new WireRequest("GET", path, query, Map.of("host", List.of(authority(server)))),
-                                now,
-                                validFor))
+        return login.signer(region)
+                .map(signer -> signer.presign(
+                        new WireRequest("GET", path, query, Map.of("host", List.of(authority(server)))), now, validFor))
                 .map(signed -> root + path + "?" + signed.rawQuery())
                 .orElse(root + path + (query.isEmpty() ? "" : "?" + query));
     }

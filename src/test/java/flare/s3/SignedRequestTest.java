@@ -2,7 +2,7 @@ package flare.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.s3.authn.RootAccount;
+import flare.iam.RootAccount;
 import flare.s3.route.BucketRoute;
 import flare.s3.route.Router;
 import flare.s3.route.RouterTest;

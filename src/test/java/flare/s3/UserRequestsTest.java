@@ -2,6 +2,9 @@ package flare.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.iam.Accounts;
+import flare.iam.RootAccount;
+import flare.iam.UserAccounts;
 import flare.metadata.InMemoryMetadata;
 import flare.model.CanonicalId;
 import flare.model.user.AccessCredentials;
@@ -9,11 +12,8 @@ import flare.model.user.UserName;
 import flare.model.user.UserProfile;
 import flare.object.UserService;
 import flare.object.service.MetadataUserService;
-import flare.s3.authn.Accounts;
-import flare.s3.authn.RootAccount;
 import flare.s3.authn.SignatureAuthenticator;
 import flare.s3.authn.SignedForms;
-import flare.s3.authn.UserAccounts;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.Payload;
 import flare.sigv4.SecretKey;

@@ -3,6 +3,8 @@ package flare.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.access.BuiltinPolicy;
+import flare.iam.RootAccount;
+import flare.iam.UserAccounts;
 import flare.metadata.InMemoryMetadata;
 import flare.model.CanonicalId;
 import flare.model.user.AccessCredentials;
@@ -11,8 +13,6 @@ import flare.model.user.UserName;
 import flare.model.user.UserProfile;
 import flare.object.UserService;
 import flare.object.service.MetadataUserService;
-import flare.s3.authn.RootAccount;
-import flare.s3.authn.UserAccounts;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import flare.sigv4.Signer;

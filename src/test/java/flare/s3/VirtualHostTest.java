@@ -2,7 +2,7 @@ package flare.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.s3.authn.RootAccount;
+import flare.iam.RootAccount;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.Payload;
 import flare.sigv4.SecretKey;

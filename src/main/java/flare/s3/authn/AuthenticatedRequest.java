@@ -1,6 +1,6 @@
 package flare.s3.authn;
 
-import flare.s3.wire.Principal;
+import flare.iam.Principal;
 import flare.s3.wire.RequestContent;
 import flare.s3.wire.S3Request;
 

@@ -1,8 +1,8 @@
 package flare.s3.authn;
 
+import flare.iam.Principal;
 import flare.model.BucketName;
 import flare.s3.authn.PostPolicy.AllowedLength;
-import flare.s3.wire.Principal;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

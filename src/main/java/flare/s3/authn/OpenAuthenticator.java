@@ -1,7 +1,7 @@
 package flare.s3.authn;
 
+import flare.iam.Principal;
 import flare.s3.route.Operation;
-import flare.s3.wire.Principal;
 import flare.s3.wire.RequestBody;
 import flare.s3.wire.RequestContent;
 import flare.s3.wire.S3Request;

@@ -1,9 +1,9 @@
 package flare.s3.authn;
 
+import flare.iam.Principal;
 import flare.model.BucketName;
 import flare.s3.authn.PostPolicy.AllowedLength;
 import flare.s3.wire.ObjectHeaders;
-import flare.s3.wire.Principal;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.Map;

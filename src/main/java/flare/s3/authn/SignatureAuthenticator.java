@@ -1,9 +1,10 @@
 package flare.s3.authn;
 
-import flare.s3.authn.Accounts.Account;
+import flare.iam.Accounts;
+import flare.iam.Accounts.Account;
+import flare.iam.Principal;
 import flare.s3.route.BucketRoute;
 import flare.s3.route.Operation;
-import flare.s3.wire.Principal;
 import flare.s3.wire.RequestBody;
 import flare.s3.wire.RequestContent;
 import flare.s3.wire.S3Request;

@@ -1,9 +1,10 @@
 package flare.s3.authn;
 
+import flare.iam.Accounts;
+import flare.iam.Accounts.Account;
+import flare.iam.Principal;
 import flare.model.BucketName;
-import flare.s3.authn.Accounts.Account;
 import flare.s3.authn.PostPolicy.AllowedLength;
-import flare.s3.wire.Principal;
 import flare.s3.wire.SignatureRefusals;
 import flare.sigv4.FormClaim;
 import flare.sigv4.SignatureRefusedException;

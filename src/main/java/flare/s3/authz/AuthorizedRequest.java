@@ -1,7 +1,7 @@
 package flare.s3.authz;
 
+import flare.iam.Principal;
 import flare.s3.authn.AuthenticatedRequest;
-import flare.s3.wire.Principal;
 import flare.s3.wire.RequestContent;
 import flare.s3.wire.S3Request;
 

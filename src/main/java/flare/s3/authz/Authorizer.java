@@ -1,7 +1,7 @@
 package flare.s3.authz;
 
+import flare.iam.Principal;
 import flare.s3.route.Operation;
-import flare.s3.wire.Principal;
 import flare.s3.wire.S3Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,5 +1,6 @@
 package flare.s3.authz;
 
+import flare.iam.Principal;
 import flare.model.BucketEncryption;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.DocumentKind;
@@ -9,7 +10,6 @@ import flare.object.BucketService;
 import flare.s3.route.HeaderList;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
-import flare.s3.wire.Principal;
 import flare.s3.wire.S3Request;
 import java.util.EnumSet;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package flare.s3.op;
 
 import flare.http.RawTarget;
+import flare.iam.Principal;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectInfo;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.wire.ObjectHeaders;
-import flare.s3.wire.Principal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

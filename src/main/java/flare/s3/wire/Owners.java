@@ -1,6 +1,7 @@
 package flare.s3.wire;
 
 import flare.config.S3Settings;
+import flare.iam.Principal;
 import flare.model.CanonicalId;
 import flare.object.UserService;
 import java.util.Optional;

@@ -1,8 +1,7 @@
-package flare.s3.authn;
+package flare.iam;
 
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.s3.wire.Principal;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import java.util.Optional;
@@ -16,7 +15,7 @@ public interface Accounts {
     record Account(Principal principal, SecretKey secret, Optional<String> barred) {
 
         /** Who has it; to be asked behind the signature. Throws {@link FlareException} with UNKNOWN_ACCESS_KEY. */
-        Principal unbarred() {
+        public Principal unbarred() {
             if (barred.isPresent()) {
                 throw new FlareException(Fault.UNKNOWN_ACCESS_KEY, barred.get());
             }

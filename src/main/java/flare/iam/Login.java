@@ -1,14 +1,14 @@
-package flare.s3;
+package flare.iam;
 
 import flare.model.user.UserInfo;
-import flare.s3.wire.Principal;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
+import flare.sigv4.Signer;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Who uses the console or the admin port: in the place of a signature for {@link S3Endpoint#answer}. */
+/** Who uses the console or the admin port: in the place of a signature for the S3 endpoint. */
 public final class Login {
 
     /** Of an open server, which knows no key pairs and lets everybody do everything. */
@@ -43,7 +43,12 @@ public final class Login {
         return principal instanceof Principal.User user ? Optional.of(user.info()) : Optional.empty();
     }
 
-    Principal principal() {
+    /** Returns a signer with this login's credentials, or empty on an open server. */
+    public Optional<Signer> signer(String region) {
+        return pair().map(known -> new Signer(known.accessKey(), known.secret(), region));
+    }
+
+    public Principal principal() {
         return principal;
     }
 

@@ -1,6 +1,5 @@
-package flare.s3.authn;
+package flare.iam;
 
-import flare.s3.wire.Principal;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import java.util.Optional;

@@ -1,11 +1,6 @@
-package flare.s3;
+package flare.iam;
 
-import flare.model.Fault;
-import flare.model.FlareException;
 import flare.object.UserService;
-import flare.s3.authn.Accounts;
-import flare.s3.authn.RootAccount;
-import flare.s3.authn.UserAccounts;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +69,8 @@ public final class Logins {
             boolean right =
                     account.map(Accounts.Account::secret).orElse(NOBODYS).isSameAs(shown);
             Instant now = clock.instant();
-            return account.filter(known -> right).map(known -> login(id, unbarred(known), now, now.plus(IDLE)));
+            return account.filter(known -> right)
+                    .map(known -> new Login(known.unbarred(), new Login.Pair(id, known.secret()), now, now.plus(IDLE)));
         });
     }
 
@@ -98,7 +94,7 @@ public final class Logins {
         }
         return accounts.find(id)
                 .thenApply(account -> account.filter(known -> known.barred().isEmpty())
-                        .map(known -> login(id, known, began, ends))
+                        .map(known -> new Login(known.principal(), new Login.Pair(id, known.secret()), began, ends))
                         .filter(login -> MessageDigest.isEqual(bytes(token(login)), bytes(token))));
     }
 
@@ -118,17 +114,6 @@ public final class Logins {
         return ends.isBefore(login.ends().plus(RENEWED_AFTER))
                 ? Optional.empty()
                 : Optional.of(new Login(login.principal(), login.pair().orElseThrow(), login.began(), ends));
-    }
-
-    private static Login login(AccessKeyId id, Accounts.Account account, Instant began, Instant ends) {
-        return new Login(account.principal(), new Login.Pair(id, account.secret()), began, ends);
-    }
-
-    private static Accounts.Account unbarred(Accounts.Account account) {
-        if (account.barred().isPresent()) {
-            throw new FlareException(Fault.UNKNOWN_ACCESS_KEY, account.barred().get());
-        }
-        return account;
     }
 
     private static byte[] bytes(String text) {

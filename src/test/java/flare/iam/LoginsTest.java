@@ -1,9 +1,7 @@
-package flare.s3;
+package flare.iam;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.s3.authn.Accounts;
-import flare.s3.authn.RootAccount;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import flare.testing.SetClock;

@@ -1,8 +1,7 @@
-package flare.s3.authn;
+package flare.iam;
 
 import flare.object.UserService;
 import flare.object.UserService.KeyHolder;
-import flare.s3.wire.Principal;
 import flare.sigv4.AccessKeyId;
 import flare.sigv4.SecretKey;
 import java.util.Optional;

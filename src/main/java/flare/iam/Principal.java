@@ -1,4 +1,4 @@
-package flare.s3.wire;
+package flare.iam;
 
 import flare.model.user.UserInfo;
 import java.util.Optional;
