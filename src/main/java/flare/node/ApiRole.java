@@ -16,7 +16,7 @@ import flare.http.server.HttpServer;
 import flare.http.tls.ServedCertificate;
 import flare.iam.Logins;
 import flare.iam.RootAccount;
-import flare.memory.HeapBudget;
+import flare.memory.MemoryBudget;
 import flare.metadata.ClusterState;
 import flare.metadata.Metadata;
 import flare.object.EncryptionKeys;
@@ -158,7 +158,7 @@ final class ApiRole {
         });
         nodes.refresh();
 
-        HeapBudget heap = new HeapBudget(settings.object().roomForClients());
+        MemoryBudget heap = new MemoryBudget(settings.object().roomForClients());
         ObjectEnvironment environment = environment(local, secret, cluster, nodes, heap);
         StreamingObjectService objects = new StreamingObjectService(environment);
         followKeys(objects.keys());
@@ -223,7 +223,7 @@ final class ApiRole {
     }
 
     private ObjectEnvironment environment(
-            DataRole local, Secrets.Loaded secret, ClusterIdentity cluster, KnownNodes nodes, HeapBudget heap) {
+            DataRole local, Secrets.Loaded secret, ClusterIdentity cluster, KnownNodes nodes, MemoryBudget heap) {
         Metadata metadata = opened.metadata();
         return new ObjectEnvironment(
                 metadata,
@@ -293,7 +293,7 @@ final class ApiRole {
         return new RequestTelemetry(new RequestIds(), Clock.systemUTC(), finished);
     }
 
-    private int bind(S3Endpoint port, RequestTelemetry telemetry, HeapBudget heap) {
+    private int bind(S3Endpoint port, RequestTelemetry telemetry, MemoryBudget heap) {
         HttpServer server = ListenPort.OBJECTS.bound(
                 settings.http().port(),
                 HttpServer.bind(

@@ -8,7 +8,7 @@ import flare.config.ObjectSettings.Etag;
 import flare.config.SessionSettings;
 import flare.data.DataNode;
 import flare.data.DataNodes;
-import flare.memory.HeapBudget;
+import flare.memory.MemoryBudget;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.InMemoryMetadata;
@@ -153,7 +153,7 @@ public final class ObjectFixture implements AutoCloseable {
                 readPace,
                 writePace,
                 settings,
-                new HeapBudget(settings.roomForClients()),
+                new MemoryBudget(settings.roomForClients()),
                 session,
                 () -> cluster,
                 new EncryptionSource(keyFile(), List.of(), EncryptionKeys.Others.NONE),

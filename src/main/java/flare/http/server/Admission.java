@@ -1,6 +1,6 @@
 package flare.http.server;
 
-import flare.memory.HeapBudget;
+import flare.memory.MemoryBudget;
 import java.util.Optional;
 
 /** How many connections a port takes: as many as are allowed, and as the heap has room for beside the transfers. Thread-safe. */
@@ -22,11 +22,11 @@ final class Admission {
     static final int REFUSED_AT_ONCE = 64;
 
     private final int maxConnections;
-    private final HeapBudget heap;
+    private final MemoryBudget heap;
     private final long idleBytes;
     private final long busyBytes;
 
-    Admission(int maxConnections, HeapBudget heap, boolean tls) {
+    Admission(int maxConnections, MemoryBudget heap, boolean tls) {
         this.maxConnections = maxConnections;
         this.heap = heap;
         this.idleBytes = IDLE_BYTES + (tls ? TLS_BYTES : 0);
@@ -35,7 +35,8 @@ final class Admission {
 
     /** Whether another is accepted, if only to be refused. */
     boolean accepts(int open) {
-        return open - REFUSED_AT_ONCE < maxConnections && heap.free() > LEFT_FOR_REQUESTS - REFUSED_AT_ONCE * busyBytes;
+        return open - REFUSED_AT_ONCE < maxConnections
+                && heap.available() > LEFT_FOR_REQUESTS - REFUSED_AT_ONCE * busyBytes;
     }
 
     /** @param open with the one that has just come */
@@ -43,7 +44,7 @@ final class Admission {
         if (open > maxConnections) {
             return Optional.of("there are as many connections as are allowed: try again");
         }
-        return heap.free() < LEFT_FOR_REQUESTS
+        return heap.available() < LEFT_FOR_REQUESTS
                 ? Optional.of("the server's heap has no room for more connections: try again")
                 : Optional.empty();
     }

@@ -4,7 +4,7 @@ import flare.http.socket.Listener;
 import flare.http.socket.SocketConnection;
 import flare.http.tls.PortTls;
 import flare.http.tls.TlsStage;
-import flare.memory.HeapBudget;
+import flare.memory.MemoryBudget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -96,7 +96,7 @@ public final class HttpServer {
      * @param silence so long a connection may take to its first byte
      * @param heap that the connections take from; where it has too little left, a first request is refused too
      */
-    public record Limits(int maxConnections, Duration idleTimeout, Duration silence, HeapBudget heap) {
+    public record Limits(int maxConnections, Duration idleTimeout, Duration silence, MemoryBudget heap) {
 
         public Limits {
             if (maxConnections < 1 || idleTimeout.isNegative() || idleTimeout.isZero()) {
@@ -106,7 +106,7 @@ public final class HttpServer {
         }
 
         public Limits(int maxConnections, Duration idleTimeout, Duration silence) {
-            this(maxConnections, idleTimeout, silence, HeapBudget.unbounded());
+            this(maxConnections, idleTimeout, silence, MemoryBudget.unbounded());
         }
 
         /** For clients that may connect ahead of their first request, as browsers and Go's do. */
@@ -114,7 +114,7 @@ public final class HttpServer {
             this(maxConnections, idleTimeout, idleTimeout);
         }
 
-        public Limits within(HeapBudget room) {
+        public Limits within(MemoryBudget room) {
             return new Limits(maxConnections, idleTimeout, silence, room);
         }
     }

@@ -1,7 +1,7 @@
 package flare.object.common;
 
-import static flare.object.common.TransferBudget.CROWDED_SHARE;
-import static flare.object.common.TransferBudget.LIKE_IT;
+import static flare.object.common.TransferAdmission.CROWDED_SHARE;
+import static flare.object.common.TransferAdmission.LIKE_IT;
 
 import flare.model.ByteSize;
 import flare.model.Fault;
@@ -24,11 +24,11 @@ public final class DownloadBudget {
     static final long LEAST_BYTES = 128 * 1024;
 
     private final long bytes;
-    private final TransferBudget all;
+    private final TransferAdmission all;
     private final AtomicLong taken = new AtomicLong();
 
     /** @param all what they take is taken there too */
-    public DownloadBudget(ByteSize size, TransferBudget all) {
+    public DownloadBudget(ByteSize size, TransferAdmission all) {
         this.all = all;
         this.bytes = size.bytes();
     }

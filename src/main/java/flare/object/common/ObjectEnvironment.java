@@ -3,7 +3,7 @@ package flare.object.common;
 import flare.config.ObjectSettings;
 import flare.config.SessionSettings;
 import flare.data.DataNodes;
-import flare.memory.HeapBudget;
+import flare.memory.MemoryBudget;
 import flare.metadata.ClusterSettings;
 import flare.metadata.Metadata;
 import flare.model.NodeId;
@@ -35,7 +35,7 @@ public record ObjectEnvironment(
         SlowNodeTracker readPace,
         SlowNodeTracker writePace,
         ObjectSettings settings,
-        HeapBudget heap,
+        MemoryBudget heap,
         SessionSettings session,
         Supplier<ClusterSettings> cluster,
         EncryptionSource encryption,

@@ -18,7 +18,7 @@ import flare.object.common.Failures;
 import flare.object.common.KeyRing;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
-import flare.object.common.TransferBudget;
+import flare.object.common.TransferAdmission;
 import flare.object.crypto.CipherFlows;
 import flare.object.crypto.EncryptedRange;
 import flare.object.crypto.SecretKey256;
@@ -70,7 +70,7 @@ public final class ReadPath {
             Buckets buckets,
             DamageReport damage,
             KeyRing keys,
-            TransferBudget transfers) {
+            TransferAdmission transfers) {
         this.keys = keys;
         this.environment = environment;
         this.metrics = metrics;

@@ -19,7 +19,7 @@ import flare.object.common.Failures;
 import flare.object.common.KeyRing;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
-import flare.object.common.TransferBudget;
+import flare.object.common.TransferAdmission;
 import flare.object.read.CopyDropper;
 import flare.object.read.DamageReport;
 import flare.object.read.ReadPath;
@@ -53,7 +53,7 @@ public final class StreamingObjectService implements ObjectService {
         this.metrics = new ObjectMetrics(environment.meters());
         this.buckets = new Buckets(environment.metadata());
         this.keys = new KeyRing(environment.metadata(), environment.encryption(), Clock.systemUTC());
-        TransferBudget room = new TransferBudget(environment.heap());
+        TransferAdmission room = new TransferAdmission(environment.heap());
         this.writes = new WritePath(environment, metrics, buckets, keys, room);
         this.damage = new CopyDropper(environment, metrics);
         this.reads = new ReadPath(environment, metrics, buckets, damage, keys, room);

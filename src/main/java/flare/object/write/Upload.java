@@ -51,7 +51,7 @@ final class Upload {
 
     private final ObjectEnvironment environment;
     private final ObjectMetrics metrics;
-    private final UploadBody request;
+    private final UploadSpec request;
     private final BodyChecks.Run checks;
     private final ClusterSettings cluster;
     private final ObjectSettings settings;
@@ -67,7 +67,7 @@ final class Upload {
     /** Whether a command was handed over that is not known to have been refused. */
     private volatile boolean outcomeOpen;
 
-    Upload(ObjectEnvironment environment, ObjectMetrics metrics, OutstandingBytes outstanding, UploadBody request) {
+    Upload(ObjectEnvironment environment, ObjectMetrics metrics, OutstandingBytes outstanding, UploadSpec request) {
         this.outstanding = outstanding;
         this.sealing = request.key().map(UploadEncryption::begin).orElse(null);
         this.avoided = new AvoidedNodes(environment.settings().copyLagTime(), environment.nanos());

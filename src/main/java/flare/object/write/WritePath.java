@@ -21,7 +21,7 @@ import flare.object.common.Failures;
 import flare.object.common.KeyRing;
 import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
-import flare.object.common.TransferBudget;
+import flare.object.common.TransferAdmission;
 import flare.object.crypto.SecretKey256;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,10 +45,14 @@ public final class WritePath {
     private final Buckets buckets;
     private final OutstandingBytes outstanding;
     private final KeyRing keys;
-    private final TransferBudget room;
+    private final TransferAdmission room;
 
     public WritePath(
-            ObjectEnvironment environment, ObjectMetrics metrics, Buckets buckets, KeyRing keys, TransferBudget room) {
+            ObjectEnvironment environment,
+            ObjectMetrics metrics,
+            Buckets buckets,
+            KeyRing keys,
+            TransferAdmission room) {
         this.room = room;
         this.keys = keys;
         this.environment = environment;
@@ -90,7 +94,7 @@ public final class WritePath {
             Function<Function<Query.WriteTarget, CompletionStage<ObjectInfo>>, CompletionStage<ObjectInfo>> inBucket,
             Function<Upload, CompletionStage<Upload.Stored>> store,
             Runnable discard) {
-        UploadBody body = new UploadBody(request.length(), request.contentMd5(), request.checks());
+        UploadSpec body = new UploadSpec(request.length(), request.contentMd5(), request.checks());
         return bounded(
                 body,
                 discard,
@@ -112,7 +116,7 @@ public final class WritePath {
         return keys.newKey(request.encryption().orElse(Encryption.BY_CLUSTER)).thenCompose(key -> {
             taken.run();
             // Chunks' checksums are of other bytes than the client's, so one of those is computed beside.
-            UploadBody body = new UploadBody(
+            UploadSpec body = new UploadSpec(
                             request.length(),
                             request.contentMd5(),
                             request.checks().orKeeping(ChecksumAlgorithm.CRC32C))
@@ -136,7 +140,7 @@ public final class WritePath {
 
     /** One part of an upload that is open. */
     public CompletionStage<PartInfo> putPart(MultipartService.PartRequest request, Source<ByteString, ?> source) {
-        UploadBody body = new UploadBody(request.length(), request.contentMd5(), request.checks());
+        UploadSpec body = new UploadSpec(request.length(), request.contentMd5(), request.checks());
         return bounded(
                 body,
                 () -> discard(source),
@@ -167,7 +171,7 @@ public final class WritePath {
     }
 
     private CompletionStage<PartInfo> part(
-            UploadBody body, MultipartService.PartRequest request, Source<ByteString, ?> source) {
+            UploadSpec body, MultipartService.PartRequest request, Source<ByteString, ?> source) {
         return upload(
                 body,
                 upload -> upload.store(source),
@@ -196,8 +200,8 @@ public final class WritePath {
      * @param act told to call what it is given once it takes the body, which is discarded otherwise
      */
     private <T> CompletionStage<T> bounded(
-            UploadBody body, Runnable discard, Function<Runnable, CompletionStage<T>> act) {
-        long share = TransferBudget.shareOfUpload(body.length());
+            UploadSpec body, Runnable discard, Function<Runnable, CompletionStage<T>> act) {
+        long share = TransferAdmission.shareOfUpload(body.length());
         Optional<FlareException> refusal = refusal(body).or(() -> enter(share));
         if (refusal.isPresent()) {
             discard.run();
@@ -243,7 +247,7 @@ public final class WritePath {
                         > CROWDED_SHARE * environment.settings().maxUploads();
     }
 
-    private Optional<FlareException> refusal(UploadBody request) {
+    private Optional<FlareException> refusal(UploadSpec request) {
         long maxBytes = environment.settings().maxObjectSize().bytes();
         if (request.length().orElse(0L) > maxBytes) {
             return Optional.of(new FlareException(
@@ -289,7 +293,7 @@ public final class WritePath {
     }
 
     private <T> CompletionStage<T> upload(
-            UploadBody body,
+            UploadSpec body,
             Function<Upload, CompletionStage<Upload.Stored>> store,
             Function<Upload.Bytes, Command<T>> command) {
         Upload upload = new Upload(environment, metrics, outstanding.another(), body);

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import flare.http.GuardHeaders;
-import flare.memory.HeapBudget;
+import flare.memory.MemoryBudget;
 import flare.model.ByteSize;
 import java.io.IOException;
 import java.io.InputStream;
@@ -197,25 +197,25 @@ final class HttpServerTest {
 
     @Test
     void refusesConnectionsWhileTheHeapHasNoRoomAndGivesBackWhatTheyTook() throws Exception {
-        HeapBudget heap = new HeapBudget(new ByteSize(Admission.LEFT_FOR_REQUESTS + Admission.IDLE_BYTES));
+        MemoryBudget heap = new MemoryBudget(new ByteSize(Admission.LEFT_FOR_REQUESTS + Admission.IDLE_BYTES));
         HttpServer server = server(new HttpServer.Limits(100, LIMIT).within(heap), HttpServer.Patience.DEFAULT);
         String request = "GET /a HTTP/1.1\r\nHost: x\r\n\r\n";
         try (Socket first = connect(server, request)) {
             asked.await();
-            assertEquals(Admission.IDLE_BYTES + Admission.BUSY_BYTES, heap.taken());
+            assertEquals(Admission.IDLE_BYTES + Admission.BUSY_BYTES, heap.reserved());
             mayAnswer.complete(Done.getInstance());
             assertEquals("HTTP/1.1 200", status(first));
-            assertEquals(Admission.IDLE_BYTES, heap.taken());
+            assertEquals(Admission.IDLE_BYTES, heap.reserved());
             try (Socket second = connect(server, request)) {
                 assertEquals("HTTP/1.1 503", status(second));
             }
         }
-        await().until(() -> heap.taken() == 0);
+        await().until(() -> heap.reserved() == 0);
 
-        heap.take(heap.bytes());
+        heap.take(heap.limit());
         try (Socket waiting = connect(server, request)) {
             await().during(Duration.ofMillis(300)).until(() -> server.openConnections() == 0);
-            heap.giveBack(heap.bytes());
+            heap.giveBack(heap.limit());
             assertEquals("HTTP/1.1 200", status(waiting));
         }
         server.stop(LIMIT).toCompletableFuture().get(5, TimeUnit.SECONDS);

@@ -3,7 +3,7 @@ package flare.object.common;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import flare.memory.HeapBudget;
+import flare.memory.MemoryBudget;
 import flare.model.ByteSize;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -17,7 +17,8 @@ class DownloadBudgetTest {
     private static final long LARGE = 1L << 30;
     private static final long SMALL = 16 * 1024;
 
-    private final DownloadBudget room = new DownloadBudget(OF_A_SMALL_HEAP, new TransferBudget(HeapBudget.unbounded()));
+    private final DownloadBudget room =
+            new DownloadBudget(OF_A_SMALL_HEAP, new TransferAdmission(MemoryBudget.unbounded()));
 
     @Test
     void largeReadsThatFillTheirRoomLeaveSomeForManySmallOnes() {

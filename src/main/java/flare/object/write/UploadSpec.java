@@ -13,18 +13,18 @@ import java.util.Optional;
  * @param key that it is to be encrypted with; empty: it is not
  * @param secret whether the key is the client's, and nothing is to be told of the bytes without it
  */
-record UploadBody(
+record UploadSpec(
         Optional<Long> length,
         Optional<byte[]> contentMd5,
         BodyChecks checks,
         Optional<SecretKey256> key,
         boolean secret) {
 
-    UploadBody(Optional<Long> length, Optional<byte[]> contentMd5, BodyChecks checks) {
+    UploadSpec(Optional<Long> length, Optional<byte[]> contentMd5, BodyChecks checks) {
         this(length, contentMd5, checks, Optional.empty(), false);
     }
 
-    UploadBody encrypted(SecretKey256 with, WrappedKey.Mode mode) {
-        return new UploadBody(length, contentMd5, checks, Optional.of(with), mode == WrappedKey.Mode.SSE_C);
+    UploadSpec encrypted(SecretKey256 with, WrappedKey.Mode mode) {
+        return new UploadSpec(length, contentMd5, checks, Optional.of(with), mode == WrappedKey.Mode.SSE_C);
     }
 }

@@ -3,24 +3,24 @@ package flare.object.common;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import flare.memory.HeapBudget;
+import flare.memory.MemoryBudget;
 import flare.model.ByteSize;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class TransferBudgetTest {
+class TransferAdmissionTest {
 
     /** Three quarters of what the JVM gives of -Xmx1g, less the server's own. */
     private static final ByteSize OF_THE_DEFAULT_HEAP = ByteSize.mebibytes(634);
 
-    private static final long LARGE = TransferBudget.shareOfUpload(Optional.of(1L << 30));
+    private static final long LARGE = TransferAdmission.shareOfUpload(Optional.of(1L << 30));
     private static final long BUSY_CONNECTION = 48 * 1024;
-    private static final long SMALL = TransferBudget.shareOfUpload(Optional.of(16 * 1024L));
+    private static final long SMALL = TransferAdmission.shareOfUpload(Optional.of(16 * 1024L));
 
-    private final HeapBudget heap = new HeapBudget(OF_THE_DEFAULT_HEAP);
-    private final TransferBudget room = new TransferBudget(heap);
+    private final MemoryBudget heap = new MemoryBudget(OF_THE_DEFAULT_HEAP);
+    private final TransferAdmission room = new TransferAdmission(heap);
     private final DownloadBudget downloads = new DownloadBudget(ByteSize.mebibytes(568), room);
 
     @Test
@@ -38,12 +38,12 @@ class TransferBudgetTest {
     @Test
     void largeUploadsLeaveRoomForAThousandConnections() {
         count(() -> room.take(LARGE));
-        assertThat(heap.free()).isGreaterThan(1_000 * BUSY_CONNECTION);
+        assertThat(heap.available()).isGreaterThan(1_000 * BUSY_CONNECTION);
     }
 
     @Test
     void anUploadOfUnknownLengthCountsAsALargeOne() {
-        assertThat(TransferBudget.shareOfUpload(Optional.empty())).isEqualTo(LARGE);
+        assertThat(TransferAdmission.shareOfUpload(Optional.empty())).isEqualTo(LARGE);
     }
 
     @Test

@@ -7,23 +7,23 @@ import java.util.concurrent.atomic.AtomicLong;
  * The part of the heap that clients' connections, uploads and downloads share, so that a crowd is refused before it ends the
  * process. Each is reckoned with the most that its kind was seen to hold. Thread-safe.
  */
-public final class HeapBudget {
+public final class MemoryBudget {
 
-    private final long bytes;
-    private final AtomicLong taken = new AtomicLong();
+    private final long limit;
+    private final AtomicLong reserved = new AtomicLong();
 
-    public HeapBudget(ByteSize size) {
-        this.bytes = size.bytes();
+    public MemoryBudget(ByteSize size) {
+        this.limit = size.bytes();
     }
 
     /** For what has other bounds. */
-    public static HeapBudget unbounded() {
-        return new HeapBudget(new ByteSize(Long.MAX_VALUE));
+    public static MemoryBudget unbounded() {
+        return new MemoryBudget(new ByteSize(Long.MAX_VALUE));
     }
 
     /** Takes nothing, and answers false, unless {@code toLeave} bytes are free afterwards. */
     public boolean tryTake(long share, long toLeave) {
-        if (taken.addAndGet(share) > bytes - toLeave) {
+        if (reserved.addAndGet(share) > limit - toLeave) {
             giveBack(share);
             return false;
         }
@@ -32,23 +32,23 @@ public final class HeapBudget {
 
     /** For what is there already, room or not. */
     public void take(long share) {
-        taken.addAndGet(share);
+        reserved.addAndGet(share);
     }
 
     public void giveBack(long share) {
-        taken.addAndGet(-share);
+        reserved.addAndGet(-share);
     }
 
-    public long bytes() {
-        return bytes;
+    public long limit() {
+        return limit;
     }
 
-    public long taken() {
-        return taken.get();
+    public long reserved() {
+        return reserved.get();
     }
 
     /** May be less than none. */
-    public long free() {
-        return bytes - taken.get();
+    public long available() {
+        return limit - reserved.get();
     }
 }

@@ -1,15 +1,15 @@
 package flare.object.common;
 
-import flare.memory.HeapBudget;
+import flare.memory.MemoryBudget;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.util.Optional;
 
 /**
- * What uploads and downloads take of the {@link HeapBudget}. As in {@link DownloadBudget}, one begins only while there is room for more
+ * What uploads and downloads take of the {@link MemoryBudget}. As in {@link DownloadBudget}, one begins only while there is room for more
  * like it: large ones are refused first. Thread-safe.
  */
-public final class TransferBudget {
+public final class TransferAdmission {
 
     /** Transfers of its own size that one has to leave room for, itself included. */
     static final int LIKE_IT = 32;
@@ -24,9 +24,9 @@ public final class TransferBudget {
     /** Large transfers leave one such part of the room to connections: to clients that are refused, and those that want little. */
     private static final int PARTS = 16;
 
-    private final HeapBudget heap;
+    private final MemoryBudget heap;
 
-    public TransferBudget(HeapBudget heap) {
+    public TransferAdmission(MemoryBudget heap) {
         this.heap = heap;
     }
 
@@ -40,8 +40,8 @@ public final class TransferBudget {
         if (!heap.tryTake(share, leftBy(share))) {
             throw new FlareException(
                             Fault.SLOW_DOWN,
-                            "the connections, uploads and downloads may need " + heap.taken() + " of the "
-                                    + heap.bytes()
+                            "the connections, uploads and downloads may need " + heap.reserved() + " of the "
+                                    + heap.limit()
                                     + " bytes that the server's heap has for them, which leaves no room for " + LIKE_IT
                                     + " like this one")
                     .shownToClients();
@@ -49,7 +49,7 @@ public final class TransferBudget {
     }
 
     private long leftBy(long share) {
-        return (LIKE_IT - 1) * share + (share > MOST_UPLOAD_BYTES / 2 ? heap.bytes() / PARTS : 0);
+        return (LIKE_IT - 1) * share + (share > MOST_UPLOAD_BYTES / 2 ? heap.limit() / PARTS : 0);
     }
 
     public void giveBack(long share) {
@@ -58,6 +58,6 @@ public final class TransferBudget {
 
     /** Whether there is soon no room for a large upload. */
     public boolean isCrowded() {
-        return heap.taken() > CROWDED_SHARE * (heap.bytes() - leftBy(MOST_UPLOAD_BYTES));
+        return heap.reserved() > CROWDED_SHARE * (heap.limit() - leftBy(MOST_UPLOAD_BYTES));
     }
 }
