@@ -157,7 +157,7 @@ public final class InMemoryMetadata implements Metadata {
         Envelope envelope = new Envelope(sessionId, sequence, sequence, command);
         Outcome outcome = state.apply(next, LogTime.of(clockMillis.getAsLong()), List.of(envelope))
                 .get(0);
-        if (outcome instanceof Outcome.Refused refused) {
+        if (outcome instanceof Outcome.Rejected refused) {
             throw new FlareException(refused.fault(), refused.message());
         }
         return (R) ((Outcome.Accepted) outcome).value();

@@ -81,8 +81,8 @@ public final class CommandCheck {
         require(aclLength <= MAX_ACL_LENGTH, "length of an ACL", aclLength);
     }
 
-    private static void tag(boolean holds, String field, Object value) {
-        if (!holds) {
+    private static void tag(boolean condition, String field, Object value) {
+        if (!condition) {
             throw new FlareException(Fault.INVALID_TAG, field + " is not allowed to be " + value);
         }
     }
@@ -97,9 +97,12 @@ public final class CommandCheck {
     }
 
     /** All bytes of what says so are encrypted, and none of others. */
-    static void encrypted(boolean said, Command.NewContent content, long size) {
-        boolean is = content instanceof Command.NewContent.Encrypted;
-        require(said == is || (said && size == 0), "encryption of bytes that are encrypted: " + is, said);
+    static void encrypted(boolean declared, Command.NewContent content, long size) {
+        boolean actual = content instanceof Command.NewContent.Encrypted;
+        require(
+                declared == actual || (declared && size == 0),
+                "encryption of bytes that are encrypted: " + actual,
+                declared);
     }
 
     private static void content(Command.NewContent content, long size, long maxInline) {
@@ -110,11 +113,11 @@ public final class CommandCheck {
             long sum = blob(blob);
             require(!blob.chunks().isEmpty(), "number of chunks", 0);
             require(sum == size, "size of chunks of " + sum + " bytes", size);
-            blob.chunks().forEach(CommandCheck::hasCopies);
+            blob.chunks().forEach(CommandCheck::requireCopies);
         }
     }
 
-    private static void hasCopies(ChunkRecord chunk) {
+    private static void requireCopies(ChunkRecord chunk) {
         require(!chunk.nodes().isEmpty(), "copies of chunk " + chunk.id(), 0);
     }
 
@@ -125,13 +128,13 @@ public final class CommandCheck {
         for (int i = 0; i < blob.chunks().size(); i++) {
             ChunkRecord chunk = blob.chunks().get(i);
             require(chunk.id().equals(new ChunkId(blob.id(), i)), "chunk " + i + " of blob " + blob.id(), chunk.id());
-            sum += within(chunk);
+            sum += checkedLength(chunk);
         }
         return sum;
     }
 
     /** The length, small enough that no sum over a list of chunks overflows. */
-    static long within(ChunkRecord chunk) {
+    static long checkedLength(ChunkRecord chunk) {
         require(chunk.length() <= ObjectSettings.MAX_CHUNK.bytes(), "length of chunk " + chunk.id(), chunk.length());
         require(
                 chunk.nodes().size() <= MAX_COPIES
@@ -161,8 +164,8 @@ public final class CommandCheck {
         return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    static void require(boolean holds, String field, Object value) {
-        if (!holds) {
+    static void require(boolean condition, String field, Object value) {
+        if (!condition) {
             throw new FlareException(Fault.INVALID_ARGUMENT, field + " is not allowed to be " + value);
         }
     }

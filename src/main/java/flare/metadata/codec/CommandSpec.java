@@ -57,7 +57,7 @@ public final class CommandSpec<R, C extends Command<R>> {
     private final Reader<C> reader;
     private final Consumer<C> check;
     private final ToIntFunction<C> level;
-    private final Optional<Function<C, Command<R>>> older;
+    private final Optional<Function<C, Command<R>>> fallback;
     private final Set<Trait> traits;
 
     private CommandSpec(
@@ -67,7 +67,7 @@ public final class CommandSpec<R, C extends Command<R>> {
             Reader<C> reader,
             Consumer<C> check,
             ToIntFunction<C> level,
-            Optional<Function<C, Command<R>>> older,
+            Optional<Function<C, Command<R>>> fallback,
             Set<Trait> traits) {
         this.type = type;
         this.wireCase = wireCase;
@@ -75,7 +75,7 @@ public final class CommandSpec<R, C extends Command<R>> {
         this.reader = reader;
         this.check = check;
         this.level = level;
-        this.older = older;
+        this.fallback = fallback;
         this.traits = traits;
     }
 
@@ -86,9 +86,9 @@ public final class CommandSpec<R, C extends Command<R>> {
                 type, wireCase, writer, reader, any -> {}, any -> 1, Optional.empty(), EnumSet.noneOf(Trait.class));
     }
 
-    /** @param judge throws {@link FlareException} for what is never allowed, whatever the state */
-    CommandSpec<R, C> checked(Consumer<C> judge) {
-        return new CommandSpec<>(type, wireCase, writer, reader, judge, level, older, traits);
+    /** @param validator throws {@link FlareException} for what is never allowed, whatever the state */
+    CommandSpec<R, C> checked(Consumer<C> validator) {
+        return new CommandSpec<>(type, wireCase, writer, reader, validator, level, fallback, traits);
     }
 
     /** The feature level that brought the command. */
@@ -98,16 +98,16 @@ public final class CommandSpec<R, C extends Command<R>> {
 
     /** @param featureLevel by what the command has in it: a field or a value may be newer than the command */
     CommandSpec<R, C> since(ToIntFunction<C> featureLevel) {
-        return new CommandSpec<>(type, wireCase, writer, reader, check, featureLevel, older, traits);
+        return new CommandSpec<>(type, wireCase, writer, reader, check, featureLevel, fallback, traits);
     }
 
     /** @param command what clusters below the level are told in its place; without it they refuse the command */
-    CommandSpec<R, C> below(Function<C, Command<R>> command) {
+    CommandSpec<R, C> withFallback(Function<C, Command<R>> command) {
         return new CommandSpec<>(type, wireCase, writer, reader, check, level, Optional.of(command), traits);
     }
 
     CommandSpec<R, C> with(Trait first, Trait... others) {
-        return new CommandSpec<>(type, wireCase, writer, reader, check, level, older, EnumSet.of(first, others));
+        return new CommandSpec<>(type, wireCase, writer, reader, check, level, fallback, EnumSet.of(first, others));
     }
 
     Class<C> type() {
@@ -141,7 +141,7 @@ public final class CommandSpec<R, C extends Command<R>> {
             return command;
         }
         Command<R> replacement =
-                older.map(replacing -> replacing.apply(type.cast(command))).orElse(command);
+                fallback.map(replacing -> replacing.apply(type.cast(command))).orElse(command);
         // The replacement can be too new for the cluster as well.
         int needed = CommandSpecs.of(replacement).level(replacement);
         if (needed <= clusterLevel) {

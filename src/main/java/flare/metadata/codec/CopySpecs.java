@@ -84,14 +84,14 @@ final class CopySpecs {
                             CopySpecs::write,
                             from -> drop(from.getDropCopy()))
                     .since(drop -> drop.checkedAt().isPresent() ? 2 : 1)
-                    .below(drop -> new Command.DropCopy(drop.chunk(), drop.node(), OptionalLong.empty())),
+                    .withFallback(drop -> new Command.DropCopy(drop.chunk(), drop.node(), OptionalLong.empty())),
             CommandSpec.of(
                             Command.RetireCopy.class,
                             CommandCase.RETIRE_COPY,
                             CopySpecs::write,
                             from -> read(from.getRetireCopy()))
                     .since(2)
-                    .below(retire -> new Command.DropCopy(retire.chunk(), retire.node(), OptionalLong.empty())),
+                    .withFallback(retire -> new Command.DropCopy(retire.chunk(), retire.node(), OptionalLong.empty())),
             CommandSpec.of(
                             Command.AlignChunks.class,
                             CommandCase.ALIGN_CHUNKS,

@@ -41,12 +41,12 @@ public final class EntryCodec {
      *
      * @param stampMillis the proposer's clock
      */
-    public static byte[] encode(long stampMillis, List<WrittenEnvelope> commands) {
+    public static byte[] encode(long stampMillis, List<EncodedEnvelope> commands) {
         if (commands.size() > MAX_COMMANDS) {
             throw new IllegalArgumentException(commands.size() + " commands in one entry");
         }
         int level = commands.stream()
-                .mapToInt(written -> written.command().level())
+                .mapToInt(encoded -> encoded.command().level())
                 .max()
                 .orElse(1);
         byte[] head = flare.metadata.wire.Entry.newBuilder()
@@ -54,10 +54,11 @@ public final class EntryCodec {
                 .setStampMillis(stampMillis)
                 .build()
                 .toByteArray();
-        List<Operation> numbers = commands.stream().map(EntryCodec::numbers).toList();
+        List<Operation> operationIds =
+                commands.stream().map(EntryCodec::operationId).toList();
         int length = head.length;
         for (int i = 0; i < commands.size(); i++) {
-            int operation = length(numbers.get(i), commands.get(i));
+            int operation = length(operationIds.get(i), commands.get(i));
             length += CodedOutputStream.computeTagSize(flare.metadata.wire.Entry.OPERATIONS_FIELD_NUMBER)
                     + CodedOutputStream.computeUInt32SizeNoTag(operation)
                     + operation;
@@ -68,8 +69,8 @@ public final class EntryCodec {
             out.writeRawBytes(head);
             for (int i = 0; i < commands.size(); i++) {
                 out.writeTag(flare.metadata.wire.Entry.OPERATIONS_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-                out.writeUInt32NoTag(length(numbers.get(i), commands.get(i)));
-                numbers.get(i).writeTo(out);
+                out.writeUInt32NoTag(length(operationIds.get(i), commands.get(i)));
+                operationIds.get(i).writeTo(out);
                 out.writeRawBytes(commands.get(i).command().bytes());
             }
             out.checkNoSpaceLeft();
@@ -80,16 +81,16 @@ public final class EntryCodec {
     }
 
     /** The operation id: all of an operation but its command. */
-    private static Operation numbers(WrittenEnvelope written) {
+    private static Operation operationId(EncodedEnvelope encoded) {
         return Operation.newBuilder()
-                .setSession(written.envelope().session())
-                .setSequence(written.envelope().sequence())
-                .setLowestUnanswered(written.envelope().lowestUnanswered())
+                .setSession(encoded.envelope().session())
+                .setSequence(encoded.envelope().sequence())
+                .setLowestUnanswered(encoded.envelope().lowestUnanswered())
                 .build();
     }
 
-    private static int length(Operation numbers, WrittenEnvelope written) {
-        return numbers.getSerializedSize() + written.command().bytes().size();
+    private static int length(Operation operationIds, EncodedEnvelope encoded) {
+        return operationIds.getSerializedSize() + encoded.command().bytes().size();
     }
 
     /**
@@ -99,7 +100,7 @@ public final class EntryCodec {
     public static byte[] stamp(byte[] encoded, LogTime time) {
         byte[] stamp = flare.metadata.wire.Entry.newBuilder()
                 .setStampMillis(time.stampMillis())
-                .setSurelyMillis(time.surelyMillis() == Long.MAX_VALUE ? 0 : time.surelyMillis())
+                .setSurelyMillis(time.earliestMillis() == Long.MAX_VALUE ? 0 : time.earliestMillis())
                 .build()
                 .toByteArray();
         ByteArrayOutputStream joined = new ByteArrayOutputStream(encoded.length + stamp.length);
@@ -148,7 +149,7 @@ public final class EntryCodec {
                     operation.getLowestUnanswered(),
                     CommandSpecs.read(operation)));
         }
-        long surely = entry.getSurelyMillis();
-        return new Entry(new LogTime(entry.getStampMillis(), surely == 0 ? Long.MAX_VALUE : surely), commands);
+        long earliest = entry.getSurelyMillis();
+        return new Entry(new LogTime(entry.getStampMillis(), earliest == 0 ? Long.MAX_VALUE : earliest), commands);
     }
 }

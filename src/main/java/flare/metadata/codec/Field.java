@@ -20,8 +20,8 @@ final class Field {
             return decoding.decode();
         } catch (MalformedEntryException inner) {
             throw inner.in(name);
-        } catch (RuntimeException refused) {
-            throw new MalformedEntryException(name, ": " + refused.getMessage(), refused);
+        } catch (RuntimeException invalid) {
+            throw new MalformedEntryException(name, ": " + invalid.getMessage(), invalid);
         }
     }
 

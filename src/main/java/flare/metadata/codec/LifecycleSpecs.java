@@ -28,7 +28,7 @@ final class LifecycleSpecs {
                             from -> read(from.getSetLifecycle()))
                     .checked(set -> set.rules().ifPresent(LifecycleSpecs::check))
                     .since(LifecycleSpecs::level)
-                    .below(set ->
+                    .withFallback(set ->
                             new Command.SetLifecycle(set.bucket(), set.rules().map(LifecycleRules::normalized))),
             CommandSpec.of(
                             Command.IndexAges.class,

@@ -58,7 +58,7 @@ final class ObjectSpecs {
                             from -> read(from.getDeleteObject()))
                     .checked(delete -> CommandCheck.condition(delete.condition()))
                     .since(delete -> delete.bypass() ? 3 : 1)
-                    .below(delete -> new Command.DeleteObject(
+                    .withFallback(delete -> new Command.DeleteObject(
                             delete.bucket(), delete.key(), delete.version(), delete.condition())),
             CommandSpec.of(
                             Command.SetRetention.class,
@@ -81,7 +81,7 @@ final class ObjectSpecs {
     }
 
     static int level(Optional<Checksum> checksum) {
-        return checksum.map(said -> said.algorithm().since()).orElse(1);
+        return checksum.map(value -> value.algorithm().since()).orElse(1);
     }
 
     private static int level(VersionLock lock) {

@@ -8,5 +8,5 @@ public sealed interface Outcome {
     /** @param value the command's result */
     record Accepted(Object value) implements Outcome {}
 
-    record Refused(Fault fault, String message) implements Outcome {}
+    record Rejected(Fault fault, String message) implements Outcome {}
 }

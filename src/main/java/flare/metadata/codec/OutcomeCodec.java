@@ -57,9 +57,9 @@ public final class OutcomeCodec {
 
     public static byte[] encode(Outcome outcome) {
         OutcomeValue.Builder encoded = OutcomeValue.newBuilder();
-        if (outcome instanceof Outcome.Refused refused) {
+        if (outcome instanceof Outcome.Rejected rejected) {
             encoded.setRefused(
-                    RefusalValue.newBuilder().setFault(refused.fault().name()).setMessage(refused.message()));
+                    RefusalValue.newBuilder().setFault(rejected.fault().name()).setMessage(rejected.message()));
         } else if (outcome instanceof Outcome.Accepted accepted) {
             encode(accepted.value(), encoded);
         }
@@ -121,7 +121,7 @@ public final class OutcomeCodec {
     private static Outcome decode(OutcomeValue outcome) throws MalformedEntryException {
         return switch (outcome.getOutcomeCase()) {
             case REFUSED ->
-                new Outcome.Refused(
+                new Outcome.Rejected(
                         fault(outcome.getRefused().getFault()),
                         outcome.getRefused().getMessage());
             case DONE -> new Outcome.Accepted(new Command.Done());

@@ -91,7 +91,7 @@ final class SessionSpecs {
                     blob.chunks().stream().allMatch(chunk -> chunk.id().blob().equals(id)),
                     "chunks of abandoned blob " + id,
                     blob.chunks().size());
-            blob.chunks().forEach(CommandCheck::within);
+            blob.chunks().forEach(CommandCheck::checkedLength);
         }
     }
 }

@@ -26,11 +26,11 @@ public final class CheckpointHeader {
     /**
      * Throws {@link DamagedStateException} where a table can't be read: that is no backup.
      *
-     * @param notes an empty directory elsewhere
+     * @param logDirectory an empty directory elsewhere
      */
-    public static BackupHeader read(Path checkpoint, Path notes, Instant now) throws IOException {
+    public static BackupHeader read(Path checkpoint, Path logDirectory, Instant now) throws IOException {
         TableCheck.readAll(checkpoint);
-        try (CheckpointRows rows = CheckpointRows.open(checkpoint, notes)) {
+        try (CheckpointRows rows = CheckpointRows.open(checkpoint, logDirectory)) {
             byte[] cluster = rows.get(Family.META, Keys.CLUSTER);
             byte[] position = rows.get(Family.META, Keys.POSITION);
             if (cluster == null || position == null) {

@@ -34,13 +34,13 @@ public final class ChunkUsers {
 
     private final RowReader rows;
     private final int limit;
-    private final Map<BlobId, List<Range>> wanted = new HashMap<>();
+    private final Map<BlobId, List<Range>> ranges = new HashMap<>();
     private final List<Referent> found = new ArrayList<>();
 
     /** Bytes of a blob. */
     private record Range(long from, long until) {
 
-        boolean meets(SliceRow slice) {
+        boolean overlaps(SliceRow slice) {
             return StoredBytes.offset(slice) < until && from < StoredBytes.end(slice);
         }
     }
@@ -52,14 +52,14 @@ public final class ChunkUsers {
     }
 
     public List<Referent> of(Set<ChunkId> chunks) {
-        chunks.forEach(this::want);
+        chunks.forEach(this::addRange);
         Set<Long> versions = versions();
         if (!versions.isEmpty()) {
             try (RowScan scan = rows.scan(Family.BUCKET, Keys.FIRST, Keys.LAST)) {
                 while (scan.next() && found.size() < limit) {
                     BucketRow bucket = EntryBatch.parse(Family.BUCKET, scan.value(), BucketRow.parser());
-                    name(Family.OBJECT, bucket, versions);
-                    name(Family.VERSION, bucket, versions);
+                    collectVersions(Family.OBJECT, bucket, versions);
+                    collectVersions(Family.VERSION, bucket, versions);
                 }
             }
         }
@@ -68,22 +68,22 @@ public final class ChunkUsers {
     }
 
     /** All chunks of a blob but the last are of one length. */
-    private void want(ChunkId chunk) {
+    private void addRange(ChunkId chunk) {
         byte[] row = rows.get(Family.CHUNK, Keys.chunk(chunk));
         byte[] first = rows.get(Family.CHUNK, Keys.chunk(new ChunkId(chunk.blob(), 0)));
         if (row != null && first != null) {
             long from = chunk.ordinal()
                     * EntryBatch.parse(Family.CHUNK, first, ChunkRow.parser()).getLength();
             long length = EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser()).getLength();
-            wanted.computeIfAbsent(chunk.blob(), blob -> new ArrayList<>()).add(new Range(from, from + length));
+            ranges.computeIfAbsent(chunk.blob(), blob -> new ArrayList<>()).add(new Range(from, from + length));
         }
     }
 
-    private boolean concerns(ExtentsRow extents) {
+    private boolean overlaps(ExtentsRow extents) {
         return extents.getSlicesList().stream()
                 .anyMatch(slice -> !slice.hasInline()
-                        && wanted.getOrDefault(new BlobId(slice.getSession(), slice.getCounter()), List.of()).stream()
-                                .anyMatch(range -> range.meets(slice)));
+                        && ranges.getOrDefault(new BlobId(slice.getSession(), slice.getCounter()), List.of()).stream()
+                                .anyMatch(range -> range.overlaps(slice)));
     }
 
     /** Internal numbers. */
@@ -91,7 +91,7 @@ public final class ChunkUsers {
         Set<Long> versions = new HashSet<>();
         try (RowScan scan = rows.scan(Family.EXTENTS, Keys.FIRST, Keys.LAST)) {
             while (scan.next() && versions.size() < limit) {
-                if (concerns(EntryBatch.parse(Family.EXTENTS, scan.value(), ExtentsRow.parser()))) {
+                if (overlaps(EntryBatch.parse(Family.EXTENTS, scan.value(), ExtentsRow.parser()))) {
                     versions.add(ByteBuffer.wrap(scan.key()).getLong());
                 }
             }
@@ -99,9 +99,9 @@ public final class ChunkUsers {
         return versions;
     }
 
-    private void name(Family family, BucketRow bucket, Set<Long> versions) {
+    private void collectVersions(Family family, BucketRow bucket, Set<Long> versions) {
         byte[] from = Keys.bucket(new BucketId(bucket.getId()));
-        try (RowScan scan = rows.scan(family, from, Keys.behind(from))) {
+        try (RowScan scan = rows.scan(family, from, Keys.prefixEnd(from))) {
             while (scan.next()) {
                 ObjectRow row = EntryBatch.parse(family, scan.value(), ObjectRow.parser());
                 if (versions.contains(row.getVersion())) {
@@ -120,7 +120,7 @@ public final class ChunkUsers {
         try (RowScan scan = rows.scan(Family.PART, Keys.FIRST, Keys.LAST)) {
             while (scan.next() && found.size() < limit) {
                 PartRow part = EntryBatch.parse(Family.PART, scan.value(), PartRow.parser());
-                if (concerns(part.getExtents())) {
+                if (overlaps(part.getExtents())) {
                     part(
                             new UploadId(ByteBuffer.wrap(scan.key()).getLong()),
                             part.getInfo().getNumber());
@@ -134,13 +134,13 @@ public final class ChunkUsers {
         if (row == null) {
             return;
         }
-        UploadIdRow kept = EntryBatch.parse(Family.UPLOAD_ID, row, UploadIdRow.parser());
-        byte[] bucket = rows.get(Family.BUCKET, Keys.number(kept.getBucket()));
+        UploadIdRow uploadRow = EntryBatch.parse(Family.UPLOAD_ID, row, UploadIdRow.parser());
+        byte[] bucket = rows.get(Family.BUCKET, Keys.number(uploadRow.getBucket()));
         if (bucket != null) {
             found.add(new Referent.Part(
                     new BucketName(EntryBatch.parse(Family.BUCKET, bucket, BucketRow.parser())
                             .getName()),
-                    ObjectKey.of(kept.getKey().toByteArray()),
+                    ObjectKey.of(uploadRow.getKey().toByteArray()),
                     upload,
                     number));
         }

@@ -28,33 +28,33 @@ import org.jspecify.annotations.Nullable;
 public final class Fsck {
 
     /** Of a table of references: some tens of mebibytes. */
-    public static final int BLOBS_A_PASS = 250_000;
+    public static final int BLOBS_PER_PASS = 250_000;
 
     private final RowReader rows;
-    private final int blobsAPass;
+    private final int blobsPerPass;
     private final FsckFindings findings;
 
-    public Fsck(RowReader rows, int blobsAPass) {
-        this(rows, blobsAPass, new FsckFindings());
+    public Fsck(RowReader rows, int blobsPerPass) {
+        this(rows, blobsPerPass, new FsckFindings());
     }
 
-    private Fsck(RowReader rows, int blobsAPass, FsckFindings findings) {
+    private Fsck(RowReader rows, int blobsPerPass, FsckFindings findings) {
         this.rows = rows;
-        this.blobsAPass = blobsAPass;
+        this.blobsPerPass = blobsPerPass;
         this.findings = findings;
     }
 
-    public static FsckReport run(RocksState state, int blobsAPass) {
-        return state.read(rows -> new Fsck(rows, blobsAPass).run());
+    public static FsckReport run(RocksState state, int blobsPerPass) {
+        return state.read(rows -> new Fsck(rows, blobsPerPass).run());
     }
 
     /** Puts right what it can in a state that no log is behind, in writes for a number of problems each. */
-    public static void repair(RocksState state, FsckRepair repair, int blobsAPass, int atOnce) throws IOException {
+    public static void repair(RocksState state, FsckRepair repair, int blobsPerPass, int batchSize) throws IOException {
         AtomicBoolean done = new AtomicBoolean();
         while (!done.get()) {
             state.change(state.applied(), entry -> {
-                FsckFindings findings = new FsckFindings(repair, entry.batch(), atOnce);
-                done.set(new Fsck(entry.batch(), blobsAPass, findings).check());
+                FsckFindings findings = new FsckFindings(repair, entry.batch(), batchSize);
+                done.set(new Fsck(entry.batch(), blobsPerPass, findings).check());
             });
         }
     }
@@ -70,19 +70,19 @@ public final class Fsck {
         CountersRow counters = meta(Keys.COUNTERS, CountersRow.parser(), CountersRow.getDefaultInstance());
         // Contents say what is referred to, and that which blobs are dead: each repair stands on the one before.
         new FsckVersions(rows, findings).check(counters);
-        if (!findings.repair()) {
+        if (!findings.applyRepairs()) {
             return false;
         }
         new FsckAges(rows, findings).check();
-        if (!findings.repair()) {
+        if (!findings.applyRepairs()) {
             return false;
         }
-        new FsckReferences(rows, findings, blobsAPass).check(counters);
-        if (!findings.repair()) {
+        new FsckReferences(rows, findings, blobsPerPass).check(counters);
+        if (!findings.applyRepairs()) {
             return false;
         }
         new FsckCopies(rows, findings).check(counters);
-        return findings.repair();
+        return findings.applyRepairs();
     }
 
     private <M extends Message> M meta(byte[] key, Parser<M> parser, M none) {

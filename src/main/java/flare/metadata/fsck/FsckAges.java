@@ -41,25 +41,25 @@ final class FsckAges {
                 all++;
             }
         }
-        findings.same("ages in buckets that keep them", all, found);
+        findings.compare("ages in buckets that keep them", all, found);
     }
 
     /** How many rows it has. */
     private long bucket(BucketRow bucket) {
         BucketId id = new BucketId(bucket.getId());
         String name = "bucket " + bucket.getName();
-        byte[] place = Keys.agedBucket(id);
-        byte @Nullable [] kept = rows.get(Family.AGE, place);
-        LifecycleRow row = kept == null
+        byte[] stateKey = Keys.lifecycleState(id);
+        byte @Nullable [] stored = rows.get(Family.AGE, stateKey);
+        LifecycleRow row = stored == null
                 ? LifecycleRow.getDefaultInstance()
-                : EntryBatch.parse(Family.AGE, kept, LifecycleRow.parser());
-        if (kept == null || row.getRules() != bucket.getRules()) {
+                : EntryBatch.parse(Family.AGE, stored, LifecycleRow.parser());
+        if (stored == null || row.getRules() != bucket.getRules()) {
             // Begun anew, the rules find what is due again.
             findings.problem(
                     name + " has lifecycle rules " + bucket.getRules() + ", its ages are kept for " + row.getRules(),
                     batch -> batch.put(
                             Family.AGE,
-                            place,
+                            stateKey,
                             LifecycleRow.newBuilder()
                                     .setRules(bucket.getRules())
                                     .build()));
@@ -68,13 +68,13 @@ final class FsckAges {
             findings.problem("the lifecycle rules of " + name + " are lost");
         }
         long ages = 0;
-        long looks = 0;
+        long rechecks = 0;
         byte[] from = Keys.bucket(id);
-        try (RowScan scan = rows.scan(Family.AGE, from, Keys.behind(from))) {
+        try (RowScan scan = rows.scan(Family.AGE, from, Keys.prefixEnd(from))) {
             while (scan.next()) {
                 findings.row();
-                if (Keys.isLook(scan.key())) {
-                    looks++;
+                if (Keys.isRecheck(scan.key())) {
+                    rechecks++;
                 } else {
                     ages++;
                 }
@@ -83,27 +83,27 @@ final class FsckAges {
         }
         long counted = bucket.getObjects() + bucket.getVersions();
         if (LifecycleQueries.isComplete(row) && ages != counted) {
-            findings.same(
+            findings.compare(
                     "ages of versions of " + name,
                     ages,
                     counted,
                     batch -> batch.put(
                             Family.AGE,
-                            place,
+                            stateKey,
                             row.toBuilder().clearWalked().clearPosition().build()));
         }
-        return ages + looks + (kept == null ? 0 : 1);
+        return ages + rechecks + (stored == null ? 0 : 1);
     }
 
-    private void version(BucketRow bucket, byte[] aged) {
-        ObjectKey key = ObjectKey.of(Keys.keyOfAged(aged));
-        long number = Keys.versionOfAged(aged);
-        ObjectRow row = versions.numbered(new BucketId(bucket.getId()), key, number);
-        if (row == null || (!Keys.isLook(aged) && row.getModifiedMillis() != Keys.millisOfAged(aged))) {
+    private void version(BucketRow bucket, byte[] rowKey) {
+        ObjectKey key = ObjectKey.of(Keys.keyOfAge(rowKey));
+        long number = Keys.versionOfAge(rowKey);
+        ObjectRow row = versions.byNumber(new BucketId(bucket.getId()), key, number);
+        if (row == null || (!Keys.isRecheck(rowKey) && row.getModifiedMillis() != Keys.millisOfAge(rowKey))) {
             findings.problem(
                     "version " + number + " of " + bucket.getName() + "/" + key + " has an age, and is not there or of"
                             + " another",
-                    batch -> batch.delete(Family.AGE, aged));
+                    batch -> batch.delete(Family.AGE, rowKey));
         }
     }
 }

@@ -31,7 +31,7 @@ final class FsckCopies {
     private final RowReader rows;
     private final FsckFindings findings;
     private final FsckUsages usages;
-    private final List<Copies> walks = new ArrayList<>();
+    private final List<Copies> scans = new ArrayList<>();
     private long chunks;
     private long repairs;
     private long dead;
@@ -53,7 +53,7 @@ final class FsckCopies {
         Copies(RowReader rows, Family family, NodeId node) {
             this.family = family;
             this.node = node;
-            this.scan = rows.scan(family, Keys.node(node), Keys.behind(Keys.node(node)));
+            this.scan = rows.scan(family, Keys.node(node), Keys.prefixEnd(Keys.node(node)));
             next();
         }
 
@@ -76,27 +76,27 @@ final class FsckCopies {
         long blobs = 0;
         try (RowScan chunkRows = rows.scan(Family.CHUNK, Keys.FIRST, Keys.LAST);
                 RowScan blobRows = rows.scan(Family.BLOB, Keys.FIRST, Keys.LAST)) {
-            begin(Family.FREED);
-            begin(Family.PENDING);
+            openScans(Family.FREED);
+            openScans(Family.PENDING);
             boolean more = chunkRows.next();
             while (blobRows.next()) {
                 findings.row();
                 blobs++;
                 BlobId id = Keys.blobOf(blobRows.key());
-                more = ownerless(chunkRows, more, id);
+                more = reportChunksWithoutBlob(chunkRows, more, id);
                 Blob blob = new Blob(id, EntryBatch.parse(Family.BLOB, blobRows.value(), BlobRow.parser()));
                 more = blob.chunks(chunkRows, more);
                 blob.check(traces(id, true));
             }
-            ownerless(chunkRows, more, null);
+            reportChunksWithoutBlob(chunkRows, more, null);
             traces(null, false);
         } finally {
-            walks.forEach(Copies::close);
+            scans.forEach(Copies::close);
         }
         long found = blobs;
-        findings.same(
+        findings.compare(
                 "blobs", counters.getBlobs(), found, batch -> batch.counters().setBlobs(found));
-        findings.same(
+        findings.compare(
                 "chunks",
                 counters.getChunks(),
                 chunks,
@@ -106,21 +106,21 @@ final class FsckCopies {
     }
 
     /** Nodes are met by seeking from one to the next, so that rows of one that is not in the node map are not missed. */
-    private void begin(Family family) {
+    private void openScans(Family family) {
         List<NodeId> nodes = new ArrayList<>();
         try (RowScan scan = rows.scan(family, Keys.FIRST, Keys.LAST)) {
             boolean more = scan.next();
             while (more) {
                 NodeId node = Keys.nodeOf(scan.key());
                 nodes.add(node);
-                more = scan.seek(Keys.behind(Keys.node(node)));
+                more = scan.seek(Keys.prefixEnd(Keys.node(node)));
             }
         }
-        nodes.forEach(node -> walks.add(new Copies(rows, family, node)));
+        nodes.forEach(node -> scans.add(new Copies(rows, family, node)));
     }
 
     /** Passes over chunks of blobs before {@code until}, which have no row. */
-    private boolean ownerless(RowScan chunkRows, boolean more, @Nullable BlobId until) {
+    private boolean reportChunksWithoutBlob(RowScan chunkRows, boolean more, @Nullable BlobId until) {
         boolean atRow = more;
         while (atRow && (until == null || Keys.chunkOf(chunkRows.key()).blob().compareTo(until) < 0)) {
             findings.problem("chunk " + Keys.chunkOf(chunkRows.key()) + " is of a blob that does not exist");
@@ -132,7 +132,7 @@ final class FsckCopies {
     /** The FREED and PENDING rows of a blob, and on the way those of blobs before it that have no row. */
     private long traces(@Nullable BlobId blob, boolean exists) {
         long traces = 0;
-        for (Copies copies : walks) {
+        for (Copies copies : scans) {
             ChunkId at = copies.at;
             while (at != null && (blob == null || at.blob().compareTo(blob) <= 0)) {
                 boolean own = exists && at.blob().equals(blob);
@@ -177,7 +177,7 @@ final class FsckCopies {
         private long located;
         private long firstLocated = Long.MAX_VALUE;
         /** Of a chunk that is not the last; all but that have one length. 0: none was met. */
-        private long full;
+        private long fullLength;
 
         private long bytes;
 
@@ -193,9 +193,9 @@ final class FsckCopies {
             while (atRow && Keys.chunkOf(scan.key()).blob().equals(id)) {
                 ChunkId chunk = Keys.chunkOf(scan.key());
                 ChunkRow found = EntryBatch.parse(Family.CHUNK, scan.value(), ChunkRow.parser());
-                full = full > 0 ? full : LostContent.fullLength(row, chunk, found.getLength());
+                fullLength = fullLength > 0 ? fullLength : LostContent.fullLength(row, chunk, found.getLength());
                 if (chunk.ordinal() != expected) {
-                    lack(
+                    reportMissing(
                             expected,
                             chunk.ordinal(),
                             "blob " + id + " lacks chunks " + expected + " to " + (chunk.ordinal() - 1));
@@ -205,7 +205,7 @@ final class FsckCopies {
                 atRow = scan.next();
             }
             if (expected != row.getChunks()) {
-                lack(
+                reportMissing(
                         expected,
                         row.getChunks(),
                         "blob " + id + " has chunks up to " + (expected - 1) + ", recorded are " + row.getChunks());
@@ -213,16 +213,16 @@ final class FsckCopies {
             return atRow;
         }
 
-        private void lack(int from, int to, String sentence) {
-            Map<ChunkId, ChunkRow> made = LostContent.chunks(id, row, from, to, full);
+        private void reportMissing(int from, int to, String message) {
+            Map<ChunkId, ChunkRow> placeholders = LostContent.chunks(id, row, from, to, fullLength);
             findings.problem(
-                    sentence,
-                    made.isEmpty()
+                    message,
+                    placeholders.isEmpty()
                             ? null
-                            : batch ->
-                                    made.forEach((chunk, found) -> batch.put(Family.CHUNK, Keys.chunk(chunk), found)));
+                            : batch -> placeholders.forEach(
+                                    (chunk, found) -> batch.put(Family.CHUNK, Keys.chunk(chunk), found)));
             if (findings.repairs()) {
-                made.forEach(this::chunk);
+                placeholders.forEach(this::chunk);
             }
         }
 
@@ -272,12 +272,12 @@ final class FsckCopies {
 
         void check(long transitional) {
             long traces = located + transitional;
-            findings.same(
+            findings.compare(
                     "traces of blob " + id,
                     row.getTraces(),
                     traces,
                     FsckReferences.change(id, changed -> changed.setTraces(traces)));
-            findings.same("bytes of blob " + id, row.getSize(), bytes);
+            findings.compare("bytes of blob " + id, row.getSize(), bytes);
             byte[] deadRow = rows.get(Family.DEAD, Keys.blob(id));
             if (row.getReferences() > 0) {
                 if (deadRow != null) {
@@ -308,13 +308,13 @@ final class FsckCopies {
                 queued(scan.key());
             }
         }
-        findings.same(
+        findings.compare(
                 "length of the repair queue",
                 counters.getRepairs(),
                 repairs,
                 batch -> batch.counters().setRepairs(repairs));
-        findings.same("dead blobs in their queue", count(Family.DEAD), dead);
-        findings.same(
+        findings.compare("dead blobs in their queue", count(Family.DEAD), dead);
+        findings.compare(
                 "dead blobs",
                 counters.getDeadBlobs(),
                 dead,

@@ -16,97 +16,97 @@ import org.jspecify.annotations.Nullable;
 public final class FsckFindings {
 
     /** Who has more than so many looks at the kinds, not at each. */
-    static final int MAX_KEPT = 1_000;
+    static final int MAX_REPORTED = 1_000;
 
     /** So many are held, and written at once. */
-    public static final int REMEDIES_AT_ONCE = 100_000;
+    public static final int REPAIR_BATCH_SIZE = 100_000;
 
-    private final FsckRepair repair;
+    private final FsckRepair applyRepairs;
     private final @Nullable EntryBatch target;
     private final List<String> first = new ArrayList<>();
-    private final int atOnce;
+    private final int batchSize;
     private final List<Consumer<EntryBatch>> remedies = new ArrayList<>();
-    private boolean more;
+    private boolean overflowed;
     private long rows;
     private long problems;
 
     private boolean contentsMissing;
 
     FsckFindings() {
-        this.repair = FsckRepair.NONE;
+        this.applyRepairs = FsckRepair.NONE;
         this.target = null;
-        this.atOnce = 0;
+        this.batchSize = 0;
     }
 
     /**
      * @param target of what repairs
-     * @param atOnce remedies that are held; what is behind them waits for another check
+     * @param batchSize remedies that are held; what is behind them waits for another check
      */
-    FsckFindings(FsckRepair repair, EntryBatch target, int atOnce) {
-        this.repair = repair;
+    FsckFindings(FsckRepair applyRepairs, EntryBatch target, int batchSize) {
+        this.applyRepairs = applyRepairs;
         this.target = target;
-        this.atOnce = atOnce;
+        this.batchSize = batchSize;
     }
 
     boolean repairs() {
-        return repair != FsckRepair.NONE;
+        return applyRepairs != FsckRepair.NONE;
     }
 
     /** A version has no content: what it referred to is not known any more. */
-    void missContent(String sentence, @Nullable Consumer<EntryBatch> remedy) {
+    void missingContent(String message, @Nullable Consumer<EntryBatch> remedy) {
         contentsMissing = true;
-        problem(sentence, remedy);
+        problem(message, remedy);
     }
 
     /** What a count of references is to be; to be asked once all contents have been looked at. */
-    long references(long kept, long counted) {
-        boolean lowers = repair == FsckRepair.ALL && !contentsMissing;
-        return repairs() && (counted > kept || lowers) ? counted : kept;
+    long references(long recorded, long counted) {
+        boolean lowers = applyRepairs == FsckRepair.ALL && !contentsMissing;
+        return repairs() && (counted > recorded || lowers) ? counted : recorded;
     }
 
     void row() {
         rows++;
     }
 
-    void problem(String sentence) {
+    void problem(String message) {
         problems++;
-        if (first.size() < MAX_KEPT) {
-            first.add(sentence);
+        if (first.size() < MAX_REPORTED) {
+            first.add(message);
         }
     }
 
     /** @param remedy where other rows tell what is right; the next check must not meet the problem again. */
-    void problem(String sentence, @Nullable Consumer<EntryBatch> remedy) {
-        problem(sentence);
+    void problem(String message, @Nullable Consumer<EntryBatch> remedy) {
+        problem(message);
         if (repairs() && remedy != null) {
-            if (remedies.size() < atOnce) {
+            if (remedies.size() < batchSize) {
                 remedies.add(remedy);
             } else {
-                more = true;
+                overflowed = true;
             }
         }
     }
 
     /** A figure that is kept, against what the rows it stands for come to. */
-    void same(String what, long kept, long counted) {
-        same(what, kept, counted, null);
+    void compare(String subject, long recorded, long counted) {
+        compare(subject, recorded, counted, null);
     }
 
     /** @param remedy has the figure kept be what was counted */
-    void same(String what, long kept, long counted, @Nullable Consumer<EntryBatch> remedy) {
-        if (kept != counted) {
-            problem(what + ": recorded are " + kept + ", the rows come to " + counted, remedy);
+    void compare(String subject, long recorded, long counted, @Nullable Consumer<EntryBatch> remedy) {
+        if (recorded != counted) {
+            problem(subject + ": recorded are " + recorded + ", the rows come to " + counted, remedy);
         }
     }
 
     /** Between two scans: none may be open. Whether that was all there is to put right so far. */
-    boolean repair() {
+    boolean applyRepairs() {
         EntryBatch batch = target;
         if (batch != null) {
             remedies.forEach(remedy -> remedy.accept(batch));
             remedies.clear();
         }
-        return !more;
+        return !overflowed;
     }
 
     FsckReport report(ReplicatedState.Position position) {

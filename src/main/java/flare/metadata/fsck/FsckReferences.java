@@ -30,49 +30,49 @@ final class FsckReferences {
 
     private final RowReader rows;
     private final FsckFindings findings;
-    private final int blobsAPass;
+    private final int blobsPerPass;
     private long blobBytes;
     private long deadBytes;
     private long heldBytes;
 
-    FsckReferences(RowReader rows, FsckFindings findings, int blobsAPass) {
+    FsckReferences(RowReader rows, FsckFindings findings, int blobsPerPass) {
         this.rows = rows;
         this.findings = findings;
-        this.blobsAPass = blobsAPass;
+        this.blobsPerPass = blobsPerPass;
     }
 
     /**
      * @param end of the bytes that are wanted
      * @param bytes of all slices
      */
-    private record Wanted(long references, long end, long bytes) {
+    private record Referenced(long references, long end, long bytes) {
 
-        static final Wanted NOTHING = new Wanted(0, 0, 0);
+        static final Referenced NOTHING = new Referenced(0, 0, 0);
 
-        Wanted and(Wanted other) {
-            return new Wanted(references + other.references, Math.max(end, other.end), bytes + other.bytes);
+        Referenced and(Referenced other) {
+            return new Referenced(references + other.references, Math.max(end, other.end), bytes + other.bytes);
         }
     }
 
     void check(CountersRow counters) {
         deadBlobs();
         boolean counted = SpaceTally.isComplete(counters);
-        int passes = (int) (counters.getBlobs() / blobsAPass) + 1;
+        int passes = (int) (counters.getBlobs() / blobsPerPass) + 1;
         for (int pass = 0; pass < passes; pass++) {
             check(wanted(pass, passes), counted, pass, passes);
         }
         if (counted) {
-            findings.same(
+            findings.compare(
                     "bytes of blobs in use",
                     counters.getBlobBytes(),
                     blobBytes,
                     batch -> batch.counters().setBlobBytes(blobBytes));
-            findings.same(
+            findings.compare(
                     "bytes of blobs that nothing refers to",
                     counters.getDeadBytes(),
                     deadBytes,
                     batch -> batch.counters().setDeadBytes(deadBytes));
-            findings.same(
+            findings.compare(
                     "bytes held by slices",
                     counters.getHeldBytes(),
                     heldBytes,
@@ -94,8 +94,8 @@ final class FsckReferences {
         }
     }
 
-    private Map<BlobId, Wanted> wanted(int pass, int passes) {
-        Map<BlobId, Wanted> wanted = new HashMap<>();
+    private Map<BlobId, Referenced> wanted(int pass, int passes) {
+        Map<BlobId, Referenced> wanted = new HashMap<>();
         try (RowScan scan = rows.scan(Family.EXTENTS, Keys.FIRST, Keys.LAST)) {
             while (scan.next()) {
                 if (pass == 0) {
@@ -117,35 +117,38 @@ final class FsckReferences {
         return wanted;
     }
 
-    private static void add(ExtentsRow extents, Map<BlobId, Wanted> wanted, int pass, int passes) {
+    private static void add(ExtentsRow extents, Map<BlobId, Referenced> wanted, int pass, int passes) {
         for (SliceRow slice : extents.getSlicesList()) {
             if (!slice.hasInline()) {
                 BlobId blob = new BlobId(slice.getSession(), slice.getCounter());
-                if (isOf(blob, pass, passes)) {
-                    wanted.merge(blob, new Wanted(1, StoredBytes.end(slice), StoredBytes.length(slice)), Wanted::and);
+                if (isInPass(blob, pass, passes)) {
+                    wanted.merge(
+                            blob,
+                            new Referenced(1, StoredBytes.end(slice), StoredBytes.length(slice)),
+                            Referenced::and);
                 }
             }
         }
     }
 
-    private void check(Map<BlobId, Wanted> wanted, boolean counted, int pass, int passes) {
+    private void check(Map<BlobId, Referenced> wanted, boolean counted, int pass, int passes) {
         try (RowScan scan = rows.scan(Family.BLOB, Keys.FIRST, Keys.LAST)) {
             while (scan.next()) {
                 BlobId id = Keys.blobOf(scan.key());
-                if (!isOf(id, pass, passes)) {
+                if (!isInPass(id, pass, passes)) {
                     continue;
                 }
                 BlobRow blob = EntryBatch.parse(Family.BLOB, scan.value(), BlobRow.parser());
-                Wanted any = wanted.remove(id);
-                Wanted found = any == null ? Wanted.NOTHING : any;
+                Referenced any = wanted.remove(id);
+                Referenced found = any == null ? Referenced.NOTHING : any;
                 long references = findings.references(blob.getReferences(), found.references());
-                findings.same(
+                findings.compare(
                         "references to blob " + id,
                         blob.getReferences(),
                         found.references(),
                         references == blob.getReferences() ? null : count(id, blob, references));
                 if (counted) {
-                    findings.same(
+                    findings.compare(
                             "bytes referred to of blob " + id,
                             blob.getReferredBytes(),
                             found.bytes(),
@@ -171,14 +174,14 @@ final class FsckReferences {
 
     private static Consumer<EntryBatch> count(BlobId id, BlobRow blob, long references) {
         Consumer<EntryBatch> count = change(id, row -> row.setReferences(references));
-        return blob.getReferences() > 0 ? count : count.andThen(batch -> takeBack(id, blob.getChunks(), batch));
+        return blob.getReferences() > 0 ? count : count.andThen(batch -> restoreLocations(id, blob.getChunks(), batch));
     }
 
     /**
      * Nobody counted on the blob, so its copies may be FREED: those not yet deleted are located where they were. Left as they
      * are, they would go with the next reclaim.
      */
-    private static void takeBack(BlobId id, int chunks, EntryBatch batch) {
+    private static void restoreLocations(BlobId id, int chunks, EntryBatch batch) {
         for (int ordinal = 0; ordinal < chunks; ordinal++) {
             byte[] key = Keys.chunk(id, ordinal);
             byte[] row = batch.get(Family.CHUNK, key);
@@ -223,7 +226,7 @@ final class FsckReferences {
         }
     }
 
-    private static boolean isOf(BlobId blob, int pass, int passes) {
+    private static boolean isInPass(BlobId blob, int pass, int passes) {
         return Math.floorMod(blob.hashCode() * 0x9E3779B1, passes) == pass;
     }
 }

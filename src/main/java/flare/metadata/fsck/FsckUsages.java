@@ -47,38 +47,40 @@ final class FsckUsages {
         }
         usages.forEach((node, counted) -> {
             byte[] row = rows.get(Family.USAGE, Keys.node(node));
-            UsageRow kept = row == null
+            UsageRow recorded = row == null
                     ? UsageRow.getDefaultInstance()
                     : EntryBatch.parse(Family.USAGE, row, UsageRow.parser());
-            same("copies", node, kept.getCopies(), counted.copies, UsageRow.Builder::setCopies);
-            same("bytes", node, kept.getBytes(), counted.bytes, UsageRow.Builder::setBytes);
-            same("copies to be deleted", node, kept.getFreed(), counted.freed, UsageRow.Builder::setFreed);
-            same(
+            compare("copies", node, recorded.getCopies(), counted.copies, UsageRow.Builder::setCopies);
+            compare("bytes", node, recorded.getBytes(), counted.bytes, UsageRow.Builder::setBytes);
+            compare("copies to be deleted", node, recorded.getFreed(), counted.freed, UsageRow.Builder::setFreed);
+            compare(
                     "bytes to be deleted",
                     node,
-                    kept.getFreedBytes(),
+                    recorded.getFreedBytes(),
                     counted.freedBytes,
                     UsageRow.Builder::setFreedBytes);
-            same("copies being made", node, kept.getPending(), counted.pending, UsageRow.Builder::setPending);
+            compare("copies being made", node, recorded.getPending(), counted.pending, UsageRow.Builder::setPending);
             if (rows.get(Family.NODE, Keys.node(node)) == null) {
                 findings.problem("node " + node + " holds copies and is not in the node map");
             }
             all.freed += counted.freed;
             all.pending += counted.pending;
         });
-        findings.same(
+        findings.compare(
                 "copies to be deleted",
                 counters.getFreed(),
                 all.freed,
                 batch -> batch.counters().setFreed(all.freed));
-        findings.same(
+        findings.compare(
                 "copies being made",
                 counters.getPending(),
                 all.pending,
                 batch -> batch.counters().setPending(all.pending));
     }
 
-    private void same(String what, NodeId node, long kept, long counted, ObjLongConsumer<UsageRow.Builder> keep) {
-        findings.same(what + " on node " + node, kept, counted, batch -> keep.accept(batch.usage(node), counted));
+    private void compare(
+            String subject, NodeId node, long recorded, long counted, ObjLongConsumer<UsageRow.Builder> setter) {
+        findings.compare(
+                subject + " on node " + node, recorded, counted, batch -> setter.accept(batch.usage(node), counted));
     }
 }

@@ -57,33 +57,33 @@ final class FsckVersions {
             }
         }
         long inBuckets = objects;
-        findings.same(
+        findings.compare(
                 "objects of the cluster",
                 counters.getObjects(),
                 inBuckets,
                 batch -> batch.counters().setObjects(inBuckets));
-        findings.same("objects in buckets that are there", count(Family.OBJECT), objects);
-        findings.same("older versions in buckets that are there", count(Family.VERSION), versions);
-        findings.same("names of buckets", count(Family.BUCKET_NAME), buckets);
-        findings.same("contents of versions", count(Family.EXTENTS), contents);
-        findings.same("null versions that are not their key's newest", count(Family.NULL_VERSION), nullVersions);
+        findings.compare("objects in buckets that are there", count(Family.OBJECT), objects);
+        findings.compare("older versions in buckets that are there", count(Family.VERSION), versions);
+        findings.compare("names of buckets", count(Family.BUCKET_NAME), buckets);
+        findings.compare("contents of versions", count(Family.EXTENTS), contents);
+        findings.compare("null versions that are not their key's newest", count(Family.NULL_VERSION), nullVersions);
         long users = count(Family.USER);
-        findings.same(
+        findings.compare(
                 "users", counters.getUsers(), users, batch -> batch.counters().setUsers(users));
         openUploads();
         long uploadBytes = parts();
         if (counted) {
-            findings.same(
+            findings.compare(
                     "bytes of the cluster's objects",
                     counters.getBytes(),
                     bytes,
                     batch -> batch.counters().setBytes(bytes));
-            findings.same(
+            findings.compare(
                     "bytes of the cluster's older versions",
                     counters.getOlderBytes(),
                     olderBytes,
                     batch -> batch.counters().setOlderBytes(olderBytes));
-            findings.same(
+            findings.compare(
                     "bytes of open uploads",
                     counters.getUploadBytes(),
                     uploadBytes,
@@ -99,28 +99,28 @@ final class FsckVersions {
             // Two of one name would be the same problem: nothing tells which of them it is to be.
             findings.problem(
                     name + " with id " + bucket.getId() + " is not found by its name",
-                    id == null ? batch -> batch.addBucket(kept(batch, bucket)) : null);
+                    id == null ? batch -> batch.addBucket(bucketBuilder(batch, bucket)) : null);
         }
         byte[] from = Keys.number(bucket.getId());
         long objects = versions(Family.OBJECT, bucket, from);
-        findings.same(
+        findings.compare(
                 "objects of " + name,
                 bucket.getObjects(),
                 objects,
-                batch -> kept(batch, bucket).setObjects(objects));
+                batch -> bucketBuilder(batch, bucket).setObjects(objects));
         long ofObjects = rowBytes;
         long older = versions(Family.VERSION, bucket, from);
         long ofOlder = rowBytes;
-        findings.same(
+        findings.compare(
                 "older versions of " + name,
                 bucket.getVersions(),
                 older,
-                batch -> kept(batch, bucket).setVersions(older));
+                batch -> bucketBuilder(batch, bucket).setVersions(older));
         bytes += ofObjects;
         olderBytes += ofOlder;
         long uploads = 0;
         long uploadBytes = 0;
-        try (RowScan scan = rows.scan(Family.UPLOAD, from, Keys.behind(from))) {
+        try (RowScan scan = rows.scan(Family.UPLOAD, from, Keys.prefixEnd(from))) {
             while (scan.next()) {
                 findings.row();
                 uploads++;
@@ -130,38 +130,38 @@ final class FsckVersions {
         }
         long open = uploads;
         long ofUploads = uploadBytes;
-        findings.same(
+        findings.compare(
                 "uploads of " + name,
                 bucket.getUploads(),
                 open,
-                batch -> kept(batch, bucket).setUploads(open));
+                batch -> bucketBuilder(batch, bucket).setUploads(open));
         if (counted) {
-            findings.same(
+            findings.compare(
                     "bytes of objects of " + name,
                     bucket.getBytes(),
                     ofObjects,
-                    batch -> kept(batch, bucket).setBytes(ofObjects));
-            findings.same(
+                    batch -> bucketBuilder(batch, bucket).setBytes(ofObjects));
+            findings.compare(
                     "bytes of older versions of " + name,
                     bucket.getOlderBytes(),
                     ofOlder,
-                    batch -> kept(batch, bucket).setOlderBytes(ofOlder));
-            findings.same(
+                    batch -> bucketBuilder(batch, bucket).setOlderBytes(ofOlder));
+            findings.compare(
                     "bytes of open uploads of " + name,
                     bucket.getUploadBytes(),
                     ofUploads,
-                    batch -> kept(batch, bucket).setUploadBytes(ofUploads));
+                    batch -> bucketBuilder(batch, bucket).setUploadBytes(ofUploads));
         }
         return objects;
     }
 
-    private static BucketRow.Builder kept(EntryBatch batch, BucketRow bucket) {
+    private static BucketRow.Builder bucketBuilder(EntryBatch batch, BucketRow bucket) {
         return Objects.requireNonNull(batch.bucket(new BucketId(bucket.getId())));
     }
 
     private long partBytes(byte[] upload) {
         long sum = 0;
-        try (RowScan scan = rows.scan(Family.PART, upload, Keys.behind(upload))) {
+        try (RowScan scan = rows.scan(Family.PART, upload, Keys.prefixEnd(upload))) {
             while (scan.next()) {
                 sum += UploadRows.part(scan).getInfo().getSize();
             }
@@ -173,7 +173,7 @@ final class FsckVersions {
     private long versions(Family family, BucketRow bucket, byte[] from) {
         rowBytes = 0;
         long count = 0;
-        try (RowScan scan = rows.scan(family, from, Keys.behind(from))) {
+        try (RowScan scan = rows.scan(family, from, Keys.prefixEnd(from))) {
             while (scan.next()) {
                 findings.row();
                 count++;
@@ -215,23 +215,23 @@ final class FsckVersions {
         byte[] key = Keys.number(row.getVersion());
         byte @Nullable [] found = rows.get(Family.EXTENTS, key);
         if (found == null) {
-            findings.missContent(
+            findings.missingContent(
                     name + " has no content", batch -> batch.put(Family.EXTENTS, key, LostContent.of(row)));
             return;
         }
         contents++;
         ExtentsRow extents = EntryBatch.parse(Family.EXTENTS, found, ExtentsRow.parser());
-        if (LostContent.is(extents)) {
-            findings.missContent(name + " has no content", null);
+        if (LostContent.isPlaceholder(extents)) {
+            findings.missingContent(name + " has no content", null);
         }
-        findings.same("bytes of " + name, row.getSize(), bytes(extents));
+        findings.compare("bytes of " + name, row.getSize(), bytes(extents));
         if (row.getExtras().hasEncryption() && hasPlainBytes(extents)) {
             findings.problem(name + " says that it is encrypted, and has bytes that are not");
         }
     }
 
     private static boolean hasPlainBytes(ExtentsRow extents) {
-        return !LostContent.is(extents)
+        return !LostContent.isPlaceholder(extents)
                 && (!extents.getInline().isEmpty()
                         || extents.getSlicesList().stream().anyMatch(slice -> !slice.hasSeal()));
     }
@@ -276,7 +276,7 @@ final class FsckVersions {
                 }
             }
         }
-        findings.same("open uploads", count(Family.UPLOAD), open);
+        findings.compare("open uploads", count(Family.UPLOAD), open);
     }
 
     /** Parts belong to uploads that are open. Answers their bytes. */

@@ -40,7 +40,7 @@ final class LostContent {
                         .build();
     }
 
-    static boolean is(ExtentsRow extents) {
+    static boolean isPlaceholder(ExtentsRow extents) {
         return extents.getSlicesList().stream()
                 .anyMatch(slice -> !slice.hasInline() && slice.getSession() == NO_SESSION);
     }
@@ -55,11 +55,11 @@ final class LostContent {
      * Rows of chunks that have none: copies of such a chunk are orphans, which are deleted. They name no copy. What the bytes were to come
      * to, and with that whether a copy is good, nobody knows any more.
      *
-     * @param full length of all but the last; 0: not known
+     * @param fullLength length of all but the last; 0: not known
      */
-    static Map<ChunkId, ChunkRow> chunks(BlobId id, BlobRow blob, int from, int to, long full) {
+    static Map<ChunkId, ChunkRow> chunks(BlobId id, BlobRow blob, int from, int to, long fullLength) {
         Map<ChunkId, ChunkRow> chunks = new LinkedHashMap<>();
-        long each = full > 0 ? full : blob.getSize() / Math.max(1, blob.getChunks());
+        long each = fullLength > 0 ? fullLength : blob.getSize() / Math.max(1, blob.getChunks());
         for (int ordinal = from; ordinal < to; ordinal++) {
             boolean last = ordinal == blob.getChunks() - 1;
             long length = last ? Math.max(0, blob.getSize() - ordinal * each) : each;
@@ -79,7 +79,7 @@ final class LostContent {
         int chunks = 0;
         long size = 0;
         byte[] from = Keys.blob(id);
-        try (RowScan scan = rows.scan(Family.CHUNK, from, Keys.behind(from))) {
+        try (RowScan scan = rows.scan(Family.CHUNK, from, Keys.prefixEnd(from))) {
             while (scan.next()) {
                 chunks = Keys.chunkOf(scan.key()).ordinal() + 1;
                 size += EntryBatch.parse(Family.CHUNK, scan.value(), ChunkRow.parser())

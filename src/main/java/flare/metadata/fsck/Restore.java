@@ -69,7 +69,7 @@ public final class Restore {
         List<Long> ids = sessions(batch);
         ids.forEach(id -> SessionCommands.end(batch, id));
         sessions = ids.size();
-        new WorkerCommands(entry).order(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
+        new WorkerCommands(entry).control(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
     }
 
     private static List<Long> sessions(EntryBatch batch) {

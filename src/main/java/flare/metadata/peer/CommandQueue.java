@@ -3,8 +3,8 @@ package flare.metadata.peer;
 import flare.metadata.Unavailable;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.codec.CommandSpecs;
+import flare.metadata.codec.EncodedEnvelope;
 import flare.metadata.codec.Envelope;
-import flare.metadata.codec.WrittenEnvelope;
 import flare.metadata.peer.MetadataActor.Submit;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class CommandQueue {
 
     /** A command under its operation id. */
-    record Pending(WrittenEnvelope written, Submit submit) {
+    record Pending(EncodedEnvelope written, Submit submit) {
 
         Envelope envelope() {
             return written.envelope();
@@ -101,7 +101,7 @@ final class CommandQueue {
                 Envelope envelope = needsSession
                         ? new Envelope(session, nextSequence++, lowestUnanswered, next.command())
                         : new Envelope(0, 0, 0, next.command());
-                commands.add(new Pending(new WrittenEnvelope(envelope, next.bytes()), waiting.remove()));
+                commands.add(new Pending(new EncodedEnvelope(envelope, next.bytes()), waiting.remove()));
                 bytes += next.bytes().size();
             } else {
                 break;

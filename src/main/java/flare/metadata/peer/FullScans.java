@@ -34,7 +34,7 @@ final class FullScans {
 
     /** Checks the rows against each other. */
     FsckReport fsck() throws IOException {
-        return walk(rows -> new Fsck(rows, Fsck.BLOBS_A_PASS).run());
+        return walk(rows -> new Fsck(rows, Fsck.BLOBS_PER_PASS).run());
     }
 
     /** What refers to chunks. */

@@ -231,7 +231,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     }
 
     /** The state machine's SLOW_DOWN names a limit that the client has reached. */
-    private static FlareException rejection(Outcome.Refused refused) {
+    private static FlareException rejection(Outcome.Rejected refused) {
         FlareException rejection = new FlareException(refused.fault(), refused.message());
         return refused.fault() == Fault.SLOW_DOWN ? rejection.shownToClients() : rejection;
     }
@@ -240,7 +240,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         CompletableFuture<Object> result = command.submit().result;
         if (outcome instanceof Outcome.Accepted accepted) {
             result.complete(accepted.value());
-        } else if (outcome instanceof Outcome.Refused refused) {
+        } else if (outcome instanceof Outcome.Rejected refused) {
             boolean hadNoEffect =
                     command.envelope().command().equals(Envelope.NO_EFFECT) && refused.fault() == Fault.CONFLICT;
             result.completeExceptionally(hadNoEffect ? CommandQueue.givenUp() : rejection(refused));

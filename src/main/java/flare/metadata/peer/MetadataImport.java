@@ -239,9 +239,9 @@ public final class MetadataImport {
     }
 
     private Repaired repair(RocksState state) throws IOException {
-        FsckReport before = Fsck.run(state, Fsck.BLOBS_A_PASS);
-        Fsck.repair(state, repair, Fsck.BLOBS_A_PASS, FsckFindings.REMEDIES_AT_ONCE);
-        FsckReport after = Fsck.run(state, Fsck.BLOBS_A_PASS);
+        FsckReport before = Fsck.run(state, Fsck.BLOBS_PER_PASS);
+        Fsck.repair(state, repair, Fsck.BLOBS_PER_PASS, FsckFindings.REPAIR_BATCH_SIZE);
+        FsckReport after = Fsck.run(state, Fsck.BLOBS_PER_PASS);
         return new Repaired(before.problems(), after.problems(), after.first());
     }
 }

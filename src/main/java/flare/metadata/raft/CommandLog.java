@@ -1,7 +1,7 @@
 package flare.metadata.raft;
 
+import flare.metadata.codec.EncodedEnvelope;
 import flare.metadata.codec.Outcome;
-import flare.metadata.codec.WrittenEnvelope;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -12,7 +12,7 @@ public interface CommandLog {
      * Puts the commands into one entry. Completes once it is committed and applied where it was proposed; a failure says
      * nothing about the outcome, so that the same commands are to be proposed again under the same operation ids.
      */
-    CompletionStage<Committed> propose(List<WrittenEnvelope> commands);
+    CompletionStage<Committed> propose(List<EncodedEnvelope> commands);
 
     /** What it took lately to apply a command here, without its way through the log. */
     long nanosACommand();

@@ -4,9 +4,9 @@ import flare.config.RaftSettings;
 import flare.metadata.RaftPeers;
 import flare.metadata.RaftStatus;
 import flare.metadata.Unavailable;
+import flare.metadata.codec.EncodedEnvelope;
 import flare.metadata.codec.EntryCodec;
 import flare.metadata.codec.OutcomeCodec;
-import flare.metadata.codec.WrittenEnvelope;
 import flare.metadata.files.MetaDirectory;
 import flare.metadata.files.OpenPeerFiles;
 import flare.metadata.group.GroupAdmin;
@@ -251,7 +251,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Committed> propose(List<WrittenEnvelope> commands) {
+    public CompletionStage<Committed> propose(List<EncodedEnvelope> commands) {
         ByteString bytes = UnsafeByteOperations.unsafeWrap(EntryCodec.encode(clock.ownMillis(), commands));
         DivisionInfo info = division.info();
         RaftPeerId leader = info.isLeader() ? server.getId() : info.getLeaderId();

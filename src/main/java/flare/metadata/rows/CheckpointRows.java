@@ -28,20 +28,20 @@ public final class CheckpointRows implements RowReader, AutoCloseable {
     private final List<ColumnFamilyHandle> opened = new ArrayList<>();
     private final RocksDB db;
 
-    private CheckpointRows(Path directory, Path notes, Set<Family> families) throws RocksDBException {
-        options.setDbLogDir(notes.toString());
+    private CheckpointRows(Path directory, Path logDirectory, Set<Family> families) throws RocksDBException {
+        options.setDbLogDir(logDirectory.toString());
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-        List<Family> there = Store.families(Store.familiesIn(directory)).stream()
+        List<Family> existing = Store.families(Store.familiesIn(directory)).stream()
                 .filter(families::contains)
                 .toList();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions));
-        for (Family family : there) {
+        for (Family family : existing) {
             descriptors.add(new ColumnFamilyDescriptor(family.idBytes(), familyOptions));
         }
         db = RocksDB.openReadOnly(options, directory.toString(), descriptors, opened);
         for (Family family : families) {
             // The default family has no rows: it stands for one that is not there yet.
-            handles.put(family, opened.get(there.indexOf(family) + 1));
+            handles.put(family, opened.get(existing.indexOf(family) + 1));
         }
     }
 
@@ -49,17 +49,17 @@ public final class CheckpointRows implements RowReader, AutoCloseable {
         return open(directory, directory);
     }
 
-    public static CheckpointRows open(Path directory, Path notes) throws IOException {
-        return open(directory, notes, EnumSet.allOf(Family.class));
+    public static CheckpointRows open(Path directory, Path logDirectory) throws IOException {
+        return open(directory, logDirectory, EnumSet.allOf(Family.class));
     }
 
     /**
-     * @param notes where RocksDB writes its own log, so that the checkpoint stays as it is
+     * @param logDirectory where RocksDB writes its own log, so that the checkpoint stays as it is
      * @param families that are read
      */
-    public static CheckpointRows open(Path directory, Path notes, Set<Family> families) throws IOException {
+    public static CheckpointRows open(Path directory, Path logDirectory, Set<Family> families) throws IOException {
         try {
-            return new CheckpointRows(directory, notes, families);
+            return new CheckpointRows(directory, logDirectory, families);
         } catch (RocksDBException e) {
             throw Store.failure("the checkpoint " + directory + " can't be opened", e);
         }

@@ -17,7 +17,7 @@ public final class EndedSessions {
     private EndedSessions() {}
 
     public static boolean contains(RowReader rows, long id) {
-        try (RowScan scan = rows.scan(Family.META, Keys.ended(id), Keys.behind(Keys.ENDED))) {
+        try (RowScan scan = rows.scan(Family.META, Keys.ended(id), Keys.prefixEnd(Keys.ENDED))) {
             return scan.next() && Collections.binarySearch(decode(scan.value()), id) >= 0;
         }
     }
@@ -50,7 +50,7 @@ public final class EndedSessions {
 
     private static void insert(EntryBatch batch, long id) {
         List<Long> ids;
-        try (RowScan scan = batch.scan(Family.META, Keys.ended(id), Keys.behind(Keys.ENDED))) {
+        try (RowScan scan = batch.scan(Family.META, Keys.ended(id), Keys.prefixEnd(Keys.ENDED))) {
             if (!scan.next()) {
                 throw new IllegalStateException("no row of ended sessions covers id " + id);
             }

@@ -35,15 +35,15 @@ public final class EntryBatch implements RowReader, AutoCloseable {
     private final CountersRow.Builder counters;
     private final SpaceTally space;
     private final Map<Long, SessionRow.Builder> sessions = new TreeMap<>();
-    private final Map<Long, Long> answeredFrom = new TreeMap<>();
+    private final Map<Long, Long> firstSavedResults = new TreeMap<>();
     private final Map<Long, BucketRow.Builder> buckets = new TreeMap<>();
     private final Map<NodeId, UsageRow.Builder> usages = new TreeMap<>();
     private final Set<Family> listedDeleted = EnumSet.noneOf(Family.class);
 
     public EntryBatch(Store store) {
         this.store = store;
-        CountersRow kept = read(Family.META, Keys.COUNTERS, CountersRow.parser());
-        this.counters = kept == null ? CountersRow.newBuilder() : kept.toBuilder();
+        CountersRow stored = read(Family.META, Keys.COUNTERS, CountersRow.parser());
+        this.counters = stored == null ? CountersRow.newBuilder() : stored.toBuilder();
         this.space = new SpaceTally(counters);
     }
 
@@ -59,7 +59,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
 
     public void put(Family family, byte[] key, byte[] value) {
         try {
-            batch.put(store.made(family), key, value);
+            batch.put(store.writeHandle(family), key, value);
         } catch (RocksDBException e) {
             throw new UncheckedIOException(Store.failure("a row of " + family.id() + " can't be kept", e));
         }
@@ -110,7 +110,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
             if (row != null) {
                 known = row.toBuilder();
                 sessions.put(id, known);
-                answeredFrom.put(id, row.getLowestUnanswered());
+                firstSavedResults.put(id, row.getLowestUnanswered());
             }
         }
         return known;
@@ -128,7 +128,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
 
     public void addSession(long id, SessionRow.Builder session) {
         sessions.put(id, session);
-        answeredFrom.put(id, 0L);
+        firstSavedResults.put(id, 0L);
     }
 
     /** Null if there is none. Changes to the builder are kept. */
@@ -171,7 +171,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
     /** Forgets what sessions have heard, and writes what was held back. */
     public void finish() {
         sessions.forEach((id, session) -> {
-            long from = answeredFrom.getOrDefault(id, 0L);
+            long from = firstSavedResults.getOrDefault(id, 0L);
             long to = session.getClosed() ? Long.MAX_VALUE : session.getLowestUnanswered();
             if (from < to) {
                 deleteAll(Family.RESULT, Keys.result(id, from), Keys.result(id, to));

@@ -49,24 +49,24 @@ public enum Family {
 
     private final String id;
     private final boolean queue;
-    private final boolean late;
+    private final boolean createdLazily;
 
     Family(String id, boolean queue) {
         this(id, queue, false);
     }
 
-    Family(String id, boolean queue, boolean late) {
+    Family(String id, boolean queue, boolean createdLazily) {
         this.id = id;
         this.queue = queue;
-        this.late = late;
+        this.createdLazily = createdLazily;
     }
 
     /**
      * Whether it is made with its first row. Older versions of Flare refuse a store that has a family they don't know, and must be
      * able to open it as long as the cluster's feature level is theirs.
      */
-    boolean isLate() {
-        return late;
+    boolean isCreatedLazily() {
+        return createdLazily;
     }
 
     byte[] idBytes() {

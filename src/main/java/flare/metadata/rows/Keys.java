@@ -34,8 +34,8 @@ public final class Keys {
     private static final int BLOB_BYTES = 16;
     private static final int CHUNK_BYTES = 20;
     private static final int VERSION_TAIL = 9;
-    private static final int AGED_BYTES = 25;
-    private static final byte LOOK = 0;
+    private static final int AGE_PREFIX_BYTES = 25;
+    private static final byte RECHECK = 0;
     private static final byte AGE = 1;
 
     private Keys() {}
@@ -124,32 +124,32 @@ public final class Keys {
     }
 
     /** Of a bucket whose ages are kept, before all ages: no bucket has the number 0. */
-    public static byte[] agedBucket(BucketId bucket) {
+    public static byte[] lifecycleState(BucketId bucket) {
         return ByteBuffer.allocate(16).putLong(0).putLong(bucket.value()).array();
     }
 
-    public static BucketId bucketOfAged(byte[] row) {
+    public static BucketId bucketOfLifecycleState(byte[] row) {
         return new BucketId(ByteBuffer.wrap(row, 8, 8).getLong());
     }
 
     /** Of a version, by the time it was written. */
     public static byte[] age(BucketId bucket, long millis, long version, byte[] key) {
-        return aged(bucket, AGE, millis, version, key);
+        return ageRow(bucket, AGE, millis, version, key);
     }
 
     /** What ages from that time on begin with. */
     public static byte[] ages(BucketId bucket, long millis) {
-        return aged(bucket, AGE, millis, 0, FIRST);
+        return ageRow(bucket, AGE, millis, 0, FIRST);
     }
 
     /** Of a version to be looked at again from a time on, whatever its age; before all ages of its bucket. */
-    public static byte[] look(BucketId bucket, long millis, long version, byte[] key) {
-        return aged(bucket, LOOK, millis, version, key);
+    public static byte[] recheck(BucketId bucket, long millis, long version, byte[] key) {
+        return ageRow(bucket, RECHECK, millis, version, key);
     }
 
     /** Versions of several keys may have one number. */
-    private static byte[] aged(BucketId bucket, byte kind, long millis, long version, byte[] key) {
-        return ByteBuffer.allocate(AGED_BYTES + key.length)
+    private static byte[] ageRow(BucketId bucket, byte kind, long millis, long version, byte[] key) {
+        return ByteBuffer.allocate(AGE_PREFIX_BYTES + key.length)
                 .putLong(bucket.value())
                 .put(kind)
                 .putLong(millis)
@@ -158,20 +158,20 @@ public final class Keys {
                 .array();
     }
 
-    public static byte[] keyOfAged(byte[] aged) {
-        return Arrays.copyOfRange(aged, AGED_BYTES, aged.length);
+    public static byte[] keyOfAge(byte[] row) {
+        return Arrays.copyOfRange(row, AGE_PREFIX_BYTES, row.length);
     }
 
-    public static boolean isLook(byte[] aged) {
-        return aged[8] == LOOK;
+    public static boolean isRecheck(byte[] row) {
+        return row[8] == RECHECK;
     }
 
-    public static long millisOfAged(byte[] aged) {
-        return ByteBuffer.wrap(aged, 9, 8).getLong();
+    public static long millisOfAge(byte[] row) {
+        return ByteBuffer.wrap(row, 9, 8).getLong();
     }
 
-    public static long versionOfAged(byte[] aged) {
-        return ByteBuffer.wrap(aged, 17, 8).getLong();
+    public static long versionOfAge(byte[] row) {
+        return ByteBuffer.wrap(row, 17, 8).getLong();
     }
 
     public static byte[] keyOfObject(byte[] row) {
@@ -234,7 +234,7 @@ public final class Keys {
     }
 
     /** The first key that does not begin with {@code prefix}; empty bytes have none but {@link #LAST}. */
-    public static byte[] behind(byte[] prefix) {
+    public static byte[] prefixEnd(byte[] prefix) {
         for (int last = prefix.length - 1; last >= 0; last--) {
             if (prefix[last] != (byte) 0xff) {
                 byte[] next = Arrays.copyOf(prefix, last + 1);

@@ -12,7 +12,7 @@ public final class RowScan implements AutoCloseable {
 
     private final RocksIterator iterator;
     private final List<? extends AbstractNativeReference> owned;
-    private boolean begun;
+    private boolean started;
 
     /** @param owned native objects that the iterator needs and that go with it */
     RowScan(RocksIterator iterator, byte[] from, List<? extends AbstractNativeReference> owned) {
@@ -23,17 +23,17 @@ public final class RowScan implements AutoCloseable {
 
     /** Moves to the next row; false behind the last. */
     public boolean next() {
-        if (begun) {
+        if (started) {
             iterator.next();
         }
-        begun = true;
+        started = true;
         return isAtRow();
     }
 
     /** Moves on to the first row whose key is not below {@code key}; false behind the last. */
     public boolean seek(byte[] key) {
         iterator.seek(key);
-        begun = true;
+        started = true;
         return isAtRow();
     }
 
@@ -43,7 +43,7 @@ public final class RowScan implements AutoCloseable {
         if (iterator.isValid() && Arrays.equals(iterator.key(), key)) {
             iterator.prev();
         }
-        begun = true;
+        started = true;
         return isAtRow();
     }
 

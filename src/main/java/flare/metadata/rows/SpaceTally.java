@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class SpaceTally {
 
     /** Those that refer to blobs come before the blobs, whose held bytes are known only when all that refers to them is. */
-    public static final List<Family> WALKED =
+    public static final List<Family> SCAN_ORDER =
             List.of(Family.EXTENTS, Family.PART, Family.BLOB, Family.OBJECT, Family.VERSION);
 
     private final CountersRow.Builder counters;
@@ -26,20 +26,20 @@ public final class SpaceTally {
         this.counters = counters;
     }
 
-    public boolean isBegun() {
+    public boolean isStarted() {
         return counters.getSpacePhase() > 0;
     }
 
     public static boolean isComplete(CountersRowOrBuilder counters) {
-        return counters.getSpacePhase() > WALKED.size();
+        return counters.getSpacePhase() > SCAN_ORDER.size();
     }
 
     /** Whether a row at that place is in the sums, or is to be when it is put there. */
-    public boolean counts(Family family, byte[] key) {
+    public boolean isCounted(Family family, byte[] key) {
         int phase = counters.getSpacePhase();
-        int place = WALKED.indexOf(family) + 1;
-        if (place != phase) {
-            return place < phase;
+        int familyPhase = SCAN_ORDER.indexOf(family) + 1;
+        if (familyPhase != phase) {
+            return familyPhase < phase;
         }
         return !counters.getSpacePosition().isEmpty()
                 && Arrays.compareUnsigned(key, counters.getSpacePosition().toByteArray()) <= 0;
@@ -47,7 +47,7 @@ public final class SpaceTally {
 
     /** Bytes came to a place of OBJECT, or went. */
     public void object(BucketRow.Builder bucket, byte[] key, long change) {
-        if (counts(Family.OBJECT, key)) {
+        if (isCounted(Family.OBJECT, key)) {
             addObject(bucket, change);
         }
     }
@@ -59,7 +59,7 @@ public final class SpaceTally {
 
     /** Bytes came to a place of VERSION, or went. */
     public void older(BucketRow.Builder bucket, byte[] key, long change) {
-        if (counts(Family.VERSION, key)) {
+        if (isCounted(Family.VERSION, key)) {
             addOlder(bucket, change);
         }
     }
@@ -71,7 +71,7 @@ public final class SpaceTally {
 
     /** Bytes came to a place of PART, or went; the bucket may be gone. */
     public void part(BucketRow.@Nullable Builder bucket, byte[] key, long change) {
-        if (counts(Family.PART, key)) {
+        if (isCounted(Family.PART, key)) {
             addPart(bucket, change);
         }
     }
@@ -85,7 +85,7 @@ public final class SpaceTally {
 
     /** A blob's row becomes another, comes, or goes. */
     public void blob(byte[] key, @Nullable BlobRow before, @Nullable BlobRow after) {
-        if (counts(Family.BLOB, key)) {
+        if (isCounted(Family.BLOB, key)) {
             if (before != null) {
                 add(before, -1);
             }

@@ -76,7 +76,7 @@ public final class Store implements AutoCloseable {
     private final Map<Family, ColumnFamilyHandle> handles = new ConcurrentHashMap<>();
 
     /** Families that are made with their first row; until then the default one is read, which has none. */
-    private final Set<Family> unmade = EnumSet.noneOf(Family.class);
+    private final Set<Family> notCreated = EnumSet.noneOf(Family.class);
 
     private final ColumnFamilyOptions queueOptions;
     private final ReadOptions latest = new ReadOptions();
@@ -90,8 +90,8 @@ public final class Store implements AutoCloseable {
         RocksDB.loadLibrary();
     }
 
-    /** @param there families that the directory has */
-    private Store(Path directory, Memory memory, Set<String> there) throws RocksDBException {
+    /** @param existing families that the directory has */
+    private Store(Path directory, Memory memory, Set<String> existing) throws RocksDBException {
         Cache cache = own(new LRUCache(memory.blockCacheBytes));
         ColumnFamilyOptions plain = familyOptions(cache, false);
         queueOptions = familyOptions(cache, true);
@@ -105,7 +105,7 @@ public final class Store implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)
                 .setStatsDumpPeriodSec(0));
-        List<Family> families = families(there);
+        List<Family> families = families(existing);
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, plain));
         for (Family family : families) {
@@ -118,16 +118,16 @@ public final class Store implements AutoCloseable {
             int place = families.indexOf(family);
             handles.put(family, place < 0 ? empty : opened.get(place + 1));
             if (place < 0) {
-                unmade.add(family);
+                notCreated.add(family);
             }
         }
         opened.forEach(this::own);
     }
 
     /** Those that are made at the start, and those made later that are there. */
-    static List<Family> families(Set<String> there) {
+    static List<Family> families(Set<String> existing) {
         return Stream.of(Family.values())
-                .filter(family -> !family.isLate() || there.contains(family.id()))
+                .filter(family -> !family.isCreatedLazily() || existing.contains(family.id()))
                 .toList();
     }
 
@@ -165,8 +165,8 @@ public final class Store implements AutoCloseable {
     public static Store open(Path directory, Memory memory) throws IOException {
         Files.createDirectories(directory);
         try {
-            Set<String> there = familiesIn(directory);
-            Set<String> unknown = new HashSet<>(there);
+            Set<String> existing = familiesIn(directory);
+            Set<String> unknown = new HashSet<>(existing);
             unknown.remove("default");
             for (Family family : Family.values()) {
                 unknown.remove(family.id());
@@ -175,7 +175,7 @@ public final class Store implements AutoCloseable {
                 throw new IOException("the metadata in " + directory + " has rows of kinds this version does not know, "
                         + unknown + ": start a newer version on this node");
             }
-            return new Store(directory, memory, there);
+            return new Store(directory, memory, existing);
         } catch (RocksDBException e) {
             IOException failure = failure("the metadata in " + directory + " can't be opened", e);
             if (failure instanceof DamagedStateException) {
@@ -187,8 +187,8 @@ public final class Store implements AutoCloseable {
     }
 
     /** What RocksDB says, as a {@link DamagedStateException} where it found damage. */
-    static IOException failure(String what, RocksDBException cause) {
-        String message = what + ": " + cause.getMessage();
+    static IOException failure(String problem, RocksDBException cause) {
+        String message = problem + ": " + cause.getMessage();
         boolean damaged = cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption;
         return damaged ? new DamagedStateException(message, cause) : new IOException(message, cause);
     }
@@ -201,9 +201,9 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    byte @Nullable [] get(WriteBatchWithIndex over, Family family, byte[] key) {
+    byte @Nullable [] get(WriteBatchWithIndex batch, Family family, byte[] key) {
         try {
-            return over.getFromBatchAndDB(db, handle(family), latest, key);
+            return batch.getFromBatchAndDB(db, handle(family), latest, key);
         } catch (RocksDBException e) {
             throw new UncheckedIOException(failure("a row of " + family.id() + " can't be read", e));
         }
@@ -219,11 +219,11 @@ public final class Store implements AutoCloseable {
         return new RowScan(db.newIterator(handle(family), bounded), from, List.of(bounded, bound));
     }
 
-    RowScan scan(WriteBatchWithIndex over, Family family, byte[] from, byte[] to) {
+    RowScan scan(WriteBatchWithIndex batch, Family family, byte[] from, byte[] to) {
         Slice bound = new Slice(to);
         ReadOptions bounded = new ReadOptions().setIterateUpperBound(bound);
         RocksIterator base = db.newIterator(handle(family), bounded);
-        return new RowScan(over.newIteratorWithBase(handle(family), base, bounded), from, List.of(bounded, bound));
+        return new RowScan(batch.newIteratorWithBase(handle(family), base, bounded), from, List.of(bounded, bound));
     }
 
     ColumnFamilyHandle handle(Family family) {
@@ -235,12 +235,12 @@ public final class Store implements AutoCloseable {
     }
 
     /** For a row to be put; makes the family where it is not there yet. Called by the thread that writes. */
-    ColumnFamilyHandle made(Family family) throws RocksDBException {
+    ColumnFamilyHandle writeHandle(Family family) throws RocksDBException {
         ColumnFamilyHandle handle = handle(family);
-        if (unmade.contains(family)) {
+        if (notCreated.contains(family)) {
             handle = own(db.createColumnFamily(new ColumnFamilyDescriptor(family.idBytes(), queueOptions)));
             handles.put(family, handle);
-            unmade.remove(family);
+            notCreated.remove(family);
         }
         return handle;
     }

@@ -35,26 +35,26 @@ final class AgeIndex {
     }
 
     /** The version came, or has another place. */
-    void keep(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row) {
+    void add(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row) {
         if (bucket.getAged()) {
-            batch.put(Family.AGE, age(bucket, key, row), Keys.FIRST);
-            until(row)
+            batch.put(Family.AGE, ageKey(bucket, key, row), Keys.FIRST);
+            retainedUntil(row)
                     .ifPresent(millis ->
-                            batch.put(Family.AGE, look(bucket, key, row, millis), Keys.number(row.getVersion())));
+                            batch.put(Family.AGE, recheckKey(bucket, key, row, millis), Keys.number(row.getVersion())));
         }
     }
 
     /** The version is gone. */
-    void forget(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row) {
+    void remove(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row) {
         if (bucket.getAged()) {
-            batch.delete(Family.AGE, age(bucket, key, row));
-            until(row).ifPresent(millis -> batch.delete(Family.AGE, look(bucket, key, row, millis)));
-            byte[] now = look(bucket, key, row, NOW);
+            batch.delete(Family.AGE, ageKey(bucket, key, row));
+            retainedUntil(row).ifPresent(millis -> batch.delete(Family.AGE, recheckKey(bucket, key, row, millis)));
+            byte[] now = recheckKey(bucket, key, row, NOW);
             if (batch.get(Family.AGE, now) != null) {
                 batch.delete(Family.AGE, now);
             }
             if (bucket.getVersions() > 0) {
-                lookAtPredecessorIfMisdated(bucket, key, row);
+                recheckPredecessorIfMisdated(bucket, key, row);
             }
         }
     }
@@ -63,51 +63,51 @@ final class AgeIndex {
      * After the log's time was set back, a version can have a later date than its successor. When it is removed, its
      * predecessor becomes noncurrent since that earlier date, which the rules may have passed already.
      */
-    private void lookAtPredecessorIfMisdated(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow gone) {
+    private void recheckPredecessorIfMisdated(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow removed) {
         BucketId id = new BucketId(bucket.getId());
-        ObjectRow successor = versions.successor(id, key, gone.getVersion());
-        if (successor != null && successor.getModifiedMillis() < gone.getModifiedMillis()) {
-            ObjectRow predecessor = versions.predecessor(id, key, gone.getVersion());
+        ObjectRow successor = versions.successor(id, key, removed.getVersion());
+        if (successor != null && successor.getModifiedMillis() < removed.getModifiedMillis()) {
+            ObjectRow predecessor = versions.predecessor(id, key, removed.getVersion());
             if (predecessor != null) {
-                lookNow(bucket, key, predecessor);
+                recheckNow(bucket, key, predecessor);
             }
         }
     }
 
     /** The version, whose row is still as it was, gets other tags or another lock. */
-    void change(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row) {
+    void update(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row) {
         ObjectRow before =
-                bucket.getAged() ? versions.numbered(new BucketId(bucket.getId()), key, row.getVersion()) : null;
+                bucket.getAged() ? versions.byNumber(new BucketId(bucket.getId()), key, row.getVersion()) : null;
         if (before == null) {
             return;
         }
-        until(before).ifPresent(millis -> batch.delete(Family.AGE, look(bucket, key, before, millis)));
-        keep(bucket, key, row);
+        retainedUntil(before).ifPresent(millis -> batch.delete(Family.AGE, recheckKey(bucket, key, before, millis)));
+        add(bucket, key, row);
         ObjectExtras old = ValueCodec.decode(before.getExtras());
         ObjectExtras now = ValueCodec.decode(row.getExtras());
         boolean same = old.tags().equals(now.tags()) && old.lock().equals(now.lock());
-        if (!same && !now.lock().preventsDeletion(entry.surelyNow(), false)) {
-            lookNow(bucket, key, row);
+        if (!same && !now.lock().preventsDeletion(entry.earliestNow(), false)) {
+            recheckNow(bucket, key, row);
         }
     }
 
     /** A version has left others behind: one of them may be the newest now, or a delete marker alone. */
-    void left(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow gone) {
+    void afterRemoval(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow removed) {
         if (bucket.getAged() && bucket.getVersions() > 0) {
             BucketId id = new BucketId(bucket.getId());
             ObjectRow newest = versions.newest(id, key);
-            if (newest != null && (newest.getVersion() < gone.getVersion() || versions.isAlone(id, key, newest))) {
-                lookNow(bucket, key, newest);
+            if (newest != null && (newest.getVersion() < removed.getVersion() || versions.isAlone(id, key, newest))) {
+                recheckNow(bucket, key, newest);
             }
         }
     }
 
-    private void lookNow(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row) {
-        batch.put(Family.AGE, look(bucket, key, row, NOW), Keys.number(entry.version()));
+    private void recheckNow(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row) {
+        batch.put(Family.AGE, recheckKey(bucket, key, row, NOW), Keys.number(entry.version()));
     }
 
     /** When its lock ends by itself. */
-    private static Optional<Long> until(ObjectRow row) {
+    private static Optional<Long> retainedUntil(ObjectRow row) {
         return ValueCodec.decode(row.getExtras())
                 .lock()
                 .retention()
@@ -115,11 +115,11 @@ final class AgeIndex {
                 .map(until -> until.toEpochMilli());
     }
 
-    private static byte[] age(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row) {
+    private static byte[] ageKey(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row) {
         return Keys.age(new BucketId(bucket.getId()), row.getModifiedMillis(), row.getVersion(), key.bytes());
     }
 
-    private static byte[] look(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row, long millis) {
-        return Keys.look(new BucketId(bucket.getId()), millis, row.getVersion(), key.bytes());
+    private static byte[] recheckKey(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row, long millis) {
+        return Keys.recheck(new BucketId(bucket.getId()), millis, row.getVersion(), key.bytes());
     }
 }

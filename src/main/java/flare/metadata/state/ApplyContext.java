@@ -14,7 +14,7 @@ public final class ApplyContext {
     private final EntryBatch batch;
     private final Position position;
     private LogTime time;
-    private int place;
+    private int commandIndex;
 
     ApplyContext(EntryBatch batch, Position position, LogTime time) {
         this.batch = batch;
@@ -35,26 +35,26 @@ public final class ApplyContext {
     }
 
     /** What has passed for certain: by it locks end. */
-    Instant surelyNow() {
-        return Instant.ofEpochMilli(Math.min(time.stampMillis(), time.surelyMillis()));
+    Instant earliestNow() {
+        return Instant.ofEpochMilli(Math.min(time.stampMillis(), time.earliestMillis()));
     }
 
     /** Sets the time for the rest of this entry. The next entry continues from it. */
     void resetTime(long millis) {
-        time = new LogTime(millis, time.surelyMillis());
+        time = new LogTime(millis, time.earliestMillis());
     }
 
-    void at(int commandPlace) {
-        place = commandPlace;
+    void startCommand(int indexInEntry) {
+        commandIndex = indexInEntry;
     }
 
     /** Unique and rising: of two writes of one key in one entry, each makes its own version. */
     long version() {
-        return position.index() * EntryCodec.MAX_COMMANDS + place;
+        return position.index() * EntryCodec.MAX_COMMANDS + commandIndex;
     }
 
     /** A coordinator's command acts in its own term only. */
-    void fence(long term) {
+    void requireTerm(long term) {
         require(
                 term == position.term(),
                 Fault.CONFLICT,
@@ -62,8 +62,8 @@ public final class ApplyContext {
     }
 
     /** Refuses. Always before the command's first write, or half a command would take effect. */
-    static void require(boolean holds, Fault fault, java.util.function.Supplier<String> message) {
-        if (!holds) {
+    static void require(boolean condition, Fault fault, java.util.function.Supplier<String> message) {
+        if (!condition) {
             throw new FlareException(fault, message.get());
         }
     }

@@ -23,7 +23,7 @@ import java.util.TreeSet;
 /** Buckets and their configuration. */
 final class BucketCommands {
 
-    static final Effects<BucketCommands> EFFECTS = new Effects<BucketCommands>()
+    static final Effects<BucketCommands> HANDLERS = new Effects<BucketCommands>()
             .on(Command.CreateBucket.class, BucketCommands::create)
             .on(Command.DeleteBucket.class, BucketCommands::delete)
             .on(Command.SetVersioning.class, BucketCommands::setVersioning)
@@ -39,9 +39,9 @@ final class BucketCommands {
 
     BucketId create(Command.CreateBucket create) {
         String name = create.name().value();
-        byte[] taken = batch.get(Family.BUCKET_NAME, Keys.name(name));
-        if (taken != null) {
-            BucketRow.Builder other = get(new BucketId(ByteBuffer.wrap(taken).getLong()));
+        byte[] existing = batch.get(Family.BUCKET_NAME, Keys.name(name));
+        if (existing != null) {
+            BucketRow.Builder other = get(new BucketId(ByteBuffer.wrap(existing).getLong()));
             throw new FlareException(
                     other.getOwner().equals(create.owner()) ? Fault.BUCKET_ALREADY_OWNED : Fault.BUCKET_ALREADY_EXISTS,
                     "bucket " + name + " exists already");
@@ -137,14 +137,14 @@ final class BucketCommands {
     }
 
     /** Refuses what can't be asked for a new version. */
-    void requireLockable(BucketRowOrBuilder bucket, VersionLock asked) {
-        if (!asked.isNone()) {
+    void requireLockable(BucketRowOrBuilder bucket, VersionLock requested) {
+        if (!requested.isNone()) {
             requireLock(bucket);
         }
-        asked.retention().ifPresent(retention -> requireToCome(retention, entry.surelyNow()));
+        requested.retention().ifPresent(retention -> requireFuture(retention, entry.earliestNow()));
     }
 
-    static void requireToCome(Retention retention, Instant now) {
+    static void requireFuture(Retention retention, Instant now) {
         ApplyContext.require(
                 retention.until().isAfter(now),
                 Fault.INVALID_ARGUMENT,
@@ -152,13 +152,13 @@ final class BucketCommands {
     }
 
     /** What locks a version that is written now: as was asked for, else as the bucket says. */
-    VersionLock lockOfNew(BucketRowOrBuilder bucket, VersionLock asked) {
-        if (!bucket.hasLock() || asked.retention().isPresent()) {
-            return asked;
+    VersionLock lockForNewVersion(BucketRowOrBuilder bucket, VersionLock requested) {
+        if (!bucket.hasLock() || requested.retention().isPresent()) {
+            return requested;
         }
-        return asked.withRetention(LockCodec.decode(bucket.getLock())
+        return requested.withRetention(LockCodec.decode(bucket.getLock())
                 .defaultRetention()
-                .map(retention -> retention.from(entry.surelyNow())));
+                .map(retention -> retention.from(entry.earliestNow())));
     }
 
     static Versioning versioning(BucketRowOrBuilder bucket) {

@@ -39,7 +39,7 @@ final class BucketQueries {
                 .map(bytes -> new BucketId(ByteBuffer.wrap(bytes).getLong()));
     }
 
-    Optional<Query.WriteTarget> target(BucketName name) {
+    Optional<Query.WriteTarget> writeTarget(BucketName name) {
         return find(name).map(id -> new Query.WriteTarget(id, BucketCommands.encrypts(existing(id))));
     }
 
@@ -54,7 +54,7 @@ final class BucketQueries {
         byte[] behind = Keys.after(Keys.name(list.after()));
         byte[] from = !list.after().isEmpty() && Arrays.compareUnsigned(behind, prefix) > 0 ? behind : prefix;
         List<BucketInfo> found = new ArrayList<>();
-        byte[] to = Keys.behind(prefix);
+        byte[] to = Keys.prefixEnd(prefix);
         if (Arrays.compareUnsigned(from, to) >= 0) {
             return new Query.BucketPage(found, Optional.empty());
         }

@@ -23,9 +23,9 @@ final class CheckpointCheck {
     /** Opens the checkpoint as a restore would, and throws if it does not hold the state at {@code expected}. */
     static void opensAt(Path directory, Position expected) throws IOException {
         // RocksDB writes its own log wherever it opens something; the checkpoint must stay as it is.
-        Path notes = directory.resolveSibling(directory.getFileName() + ".notes");
-        Files.createDirectories(notes);
-        try (CheckpointRows rows = CheckpointRows.open(directory, notes, EnumSet.of(Family.META))) {
+        Path logDirectory = directory.resolveSibling(directory.getFileName() + ".notes");
+        Files.createDirectories(logDirectory);
+        try (CheckpointRows rows = CheckpointRows.open(directory, logDirectory, EnumSet.of(Family.META))) {
             Position found = position(rows);
             if (!found.equals(expected)) {
                 throw new IOException(
@@ -34,7 +34,7 @@ final class CheckpointCheck {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         } finally {
-            DurableFiles.deleteTree(notes);
+            DurableFiles.deleteTree(logDirectory);
         }
     }
 

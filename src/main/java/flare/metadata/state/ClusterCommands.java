@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** The cluster's identity, settings and feature level, and the node map. */
 final class ClusterCommands {
 
-    static final Effects<ClusterCommands> EFFECTS = new Effects<ClusterCommands>()
+    static final Effects<ClusterCommands> HANDLERS = new Effects<ClusterCommands>()
             .on(Command.InitCluster.class, ClusterCommands::init)
             .on(Command.SetClusterSettings.class, ClusterCommands::set)
             .on(Command.RaiseFeatureLevel.class, ClusterCommands::raise)
@@ -36,7 +36,7 @@ final class ClusterCommands {
             .on(Command.SetNodeState.class, ClusterCommands::setState)
             .on(Command.DrainNode.class, ClusterCommands::drain)
             .on(Command.MarkLost.class, ClusterCommands::markLost)
-            .on(Command.ReturnNode.class, ClusterCommands::takeBack);
+            .on(Command.ReturnNode.class, ClusterCommands::returnNode);
 
     private static final BucketName FIRST_BUCKET = new BucketName("object");
 
@@ -57,12 +57,12 @@ final class ClusterCommands {
         if (known != null) {
             return known;
         }
-        ClusterState made = new ClusterState(init.clusterId(), 1, 0, init.settings());
-        batch.put(Family.META, Keys.CLUSTER, ValueCodec.encode(made));
+        ClusterState created = new ClusterState(init.clusterId(), 1, 0, init.settings());
+        batch.put(Family.META, Keys.CLUSTER, ValueCodec.encode(created));
         if (batch.get(Family.BUCKET_NAME, Keys.name(FIRST_BUCKET.value())) == null) {
             buckets.create(new Command.CreateBucket(FIRST_BUCKET));
         }
-        return made;
+        return created;
     }
 
     @Nullable
@@ -82,7 +82,7 @@ final class ClusterCommands {
                 old.chunkBytes(),
                 set.strategy().orElse(old.placementStrategy()));
         if (changed.wantedCopies() != old.wantedCopies()) {
-            long active = active();
+            long active = countActiveNodes();
             ApplyContext.require(
                     changed.wantedCopies() <= active,
                     Fault.CONFLICT,
@@ -98,7 +98,7 @@ final class ClusterCommands {
         return after;
     }
 
-    private long active() {
+    private long countActiveNodes() {
         long active = 0;
         try (RowScan scan = batch.scan(Family.NODE, Keys.FIRST, Keys.LAST)) {
             while (scan.next()) {
@@ -110,7 +110,7 @@ final class ClusterCommands {
     }
 
     /** A blob of another number of copies than is wanted now, of a process that did not know yet: it is to be aligned. */
-    void created(int wantedCopies) {
+    void onBlobCreated(int wantedCopies) {
         if (workers.haveCopiesChanged()) {
             ClusterState cluster = cluster();
             if (cluster != null && cluster.settings().wantedCopies() != wantedCopies) {
@@ -132,7 +132,7 @@ final class ClusterCommands {
                 Fault.CONFLICT,
                 () -> "the feature level is " + cluster.featureLevel() + " and rises by one step, not to "
                         + raise.level());
-        allSupport(raise.level());
+        requireSupported(raise.level());
         try {
             // The others go on in the new level; what this version does not know it must not apply.
             FeatureLevel.check("the cluster", raise.level());
@@ -144,7 +144,7 @@ final class ClusterCommands {
         return new Command.Done();
     }
 
-    private void allSupport(int level) {
+    private void requireSupported(int level) {
         boolean anyLive = false;
         for (SessionRow.Builder session : batch.sessions()) {
             anyLive |= !session.getClosed();
@@ -237,7 +237,7 @@ final class ClusterCommands {
     }
 
     Command.Done drain(Command.DrainNode drain) {
-        entry.fence(drain.term());
+        entry.requireTerm(drain.term());
         NodeRow node = node(drain.node());
         ApplyContext.require(
                 is(node, NodeState.ACTIVE),
@@ -247,7 +247,7 @@ final class ClusterCommands {
     }
 
     Command.Done markLost(Command.MarkLost mark) {
-        mark.term().ifPresent(entry::fence);
+        mark.term().ifPresent(entry::requireTerm);
         NodeRow node = node(mark.node());
         ApplyContext.require(!isRemoved(node), Fault.CONFLICT, () -> "node " + mark.node() + " was removed");
         if (is(node, NodeState.LOST)) {
@@ -286,29 +286,29 @@ final class ClusterCommands {
                         + " nodes would be LOST: more than a third stops repair, and is rather a mistake or the network");
     }
 
-    Command.Done takeBack(Command.ReturnNode back) {
-        entry.fence(back.term());
-        NodeRow node = node(back.node());
+    Command.Done returnNode(Command.ReturnNode command) {
+        entry.requireTerm(command.term());
+        NodeRow node = node(command.node());
         ApplyContext.require(
                 is(node, NodeState.LOST),
                 Fault.CONFLICT,
-                () -> "node " + back.node() + " is " + node.getState() + " and not LOST");
+                () -> "node " + command.node() + " is " + node.getState() + " and not LOST");
         ApplyContext.require(
                 node.hasLostInTerm(),
                 Fault.CONFLICT,
-                () -> "node " + back.node()
+                () -> "node " + command.node()
                         + " answers and stays LOST: an operator marked it, and sets it ACTIVE again");
         ApplyContext.require(
-                back.incarnation() >= node.getIncarnation(),
+                command.incarnation() >= node.getIncarnation(),
                 Fault.CONFLICT,
-                () -> "node " + back.node() + " has incarnation " + back.incarnation() + ", " + node.getIncarnation()
-                        + " is recorded: a restored disk");
+                () -> "node " + command.node() + " has incarnation " + command.incarnation() + ", "
+                        + node.getIncarnation() + " is recorded: a restored disk");
         put(
-                back.node(),
+                command.node(),
                 node.toBuilder()
                         .setState(NodeState.ACTIVE.name())
                         .clearLostInTerm()
-                        .setIncarnation(back.incarnation())
+                        .setIncarnation(command.incarnation())
                         .build());
         return new Command.Done();
     }
@@ -319,13 +319,13 @@ final class ClusterCommands {
 
     private void put(NodeId id, NodeRow node) {
         byte[] before = batch.get(Family.NODE, Keys.node(id));
-        if (before == null || !isPlacedAlike(EntryBatch.parse(Family.NODE, before, NodeRow.parser()), node)) {
+        if (before == null || !hasSamePlacement(EntryBatch.parse(Family.NODE, before, NodeRow.parser()), node)) {
             workers.nodesChanged();
         }
         batch.put(Family.NODE, Keys.node(id), node);
     }
 
-    private static boolean isPlacedAlike(NodeRow one, NodeRow other) {
+    private static boolean hasSamePlacement(NodeRow one, NodeRow other) {
         return one.getState().equals(other.getState())
                 && one.getZone().equals(other.getZone())
                 && one.getWeight() == other.getWeight();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 record CommonPrefixes(byte[] prefix, byte[] delimiter) {
 
     /** The text up to the first delimiter behind the prefix, with it; null if there is none. */
-    byte @Nullable [] group(byte[] key) {
+    byte @Nullable [] prefixOf(byte[] key) {
         if (delimiter.length == 0) {
             return null;
         }
@@ -24,9 +24,9 @@ record CommonPrefixes(byte[] prefix, byte[] delimiter) {
      * The common prefix that a mark of a listing is or lies in: behind such a mark the listing goes on behind all of it, as S3
      * has it. Null if there is none.
      */
-    byte @Nullable [] around(byte[] mark) {
+    byte @Nullable [] enclosing(byte[] mark) {
         boolean isInside =
                 mark.length >= prefix.length && Arrays.equals(mark, 0, prefix.length, prefix, 0, prefix.length);
-        return isInside ? group(mark) : null;
+        return isInside ? prefixOf(mark) : null;
     }
 }

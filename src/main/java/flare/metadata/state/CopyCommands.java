@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Copies of chunks: where they are, which come and which go (I12), and which chunks lack some. */
 final class CopyCommands {
 
-    static final Effects<CopyCommands> EFFECTS = new Effects<CopyCommands>()
+    static final Effects<CopyCommands> HANDLERS = new Effects<CopyCommands>()
             .on(Command.FreeBlob.class, CopyCommands::freeBlob)
             .on(Command.FreeOrphans.class, CopyCommands::freeOrphans)
             .on(Command.AdoptCopies.class, CopyCommands::adopt)
@@ -50,7 +50,7 @@ final class CopyCommands {
     }
 
     boolean freeBlob(Command.FreeBlob free) {
-        entry.fence(free.term());
+        entry.requireTerm(free.term());
         BlobRow blob = blob(free.blob());
         byte[] key = Keys.blob(free.blob());
         byte[] row = batch.get(Family.DEAD, key);
@@ -76,7 +76,7 @@ final class CopyCommands {
     private void freeLocations(ChunkId id, int wanted) {
         ChunkRow chunk = chunk(id);
         for (NodeId node : ValueCodec.nodes(chunk.getNodesList())) {
-            count(node, -1, -chunk.getLength());
+            changeUsage(node, -1, -chunk.getLength());
             putFreed(node, id, entry.index(), chunk.getLength());
         }
         requeue(id, chunk.getNodesCount(), 0, wanted);
@@ -90,23 +90,24 @@ final class CopyCommands {
     }
 
     List<Command.FreedCopy> freeOrphans(Command.FreeOrphans free) {
-        entry.fence(free.term());
+        entry.requireTerm(free.term());
         cluster.node(free.node());
-        List<Command.FreedCopy> made = new ArrayList<>();
+        List<Command.FreedCopy> freed = new ArrayList<>();
         for (ChunkId chunk : free.chunks()) {
-            if (CopyRecords.of(batch, batch.session(chunk.blob().session()), free.node(), chunk) == CopyStatus.ORPHAN
+            if (CopyRecords.status(batch, batch.session(chunk.blob().session()), free.node(), chunk)
+                            == CopyStatus.ORPHAN
                     && free(free.node(), chunk)) {
-                made.add(new Command.FreedCopy(free.node(), chunk, entry.index()));
+                freed.add(new Command.FreedCopy(free.node(), chunk, entry.index()));
             }
         }
-        if (!made.isEmpty()) {
-            found(free.node(), made.size());
+        if (!freed.isEmpty()) {
+            reduceLeftBehind(free.node(), freed.size());
         }
-        return made;
+        return freed;
     }
 
     long adopt(Command.AdoptCopies adopt) {
-        entry.fence(adopt.term());
+        entry.requireTerm(adopt.term());
         NodeState state = NodeState.valueOf(cluster.node(adopt.node()).getState());
         if (state != NodeState.ACTIVE && state != NodeState.DRAINING) {
             return 0;
@@ -117,34 +118,34 @@ final class CopyCommands {
             if (blob != null
                     && blob.getReferences() > 0
                     && id.ordinal() < blob.getChunks()
-                    && CopyRecords.of(batch, batch.session(id.blob().session()), adopt.node(), id)
+                    && CopyRecords.status(batch, batch.session(id.blob().session()), adopt.node(), id)
                             == CopyStatus.ORPHAN) {
-                locate(id, adopt.node(), blob.getWantedCopies());
-                trace(id.blob(), blob, 1);
+                addLocation(id, adopt.node(), blob.getWantedCopies());
+                changeTraces(id.blob(), blob, 1);
                 adopted++;
             }
         }
         if (adopted > 0) {
-            found(adopt.node(), adopted);
+            reduceLeftBehind(adopt.node(), adopted);
         }
         return adopted;
     }
 
     /** The node's copy counts from now on. */
-    private void locate(ChunkId id, NodeId node, int wanted) {
+    private void addLocation(ChunkId id, NodeId node, int wanted) {
         ChunkRow chunk = chunk(id);
-        count(node, 1, chunk.getLength());
+        changeUsage(node, 1, chunk.getLength());
         requeue(id, chunk.getNodesCount(), chunk.getNodesCount() + 1, wanted);
-        ChunkRow.Builder more = chunk.toBuilder().addNodes(node.value());
+        ChunkRow.Builder updated = chunk.toBuilder().addNodes(node.value());
         ClusterState state = cluster.cluster();
         if (state != null && state.featureLevel() >= 2) {
-            more.setCopiedAt(entry.index());
+            updated.setCopiedAt(entry.index());
         }
-        batch.put(Family.CHUNK, Keys.chunk(id), more.build());
+        batch.put(Family.CHUNK, Keys.chunk(id), updated.build());
     }
 
     /** So many of the files that a node was left with are accounted for. */
-    private void found(NodeId node, long files) {
+    private void reduceLeftBehind(NodeId node, long files) {
         UsageRow.Builder usage = batch.usage(node);
         usage.setLeftBehind(Math.max(0, usage.getLeftBehind() - files));
     }
@@ -157,7 +158,7 @@ final class CopyCommands {
         putFreed(node, chunk, entry.index(), length(chunk));
         BlobRow blob = blob(chunk.blob());
         if (blob != null) {
-            trace(chunk.blob(), blob, 1);
+            changeTraces(chunk.blob(), blob, 1);
         }
         return true;
     }
@@ -174,20 +175,20 @@ final class CopyCommands {
                 if (cluster.isLost(copy.node())) {
                     usage.setLeftBehind(usage.getLeftBehind() + 1);
                 }
-                untrace(copy.chunk().blob());
+                removeTrace(copy.chunk().blob());
             }
         }
         return new Command.Done();
     }
 
     /** The rows of a blob nobody counts on go with the last trace of its copies (I13): no more than its creation put. */
-    private void untrace(BlobId id) {
+    private void removeTrace(BlobId id) {
         BlobRow blob = blob(id);
         if (blob == null) {
             return;
         }
         if (blob.getReferences() > 0 || blob.getTraces() > 1) {
-            trace(id, blob, -1);
+            changeTraces(id, blob, -1);
             return;
         }
         for (int ordinal = 0; ordinal < blob.getChunks(); ordinal++) {
@@ -201,7 +202,7 @@ final class CopyCommands {
                 .setChunks(batch.counters().getChunks() - blob.getChunks());
     }
 
-    private void trace(BlobId id, BlobRow blob, int change) {
+    private void changeTraces(BlobId id, BlobRow blob, int change) {
         batch.put(
                 Family.BLOB,
                 Keys.blob(id),
@@ -209,7 +210,7 @@ final class CopyCommands {
     }
 
     long plan(Command.PlanCopy plan) {
-        entry.fence(plan.term());
+        entry.requireTerm(plan.term());
         String state = cluster.node(plan.target()).getState();
         BlobRow blob = liveBlob(plan.chunk());
         ApplyContext.require(
@@ -226,7 +227,7 @@ final class CopyCommands {
                 Keys.copy(plan.target(), plan.chunk()),
                 CopyRow.newBuilder().setIndex(entry.index()).build());
         countPending(plan.target(), 1);
-        trace(plan.chunk().blob(), blob, 1);
+        changeTraces(plan.chunk().blob(), blob, 1);
         return entry.index();
     }
 
@@ -235,7 +236,7 @@ final class CopyCommands {
         int wanted = liveBlob(commit.chunk()).getWantedCopies();
         batch.delete(Family.PENDING, key);
         countPending(commit.target(), -1);
-        locate(commit.chunk(), commit.target(), wanted);
+        addLocation(commit.chunk(), commit.target(), wanted);
         return new Command.Done();
     }
 
@@ -257,7 +258,7 @@ final class CopyCommands {
     }
 
     Command.Done retire(Command.RetireCopy retire) {
-        entry.fence(retire.term());
+        entry.requireTerm(retire.term());
         return drop(retire.chunk(), retire.node(), retire.others(), OptionalLong.empty());
     }
 
@@ -265,18 +266,18 @@ final class CopyCommands {
     private Command.Done drop(ChunkId id, NodeId node, List<NodeId> others, OptionalLong checkedAt) {
         int wanted = liveBlob(id).getWantedCopies();
         ChunkRow chunk = chunk(id);
-        List<Integer> left = new ArrayList<>(chunk.getNodesList());
+        List<Integer> remaining = new ArrayList<>(chunk.getNodesList());
         ApplyContext.require(
-                left.remove((Integer) node.value()),
+                remaining.remove((Integer) node.value()),
                 Fault.CONFLICT,
                 () -> "chunk " + id + " has no copy on node " + node);
         ApplyContext.require(
-                !left.isEmpty(),
+                !remaining.isEmpty(),
                 Fault.CONFLICT,
                 () -> "the copy of chunk " + id + " on node " + node + " is the last one");
         for (NodeId other : others) {
             ApplyContext.require(
-                    left.contains(other.value()),
+                    remaining.contains(other.value()),
                     Fault.CONFLICT,
                     () -> "the copy of chunk " + id + " on node " + node + " is needed: that on node " + other
                             + " is gone");
@@ -285,18 +286,18 @@ final class CopyCommands {
                 checkedAt.isEmpty() || chunk.getCopiedAt() <= checkedAt.getAsLong(),
                 Fault.CONFLICT,
                 () -> "chunk " + id + " was given a copy since that on node " + node + " was checked");
-        count(node, -1, -chunk.getLength());
+        changeUsage(node, -1, -chunk.getLength());
         putFreed(node, id, entry.index(), chunk.getLength());
-        requeue(id, chunk.getNodesCount(), left.size(), wanted);
+        requeue(id, chunk.getNodesCount(), remaining.size(), wanted);
         batch.put(
                 Family.CHUNK,
                 Keys.chunk(id),
-                chunk.toBuilder().clearNodes().addAllNodes(left).build());
+                chunk.toBuilder().clearNodes().addAllNodes(remaining).build());
         return new Command.Done();
     }
 
     long align(Command.AlignChunks align) {
-        entry.fence(align.term());
+        entry.requireTerm(align.term());
         ClusterState state = cluster.cluster();
         long changed = 0;
         for (ChunkId id : align.chunks()) {
@@ -372,7 +373,7 @@ final class CopyCommands {
     }
 
     private void putFreed(NodeId node, ChunkId chunk, long index, long length) {
-        long bytes = batch.space().isBegun() ? length : 0;
+        long bytes = batch.space().isStarted() ? length : 0;
         batch.put(
                 Family.FREED,
                 Keys.copy(node, chunk),
@@ -388,7 +389,7 @@ final class CopyCommands {
         usage.setPending(usage.getPending() + change);
     }
 
-    void count(NodeId node, int copies, long bytes) {
+    void changeUsage(NodeId node, int copies, long bytes) {
         UsageRow.Builder usage = batch.usage(node);
         usage.setCopies(usage.getCopies() + copies).setBytes(usage.getBytes() + bytes);
     }

@@ -40,7 +40,7 @@ final class CopyQueries {
     Object ask(Query<?> query) {
         if (query instanceof Query.ListChunks list) {
             checkLimit(list.limit());
-            return readable(list.blob(), list.fromOrdinal(), list.limit());
+            return readableChunks(list.blob(), list.fromOrdinal(), list.limit());
         } else if (query instanceof Query.ListDeadBlobs list) {
             return dead(list.limit());
         } else if (query instanceof Query.ListFreed list) {
@@ -68,16 +68,16 @@ final class CopyQueries {
     }
 
     List<ChunkRecord> chunks(BlobId blob, int fromOrdinal, int limit) {
-        return chunks(Keys.chunk(blob, fromOrdinal), Keys.behind(Keys.blob(blob)), limit);
+        return chunks(Keys.chunk(blob, fromOrdinal), Keys.prefixEnd(Keys.blob(blob)), limit);
     }
 
     /**
      * With the copies of a dead blob that a pinned read may still use: a long object's chunk list is read as the read goes
      * on, and by then the blob may be dead and its copies FREED.
      */
-    private List<ChunkRecord> readable(BlobId blob, int fromOrdinal, int limit) {
+    private List<ChunkRecord> readableChunks(BlobId blob, int fromOrdinal, int limit) {
         List<ChunkRecord> chunks = new ArrayList<>();
-        try (RowScan scan = rows.scan(Family.CHUNK, Keys.chunk(blob, fromOrdinal), Keys.behind(Keys.blob(blob)))) {
+        try (RowScan scan = rows.scan(Family.CHUNK, Keys.chunk(blob, fromOrdinal), Keys.prefixEnd(Keys.blob(blob)))) {
             while (chunks.size() < limit && scan.next()) {
                 ChunkRow row = chunk(scan.value());
                 List<Integer> nodes = row.getNodesCount() == 0 ? row.getFreedNodesList() : row.getNodesList();
@@ -123,7 +123,7 @@ final class CopyQueries {
                 .map(chunk -> Keys.after(Keys.copy(list.node(), chunk)))
                 .orElse(Keys.node(list.node()));
         List<Command.FreedCopy> freed = new ArrayList<>();
-        try (RowScan scan = rows.scan(Family.FREED, from, Keys.behind(Keys.node(list.node())))) {
+        try (RowScan scan = rows.scan(Family.FREED, from, Keys.prefixEnd(Keys.node(list.node())))) {
             while (freed.size() < list.limit() && scan.next()) {
                 freed.add(new Command.FreedCopy(list.node(), Keys.chunkOfCopy(scan.key()), index(scan, Family.FREED)));
             }
@@ -169,7 +169,7 @@ final class CopyQueries {
                 ChunkId id = Keys.chunkOf(key);
                 byte[] row = rows.get(Family.CHUNK, key);
                 if (row != null) {
-                    int wanted = isCountedOn(id.blob())
+                    int wanted = isReferenced(id.blob())
                             ? EntryBatch.parse(Family.REPAIR, scan.value(), RepairRow.parser())
                                     .getWantedCopies()
                             : 0;
@@ -180,11 +180,11 @@ final class CopyQueries {
         return repairs;
     }
 
-    private boolean isCountedOn(ChunkId chunk) {
-        return rows.get(Family.CHUNK, Keys.chunk(chunk)) != null && isCountedOn(chunk.blob());
+    private boolean isReferenced(ChunkId chunk) {
+        return rows.get(Family.CHUNK, Keys.chunk(chunk)) != null && isReferenced(chunk.blob());
     }
 
-    private boolean isCountedOn(BlobId blob) {
+    private boolean isReferenced(BlobId blob) {
         byte[] row = rows.get(Family.BLOB, Keys.blob(blob));
         return row != null
                 && EntryBatch.parse(Family.BLOB, row, BlobRow.parser()).getReferences() > 0;
@@ -195,8 +195,8 @@ final class CopyQueries {
         List<CopyStatus> statuses = new ArrayList<>(explain.chunks().size());
         for (ChunkId chunk : explain.chunks()) {
             Optional<SessionRow> session = sessions.computeIfAbsent(chunk.blob().session(), this::session);
-            CopyStatus status = CopyRecords.of(rows, session.orElse(null), explain.node(), chunk);
-            statuses.add(status == CopyStatus.ORPHAN && isCountedOn(chunk) ? CopyStatus.UNLOCATED : status);
+            CopyStatus status = CopyRecords.status(rows, session.orElse(null), explain.node(), chunk);
+            statuses.add(status == CopyStatus.ORPHAN && isReferenced(chunk) ? CopyStatus.UNLOCATED : status);
         }
         return statuses;
     }

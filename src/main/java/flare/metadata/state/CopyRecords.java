@@ -52,7 +52,7 @@ final class CopyRecords {
     }
 
     /** @param session of the chunk's blob; null: never issued, or ended */
-    static CopyStatus of(RowReader rows, @Nullable SessionRowOrBuilder session, NodeId node, ChunkId chunk) {
+    static CopyStatus status(RowReader rows, @Nullable SessionRowOrBuilder session, NodeId node, ChunkId chunk) {
         CopyStatus recorded = recorded(rows, node, chunk);
         if (recorded != null) {
             return recorded;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** One page of versions that became due by a bucket's lifecycle rules, found by their ages. */
 final class DueVersions {
 
-    private record Place(ObjectKey key, long version) {}
+    private record VersionKey(ObjectKey key, long version) {}
 
     /** Of rows of {@link Family#AGE}: from the first key on and before the second. */
     private record Range(byte[] from, byte[] to) {}
@@ -39,10 +39,10 @@ final class DueVersions {
     private final Query.ListDueVersions list;
     private final BucketId bucket;
     private final Optional<Query.NumberedRules> numbered;
-    private final Optional<Instant> handled;
-    private final boolean older;
-    private final Map<Place, Query.DueVersion> due = new LinkedHashMap<>();
-    private final List<Command.Recheck> looks = new ArrayList<>();
+    private final Optional<Instant> processedUntil;
+    private final boolean hasOlderVersions;
+    private final Map<VersionKey, Query.DueVersion> due = new LinkedHashMap<>();
+    private final List<Command.Recheck> rechecks = new ArrayList<>();
     private int read;
 
     DueVersions(RowReader rows, LifecycleQueries lifecycles, Query.ListDueVersions list) {
@@ -52,39 +52,40 @@ final class DueVersions {
         this.list = list;
         this.bucket = list.bucket();
         this.numbered = lifecycles.rules(bucket);
-        this.handled = lifecycles.handled(bucket);
-        this.older = lifecycles.hasOlderVersions(bucket);
+        this.processedUntil = lifecycles.processedUntil(bucket);
+        this.hasOlderVersions = lifecycles.hasOlderVersions(bucket);
     }
 
     Query.DueVersions page() {
         if (numbered.isEmpty()) {
-            return answer(0, Optional.empty());
+            return toPage(0, Optional.empty());
         }
         for (Range range : ranges(numbered.get().rules())) {
             Optional<byte[]> next = read(range, numbered.get().rules());
             if (next.isPresent()) {
-                return answer(numbered.get().number(), next);
+                return toPage(numbered.get().number(), next);
             }
         }
-        return answer(numbered.get().number(), Optional.empty());
+        return toPage(numbered.get().number(), Optional.empty());
     }
 
     /** The oldest first: each is noncurrent by its successor, which must still be there when it goes. */
-    private Query.DueVersions answer(long rules, Optional<byte[]> next) {
+    private Query.DueVersions toPage(long rules, Optional<byte[]> next) {
         List<Query.DueVersion> oldestFirst = due.values().stream()
-                .sorted(Comparator.comparingLong(that -> that.expiry().version()))
+                .sorted(Comparator.comparingLong(match -> match.expiry().version()))
                 .toList();
         boolean uploads =
                 numbered.filter(known -> known.rules().abortsUploads()).isPresent();
-        return new Query.DueVersions(rules, oldestFirst, looks, read, uploads, next);
+        return new Query.DueVersions(rules, oldestFirst, rechecks, read, uploads, next);
     }
 
     private List<Range> ranges(LifecycleRules rules) {
         List<Range> ranges = new ArrayList<>();
         byte[] none = {};
         ranges.add(new Range(
-                Keys.look(bucket, 0, 0, none), Keys.look(bucket, list.midnight().toEpochMilli() + 1, 0, none)));
-        for (Window window : LifecycleWindows.of(rules, handled, list.midnight(), list.days())) {
+                Keys.recheck(bucket, 0, 0, none),
+                Keys.recheck(bucket, list.midnight().toEpochMilli() + 1, 0, none)));
+        for (Window window : LifecycleWindows.of(rules, processedUntil, list.midnight(), list.days())) {
             ranges.add(new Range(Keys.ages(bucket, window.fromMillis()), Keys.ages(bucket, window.toMillis())));
         }
         return ranges;
@@ -101,94 +102,95 @@ final class DueVersions {
         }
         try (RowScan scan = rows.scan(Family.AGE, from, range.to)) {
             while (scan.next()) {
-                byte[] aged = scan.key();
-                ObjectKey key = ObjectKey.of(Keys.keyOfAged(aged));
-                long version = Keys.versionOfAged(aged);
-                if (Keys.isLook(aged)) {
-                    long asked = ByteBuffer.wrap(scan.value()).getLong();
-                    looks.add(new Command.Recheck(key, Keys.millisOfAged(aged), version, asked));
+                byte[] rowKey = scan.key();
+                ObjectKey key = ObjectKey.of(Keys.keyOfAge(rowKey));
+                long version = Keys.versionOfAge(rowKey);
+                if (Keys.isRecheck(rowKey)) {
+                    long requestedAt = ByteBuffer.wrap(scan.value()).getLong();
+                    rechecks.add(new Command.Recheck(key, Keys.millisOfAge(rowKey), version, requestedAt));
                 }
-                judge(key, version, Keys.isLook(aged), rules);
+                evaluate(key, version, Keys.isRecheck(rowKey), rules);
                 read++;
                 if (read >= list.limit() || due.size() >= list.limit()) {
-                    return Optional.of(aged);
+                    return Optional.of(rowKey);
                 }
             }
         }
         return Optional.empty();
     }
 
-    private void judge(ObjectKey key, long version, boolean look, LifecycleRules rules) {
-        ObjectRow newest = older ? versions.newest(bucket, key) : versions.current(bucket, key);
+    private void evaluate(ObjectKey key, long version, boolean isRecheck, LifecycleRules rules) {
+        ObjectRow newest = hasOlderVersions ? versions.newest(bucket, key) : versions.current(bucket, key);
         if (newest == null) {
             return;
         }
         boolean isNewest = newest.getVersion() == version;
-        ObjectRow row = isNewest ? newest : older ? versions.older(bucket, key, version) : null;
+        ObjectRow row = isNewest ? newest : hasOlderVersions ? versions.older(bucket, key, version) : null;
         if (isNewest) {
-            judgeNewest(key, newest, rules);
-        } else if (look && row != null) {
-            judgeNoncurrent(key, row, versions.successor(bucket, key, version), rules);
+            evaluateNewest(key, newest, rules);
+        } else if (isRecheck && row != null) {
+            evaluateNoncurrent(key, row, versions.successor(bucket, key, version), rules);
         }
-        if (!older || row == null) {
+        if (!hasOlderVersions || row == null) {
             return;
         }
         if (isNewest && rules.maxNewerKept() > 0) {
-            judgeAll(key, newest, rules);
+            evaluateAllNoncurrent(key, newest, rules);
         }
-        ObjectRow before = look ? null : versions.predecessor(bucket, key, version);
+        ObjectRow before = isRecheck ? null : versions.predecessor(bucket, key, version);
         if (before != null) {
-            judgeNoncurrent(key, before, row, rules);
+            evaluateNoncurrent(key, before, row, rules);
         }
     }
 
-    private void judgeNewest(ObjectKey key, ObjectRow row, LifecycleRules rules) {
+    private void evaluateNewest(ObjectKey key, ObjectRow row, LifecycleRules rules) {
         if (!row.getDeleteMarker()) {
-            rules.ofCurrent(version(key, row), list.days()).ifPresent(that -> add(key, row, 0, that));
+            rules.ofCurrent(version(key, row), list.days()).ifPresent(match -> add(key, row, 0, match));
         } else if (versions.isAlone(bucket, key, row)) {
-            rules.ofExpiredMarker(key, written(row), list.days()).ifPresent(that -> add(key, row, 0, that));
+            rules.ofExpiredMarker(key, written(row), list.days()).ifPresent(match -> add(key, row, 0, match));
         }
     }
 
     /** A new version pushes others out of the number that is kept. */
-    private void judgeAll(ObjectKey key, ObjectRow newest, LifecycleRules rules) {
+    private void evaluateAllNoncurrent(ObjectKey key, ObjectRow newest, LifecycleRules rules) {
         ObjectRow successor = newest;
         int newer = 0;
         for (ObjectRow row : versions.olderThan(bucket, key, newest.getVersion())) {
-            judgeNoncurrent(key, row, successor, newer, rules);
+            evaluateNoncurrent(key, row, successor, newer, rules);
             newer += row.getDeleteMarker() ? 0 : 1;
             successor = row;
         }
     }
 
-    private void judgeNoncurrent(ObjectKey key, ObjectRow row, @Nullable ObjectRow successor, LifecycleRules rules) {
+    private void evaluateNoncurrent(ObjectKey key, ObjectRow row, @Nullable ObjectRow successor, LifecycleRules rules) {
         if (successor != null) {
-            int newer = versions.between(bucket, key, row.getVersion(), rules.maxNewerKept());
-            judgeNoncurrent(key, row, successor, newer, rules);
+            int newer = versions.countNewerNoncurrent(bucket, key, row.getVersion(), rules.maxNewerKept());
+            evaluateNoncurrent(key, row, successor, newer, rules);
         }
     }
 
-    private void judgeNoncurrent(ObjectKey key, ObjectRow row, ObjectRow successor, int newer, LifecycleRules rules) {
+    private void evaluateNoncurrent(
+            ObjectKey key, ObjectRow row, ObjectRow successor, int newer, LifecycleRules rules) {
         rules.ofNoncurrent(version(key, row), written(successor), newer, list.days())
-                .ifPresent(that -> add(key, row, successor.getVersion(), that));
+                .ifPresent(match -> add(key, row, successor.getVersion(), match));
     }
 
-    private void add(ObjectKey key, ObjectRow row, long successor, Due that) {
-        if (that.at().isAfter(list.midnight())) {
+    private void add(ObjectKey key, ObjectRow row, long successor, Due match) {
+        if (match.at().isAfter(list.midnight())) {
             return;
         }
         int kept = successor == 0
                 ? 0
-                : that.rule().noncurrent().flatMap(Noncurrent::newerKept).orElse(0);
+                : match.rule().noncurrent().flatMap(Noncurrent::newerKept).orElse(0);
         Command.Expiry expiry = new Command.Expiry(
-                key, row.getVersion(), successor, kept, that.rule().filter().tags());
+                key, row.getVersion(), successor, kept, match.rule().filter().tags());
         due.put(
-                new Place(key, row.getVersion()),
+                new VersionKey(key, row.getVersion()),
                 new Query.DueVersion(
                         expiry,
                         ValueCodec.id(row),
                         row.getDeleteMarker(),
-                        that.rule().id()));
+                        match.rule().id()));
     }
 
     private static LifecycleRules.Version version(ObjectKey key, ObjectRow row) {

@@ -15,36 +15,36 @@ import java.util.function.Function;
  */
 final class Effects<T> {
 
-    private final Map<Class<?>, BiFunction<T, Command<?>, Object>> effects = new HashMap<>();
+    private final Map<Class<?>, BiFunction<T, Command<?>, Object>> handlers = new HashMap<>();
 
-    /** @param effect answers the command's result, or throws {@link flare.model.FlareException} before it writes anything */
-    <R, C extends Command<R>> Effects<T> on(Class<C> command, BiFunction<T, C, R> effect) {
-        add(command, (target, one) -> effect.apply(target, command.cast(one)));
+    /** @param handler answers the command's result, or throws {@link flare.model.FlareException} before it writes anything */
+    <R, C extends Command<R>> Effects<T> on(Class<C> command, BiFunction<T, C, R> handler) {
+        add(command, (target, one) -> handler.apply(target, command.cast(one)));
         return this;
     }
 
     /** @param part answers what has the others' methods */
     <U> Effects<T> onAll(Effects<U> others, Function<T, U> part) {
-        others.effects.forEach(
-                (command, effect) -> add(command, (target, one) -> effect.apply(part.apply(target), one)));
+        others.handlers.forEach(
+                (command, handler) -> add(command, (target, one) -> handler.apply(part.apply(target), one)));
         return this;
     }
 
-    private void add(Class<?> command, BiFunction<T, Command<?>, Object> effect) {
-        if (effects.put(command, effect) != null) {
+    private void add(Class<?> command, BiFunction<T, Command<?>, Object> handler) {
+        if (handlers.put(command, handler) != null) {
             throw new AssertionError("two effects of " + command);
         }
     }
 
-    Set<Class<?>> commands() {
-        return effects.keySet();
+    Set<Class<?>> types() {
+        return handlers.keySet();
     }
 
-    Object of(Command<?> command, T target) {
-        BiFunction<T, Command<?>, Object> effect = effects.get(command.getClass());
-        if (effect == null) {
+    Object handle(Command<?> command, T target) {
+        BiFunction<T, Command<?>, Object> handler = handlers.get(command.getClass());
+        if (handler == null) {
             throw new AssertionError("no effect of " + command.getClass());
         }
-        return effect.apply(target, command);
+        return handler.apply(target, command);
     }
 }

@@ -14,21 +14,21 @@ import java.util.Optional;
 /** Applies the commands of one log entry to its batch, in order. Pure but for the rows it reads and writes. */
 final class EntryApplier {
 
-    static final Effects<EntryApplier> EFFECTS = new Effects<EntryApplier>()
-            .onAll(ClusterCommands.EFFECTS, applier -> applier.cluster)
-            .onAll(SessionCommands.EFFECTS, applier -> applier.sessions)
-            .onAll(CopyCommands.EFFECTS, applier -> applier.copies)
-            .onAll(BucketCommands.EFFECTS, applier -> applier.buckets)
-            .onAll(ObjectCommands.EFFECTS, applier -> applier.objects)
-            .onAll(LockCommands.EFFECTS, applier -> applier.locks)
-            .onAll(Quotas.EFFECTS, applier -> applier.quotas)
-            .onAll(LifecycleCommands.EFFECTS, applier -> applier.lifecycles)
-            .onAll(TimeCommands.EFFECTS, applier -> applier.time)
-            .onAll(MultipartCommands.EFFECTS, applier -> applier.uploads)
-            .onAll(UserCommands.EFFECTS, applier -> applier.users)
-            .onAll(KeyCommands.EFFECTS, applier -> applier.keys)
-            .onAll(WorkerCommands.EFFECTS, applier -> applier.workers)
-            .onAll(SpaceCommands.EFFECTS, applier -> applier.space);
+    static final Effects<EntryApplier> HANDLERS = new Effects<EntryApplier>()
+            .onAll(ClusterCommands.HANDLERS, applier -> applier.cluster)
+            .onAll(SessionCommands.HANDLERS, applier -> applier.sessions)
+            .onAll(CopyCommands.HANDLERS, applier -> applier.copies)
+            .onAll(BucketCommands.HANDLERS, applier -> applier.buckets)
+            .onAll(ObjectCommands.HANDLERS, applier -> applier.objects)
+            .onAll(LockCommands.HANDLERS, applier -> applier.locks)
+            .onAll(Quotas.HANDLERS, applier -> applier.quotas)
+            .onAll(LifecycleCommands.HANDLERS, applier -> applier.lifecycles)
+            .onAll(TimeCommands.HANDLERS, applier -> applier.time)
+            .onAll(MultipartCommands.HANDLERS, applier -> applier.uploads)
+            .onAll(UserCommands.HANDLERS, applier -> applier.users)
+            .onAll(KeyCommands.HANDLERS, applier -> applier.keys)
+            .onAll(WorkerCommands.HANDLERS, applier -> applier.workers)
+            .onAll(SpaceCommands.HANDLERS, applier -> applier.space);
 
     private final ApplyContext entry;
     private final ClusterCommands cluster;
@@ -66,44 +66,44 @@ final class EntryApplier {
 
     List<Outcome> apply(List<Envelope> commands) {
         List<Outcome> outcomes = new ArrayList<>(commands.size());
-        for (int place = 0; place < commands.size(); place++) {
-            entry.at(place);
-            outcomes.add(once(commands.get(place)));
+        for (int index = 0; index < commands.size(); index++) {
+            entry.startCommand(index);
+            outcomes.add(applyOnce(commands.get(index)));
         }
         return outcomes;
     }
 
-    private Outcome once(Envelope envelope) {
+    private Outcome applyOnce(Envelope envelope) {
         // Ending a session twice is the same as once, and must work for one that has ended.
         boolean repeatable = envelope.session() == 0
                 || envelope.command() instanceof Command.CloseSession
                 || envelope.command() instanceof Command.ExpireSession;
         if (repeatable) {
-            return attempt(envelope.command());
+            return execute(envelope.command());
         }
-        Optional<Outcome> known = sessions.known(envelope);
-        if (known.isPresent()) {
-            return known.get();
+        Optional<Outcome> earlier = sessions.earlierOutcome(envelope);
+        if (earlier.isPresent()) {
+            return earlier.get();
         }
-        Outcome outcome = attempt(envelope.command());
-        sessions.keep(envelope, outcome);
+        Outcome outcome = execute(envelope.command());
+        sessions.saveOutcome(envelope, outcome);
         return outcome;
     }
 
-    private Outcome attempt(Command<?> command) {
+    private Outcome execute(Command<?> command) {
         try {
             CommandSpecs.of(command).check(command);
-            return new Outcome.Accepted(EFFECTS.of(command, this));
-        } catch (FlareException refused) {
-            return refusal(refused);
+            return new Outcome.Accepted(HANDLERS.handle(command, this));
+        } catch (FlareException failure) {
+            return rejection(failure);
         }
     }
 
     /** By a fault that all processes of the cluster can read. */
-    private Outcome refusal(FlareException refused) {
-        Fault fault = refused.fault();
+    private Outcome rejection(FlareException failure) {
+        Fault fault = failure.fault();
         ClusterState state = fault.since() == 1 ? null : cluster.cluster();
         int level = state == null ? 1 : state.featureLevel();
-        return new Outcome.Refused(fault.at(level), String.valueOf(refused.getMessage()));
+        return new Outcome.Rejected(fault.at(level), String.valueOf(failure.getMessage()));
     }
 }

@@ -35,7 +35,7 @@ final class Extents {
         List<Query.Extent> extents = new ArrayList<>(row.getSlicesCount());
         List<WrappedKey> keys = keys(row);
         for (SliceRow slice : row.getSlicesList()) {
-            extents.add(slice.hasSeal() ? sealed(slice, keys) : stored(slice, slice.getOffset(), slice.getLength()));
+            extents.add(slice.hasSeal() ? encrypted(slice, keys) : stored(slice, slice.getOffset(), slice.getLength()));
         }
         return extents;
     }
@@ -46,7 +46,7 @@ final class Extents {
                 : new Query.Slice(new BlobId(slice.getSession(), slice.getCounter()), offset, length);
     }
 
-    private static Query.Extent sealed(SliceRow slice, List<WrappedKey> keys) {
+    private static Query.Extent encrypted(SliceRow slice, List<WrappedKey> keys) {
         SealRow seal = slice.getSeal();
         return new Query.EncryptedSlice(
                 stored(slice, 0, CiphertextSize.of(seal.getSize())),
@@ -76,12 +76,12 @@ final class Extents {
     }
 
     /** Whether no byte of it is kept as it is. */
-    static boolean isAllSealed(ExtentsRow row) {
+    static boolean isFullyEncrypted(ExtentsRow row) {
         return row.getInline().isEmpty() && row.getSlicesList().stream().allMatch(SliceRow::hasSeal);
     }
 
     /** Content that was encrypted together, of a size in plain bytes. */
-    static ExtentsRow seal(ExtentsRow stored, Salt salt, long size, WrappedKeyValue key) {
+    static ExtentsRow withEncryption(ExtentsRow stored, Salt salt, long size, WrappedKeyValue key) {
         SliceRow.Builder slice = stored.hasInline()
                 ? SliceRow.newBuilder().setInline(stored.getInline())
                 : stored.getSlices(0).toBuilder();
@@ -92,23 +92,23 @@ final class Extents {
 
     /** Keys of a content that is put together of slices of others, each key once. */
     private static final class KeyTable {
-        private final Map<WrappedKeyValue, Integer> places = new LinkedHashMap<>();
+        private final Map<WrappedKeyValue, Integer> indexes = new LinkedHashMap<>();
 
         /** The slice of a content with those keys, as it is among these. */
-        SliceRow taken(SliceRow slice, List<WrappedKeyValue> keys) {
+        SliceRow remap(SliceRow slice, List<WrappedKeyValue> keys) {
             if (!slice.hasSeal()) {
                 return slice;
             }
-            int place = places.computeIfAbsent(keys.get(slice.getSeal().getKey()), key -> places.size());
-            return place == slice.getSeal().getKey()
+            int index = indexes.computeIfAbsent(keys.get(slice.getSeal().getKey()), key -> indexes.size());
+            return index == slice.getSeal().getKey()
                     ? slice
                     : slice.toBuilder()
-                            .setSeal(slice.getSeal().toBuilder().setKey(place))
+                            .setSeal(slice.getSeal().toBuilder().setKey(index))
                             .build();
         }
 
         Set<WrappedKeyValue> keys() {
-            return places.keySet();
+            return indexes.keySet();
         }
     }
 
@@ -125,14 +125,14 @@ final class Extents {
             long from = Math.max(range.offset(), start) - start;
             long until = Math.min(range.end() - start, slice.getLength());
             if (from < until) {
-                SliceRow.Builder some = slice.toBuilder().setLength(until - from);
+                SliceRow.Builder piece = slice.toBuilder().setLength(until - from);
                 // What was encrypted together is opened together: it is not cut where it is.
                 if (slice.hasInline() && !slice.hasSeal()) {
-                    some.setInline(slice.getInline().substring((int) from, (int) until));
+                    piece.setInline(slice.getInline().substring((int) from, (int) until));
                 } else {
-                    some.setOffset(slice.getOffset() + from);
+                    piece.setOffset(slice.getOffset() + from);
                 }
-                cut.addSlices(keys.taken(some.build(), row.getKeysList()));
+                cut.addSlices(keys.remap(piece.build(), row.getKeysList()));
             }
             start += slice.getLength();
         }
@@ -142,8 +142,8 @@ final class Extents {
     /** The parts end to end. What is small and all here becomes inline, like an object put whole. */
     static ExtentsRow join(List<PartRow> parts) {
         ExtentsRow.Builder joined = ExtentsRow.newBuilder();
-        ByteString runs = ByteString.EMPTY;
-        boolean allHere = true;
+        ByteString inline = ByteString.EMPTY;
+        boolean allInline = true;
         KeyTable keys = new KeyTable();
         for (PartRow part : parts) {
             ExtentsRow extents = part.getExtents();
@@ -153,24 +153,24 @@ final class Extents {
             if (part.getInfo().hasChecksum()) {
                 size.setChecksum(part.getInfo().getChecksum());
             }
-            allHere &= extents.getSlicesCount() == 0;
+            allInline &= extents.getSlicesCount() == 0;
             if (!extents.hasInline()) {
-                extents.getSlicesList().forEach(slice -> joined.addSlices(keys.taken(slice, extents.getKeysList())));
+                extents.getSlicesList().forEach(slice -> joined.addSlices(keys.remap(slice, extents.getKeysList())));
             } else if (!extents.getInline().isEmpty()) {
-                runs = allHere ? runs.concat(extents.getInline()) : runs;
+                inline = allInline ? inline.concat(extents.getInline()) : inline;
                 joined.addSlices(SliceRow.newBuilder()
                         .setLength(extents.getInline().size())
                         .setInline(extents.getInline()));
             }
         }
-        if (allHere && runs.size() <= ObjectSettings.MAX_INLINE.bytes()) {
-            joined.clearSlices().setInline(runs);
+        if (allInline && inline.size() <= ObjectSettings.MAX_INLINE.bytes()) {
+            joined.clearSlices().setInline(inline);
         }
         return joined.addAllKeys(keys.keys()).build();
     }
 
     /** Bytes that are in the row itself. */
-    static long runBytes(ExtentsRow row) {
+    static long inlineBytes(ExtentsRow row) {
         return row.getInline().size()
                 + row.getSlicesList().stream()
                         .mapToLong(slice -> slice.getInline().size())

@@ -15,7 +15,7 @@ import java.util.List;
 /** Master keys, all in one row: there are few, and whoever changes one must have seen the others. */
 final class KeyCommands {
 
-    static final Effects<KeyCommands> EFFECTS =
+    static final Effects<KeyCommands> HANDLERS =
             new Effects<KeyCommands>().on(Command.SetMasterKeys.class, KeyCommands::set);
 
     private final ApplyContext entry;

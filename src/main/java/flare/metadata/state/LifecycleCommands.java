@@ -27,7 +27,7 @@ import java.util.Map;
  */
 final class LifecycleCommands {
 
-    static final Effects<LifecycleCommands> EFFECTS = new Effects<LifecycleCommands>()
+    static final Effects<LifecycleCommands> HANDLERS = new Effects<LifecycleCommands>()
             .on(Command.SetLifecycle.class, LifecycleCommands::set)
             .on(Command.IndexAges.class, LifecycleCommands::index)
             .on(Command.ExpireVersions.class, LifecycleCommands::expire)
@@ -37,7 +37,7 @@ final class LifecycleCommands {
     static final String DOCUMENT = "LIFECYCLE";
 
     /** Families in the order in which the ages of their rows are entered. */
-    static final List<Family> WALKED = List.of(Family.OBJECT, Family.VERSION);
+    static final List<Family> SCAN_ORDER = List.of(Family.OBJECT, Family.VERSION);
 
     private final ApplyContext entry;
     private final EntryBatch batch;
@@ -63,7 +63,7 @@ final class LifecycleCommands {
                 row.setWalked(before.getWalked()).setPosition(before.getPosition());
             }
             if (bucket.getObjects() == 0 && bucket.getVersions() == 0) {
-                row.setWalked(WALKED.size()).clearPosition();
+                row.setWalked(SCAN_ORDER.size()).clearPosition();
             }
             batch.put(
                     Family.DOCUMENT, document, LifecycleCodec.encode(set.rules().get()));
@@ -88,7 +88,7 @@ final class LifecycleCommands {
                 long rules = EntryBatch.parse(Family.AGE, scan.value(), LifecycleRow.parser())
                         .getRules();
                 if (rules != 0) {
-                    ruled.put(Keys.bucketOfAged(scan.key()), rules);
+                    ruled.put(Keys.bucketOfLifecycleState(scan.key()), rules);
                 }
             }
         }
@@ -100,58 +100,59 @@ final class LifecycleCommands {
         if (bucket.getAged()) {
             BucketId id = new BucketId(bucket.getId());
             batch.delete(Family.DOCUMENT, Keys.document(id, DOCUMENT));
-            batch.delete(Family.AGE, Keys.agedBucket(id));
+            batch.delete(Family.AGE, Keys.lifecycleState(id));
         }
     }
 
     boolean index(Command.IndexAges index) {
-        entry.fence(index.term());
+        entry.requireTerm(index.term());
         BucketRow.Builder bucket = buckets.get(index.bucket());
         if (!bucket.getAged()) {
             return false;
         }
-        return bucket.getRules() == 0 ? clear(bucket, index.limit()) : walk(bucket, index.limit());
+        return bucket.getRules() == 0 ? clearIndex(bucket, index.limit()) : buildIndex(bucket, index.limit());
     }
 
-    private boolean clear(BucketRow.Builder bucket, int limit) {
+    private boolean clearIndex(BucketRow.Builder bucket, int limit) {
         BucketId id = new BucketId(bucket.getId());
         byte[] all = Keys.bucket(id);
         int cleared = 0;
-        try (RowScan scan = batch.scan(Family.AGE, all, Keys.behind(all))) {
+        try (RowScan scan = batch.scan(Family.AGE, all, Keys.prefixEnd(all))) {
             while (cleared < limit && scan.next()) {
                 batch.delete(Family.AGE, scan.key());
                 cleared++;
             }
         }
         if (cleared < limit) {
-            batch.delete(Family.AGE, Keys.agedBucket(id));
+            batch.delete(Family.AGE, Keys.lifecycleState(id));
             bucket.clearAged();
         }
         return cleared == limit;
     }
 
-    private boolean walk(BucketRow.Builder bucket, int limit) {
+    private boolean buildIndex(BucketRow.Builder bucket, int limit) {
         BucketId id = new BucketId(bucket.getId());
         LifecycleRow.Builder row = row(id).toBuilder();
-        int left = limit;
-        while (left > 0 && row.getWalked() < WALKED.size()) {
-            left -= page(bucket, row, left);
+        int remaining = limit;
+        while (remaining > 0 && row.getWalked() < SCAN_ORDER.size()) {
+            remaining -= indexPage(bucket, row, remaining);
         }
         put(id, row);
-        return row.getWalked() < WALKED.size();
+        return row.getWalked() < SCAN_ORDER.size();
     }
 
     /** Goes on in the family that the walk is in, and to the next where that ends before the limit; answers how many rows. */
-    private int page(BucketRow.Builder bucket, LifecycleRow.Builder row, int limit) {
-        Family family = WALKED.get(row.getWalked());
+    private int indexPage(BucketRow.Builder bucket, LifecycleRow.Builder row, int limit) {
+        Family family = SCAN_ORDER.get(row.getWalked());
         byte[] all = Keys.number(bucket.getId());
         byte[] position = row.getPosition().toByteArray();
         int rows = 0;
-        try (RowScan scan = batch.scan(family, position.length == 0 ? all : Keys.after(position), Keys.behind(all))) {
+        try (RowScan scan =
+                batch.scan(family, position.length == 0 ? all : Keys.after(position), Keys.prefixEnd(all))) {
             while (rows < limit && scan.next()) {
                 position = scan.key();
                 byte[] key = family == Family.OBJECT ? Keys.keyOfObject(position) : Keys.keyOfVersion(position);
-                ages.keep(bucket, ObjectKey.of(key), EntryBatch.parse(family, scan.value(), ObjectRow.parser()));
+                ages.add(bucket, ObjectKey.of(key), EntryBatch.parse(family, scan.value(), ObjectRow.parser()));
                 rows++;
             }
         }
@@ -162,57 +163,57 @@ final class LifecycleCommands {
     }
 
     Command.Expired expire(Command.ExpireVersions expire) {
-        entry.fence(expire.term());
+        entry.requireTerm(expire.term());
         BucketRow.Builder bucket = buckets.get(expire.bucket());
         ApplyContext.require(
                 bucket.getRules() != 0 && bucket.getRules() == expire.rules(),
                 Fault.CONFLICT,
                 () -> "bucket " + bucket.getName() + " has other lifecycle rules by now");
-        requireToBeOver(expire.midnight());
-        List<Integer> places = new ArrayList<>();
-        for (int place = 0; place < expire.expiries().size(); place++) {
-            if (goes(bucket, expire.expiries().get(place))) {
-                places.add(place);
+        requirePassed(expire.midnight());
+        List<Integer> indexes = new ArrayList<>();
+        for (int index = 0; index < expire.expiries().size(); index++) {
+            if (expireIfDue(bucket, expire.expiries().get(index))) {
+                indexes.add(index);
             }
         }
-        expire.rechecks().forEach(look -> taken(expire.bucket(), look));
+        expire.rechecks().forEach(recheck -> removeRecheck(expire.bucket(), recheck));
         if (expire.last()) {
-            handled(expire.bucket(), expire.midnight());
+            markProcessed(expire.bucket(), expire.midnight());
         }
-        return new Command.Expired(places);
+        return new Command.Expired(indexes);
     }
 
     Command.Done pass(Command.PassMidnight pass) {
-        entry.fence(pass.term());
-        requireToBeOver(pass.midnight());
+        entry.requireTerm(pass.term());
+        requirePassed(pass.midnight());
         for (Command.BucketRules one : pass.buckets()) {
             BucketRow.Builder bucket = batch.bucket(one.bucket());
             if (bucket != null && bucket.getRules() != 0 && bucket.getRules() == one.rules()) {
-                handled(one.bucket(), pass.midnight());
+                markProcessed(one.bucket(), pass.midnight());
             }
         }
         return new Command.Done();
     }
 
-    private void requireToBeOver(Instant midnight) {
+    private void requirePassed(Instant midnight) {
         ApplyContext.require(
-                !midnight.isAfter(entry.surelyNow()),
+                !midnight.isAfter(entry.earliestNow()),
                 Fault.UNAVAILABLE,
                 () -> "nothing expires before " + midnight
                         + " has come for certain: a clock went ahead. Check the clocks with 'flare doctor'");
     }
 
-    private void handled(BucketId bucket, Instant midnight) {
+    private void markProcessed(BucketId bucket, Instant midnight) {
         LifecycleRow row = row(bucket);
         put(bucket, row.toBuilder().setHandledMillis(Math.max(row.getHandledMillis(), midnight.toEpochMilli())));
     }
 
     /** In each doubt a version stays. */
-    private boolean goes(BucketRow.Builder bucket, Command.Expiry expiry) {
+    private boolean expireIfDue(BucketRow.Builder bucket, Command.Expiry expiry) {
         BucketId id = new BucketId(bucket.getId());
         ObjectKey key = expiry.key();
         VersionRows rows = objects.rows();
-        ObjectRow row = rows.numbered(id, key, expiry.version());
+        ObjectRow row = rows.byNumber(id, key, expiry.version());
         if (row == null
                 || !ValueCodec.decode(row.getExtras())
                         .tags()
@@ -231,8 +232,9 @@ final class LifecycleCommands {
         boolean due = expiry.successor() == 0
                 ? rows.isAlone(id, key, row)
                 : expiry.successor() > row.getVersion()
-                        && rows.numbered(id, key, expiry.successor()) != null
-                        && rows.between(id, key, row.getVersion(), expiry.newerKept()) >= expiry.newerKept();
+                        && rows.byNumber(id, key, expiry.successor()) != null
+                        && rows.countNewerNoncurrent(id, key, row.getVersion(), expiry.newerKept())
+                                >= expiry.newerKept();
         if (!due || objects.versions().isLocked(row, false)) {
             return false;
         }
@@ -240,17 +242,17 @@ final class LifecycleCommands {
         return true;
     }
 
-    private void taken(BucketId bucket, Command.Recheck look) {
-        byte[] place =
-                Keys.look(bucket, look.millis(), look.version(), look.key().bytes());
-        byte[] asked = batch.get(Family.AGE, place);
-        if (asked != null && ByteBuffer.wrap(asked).getLong() == look.requestedAt()) {
-            batch.delete(Family.AGE, place);
+    private void removeRecheck(BucketId bucket, Command.Recheck recheck) {
+        byte[] index = Keys.recheck(
+                bucket, recheck.millis(), recheck.version(), recheck.key().bytes());
+        byte[] requestedAt = batch.get(Family.AGE, index);
+        if (requestedAt != null && ByteBuffer.wrap(requestedAt).getLong() == recheck.requestedAt()) {
+            batch.delete(Family.AGE, index);
         }
     }
 
     private LifecycleRow row(BucketId bucket) {
-        byte[] row = batch.get(Family.AGE, Keys.agedBucket(bucket));
+        byte[] row = batch.get(Family.AGE, Keys.lifecycleState(bucket));
         if (row == null) {
             throw new IllegalStateException("bucket " + bucket.value() + " has lifecycle rules, and no row of them");
         }
@@ -258,6 +260,6 @@ final class LifecycleCommands {
     }
 
     private void put(BucketId bucket, LifecycleRow.Builder row) {
-        batch.put(Family.AGE, Keys.agedBucket(bucket), row.build());
+        batch.put(Family.AGE, Keys.lifecycleState(bucket), row.build());
     }
 }

@@ -38,7 +38,7 @@ public final class LifecycleQueries {
 
     /** Whether the ages of all versions are entered. */
     public static boolean isComplete(LifecycleRow row) {
-        return row.getRules() != 0 && row.getWalked() == LifecycleCommands.WALKED.size();
+        return row.getRules() != 0 && row.getWalked() == LifecycleCommands.SCAN_ORDER.size();
     }
 
     Optional<Query.NumberedRules> rules(BucketId id) {
@@ -74,12 +74,14 @@ public final class LifecycleQueries {
     }
 
     /** The midnight up to which the bucket's rules have been acted on. */
-    Optional<Instant> handled(BucketId bucket) {
-        byte[] row = rows.get(Family.AGE, Keys.agedBucket(bucket));
-        return row == null ? Optional.empty() : handled(EntryBatch.parse(Family.AGE, row, LifecycleRow.parser()));
+    Optional<Instant> processedUntil(BucketId bucket) {
+        byte[] row = rows.get(Family.AGE, Keys.lifecycleState(bucket));
+        return row == null
+                ? Optional.empty()
+                : processedUntil(EntryBatch.parse(Family.AGE, row, LifecycleRow.parser()));
     }
 
-    private static Optional<Instant> handled(LifecycleRow row) {
+    private static Optional<Instant> processedUntil(LifecycleRow row) {
         return row.getHandledMillis() == 0
                 ? Optional.empty()
                 : Optional.of(Instant.ofEpochMilli(row.getHandledMillis()));
@@ -88,7 +90,8 @@ public final class LifecycleQueries {
     Query.LifecycleBuckets buckets(Query.ListLifecycleBuckets list) {
         CopyQueries.checkLimit(list.limit());
         List<Query.LifecycleBucket> found = new ArrayList<>();
-        byte[] from = list.after().map(id -> Keys.after(Keys.agedBucket(id))).orElse(Keys.FIRST);
+        byte[] from =
+                list.after().map(id -> Keys.after(Keys.lifecycleState(id))).orElse(Keys.FIRST);
         try (RowScan scan = rows.scan(Family.AGE, from, Keys.number(1))) {
             while (scan.next()) {
                 if (found.size() == list.limit()) {
@@ -97,14 +100,14 @@ public final class LifecycleQueries {
                             TimeCommands.read(rows),
                             Optional.of(found.get(found.size() - 1).id()));
                 }
-                BucketId id = Keys.bucketOfAged(scan.key());
+                BucketId id = Keys.bucketOfLifecycleState(scan.key());
                 LifecycleRow row = EntryBatch.parse(Family.AGE, scan.value(), LifecycleRow.parser());
                 BucketRow bucket = bucket(id);
                 if (bucket == null) {
                     throw new IllegalStateException("bucket " + id.value() + " has ages, and no row");
                 }
                 found.add(new Query.LifecycleBucket(
-                        id, new BucketName(bucket.getName()), row.getRules(), isComplete(row), handled(row)));
+                        id, new BucketName(bucket.getName()), row.getRules(), isComplete(row), processedUntil(row)));
             }
         }
         return new Query.LifecycleBuckets(found, TimeCommands.read(rows), Optional.empty());

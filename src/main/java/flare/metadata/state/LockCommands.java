@@ -22,10 +22,10 @@ import java.util.function.UnaryOperator;
  */
 final class LockCommands {
 
-    static final Effects<LockCommands> EFFECTS = new Effects<LockCommands>()
+    static final Effects<LockCommands> HANDLERS = new Effects<LockCommands>()
             .on(Command.SetObjectLock.class, LockCommands::set)
-            .on(Command.SetRetention.class, LockCommands::retain)
-            .on(Command.SetLegalHold.class, LockCommands::hold);
+            .on(Command.SetRetention.class, LockCommands::setRetention)
+            .on(Command.SetLegalHold.class, LockCommands::setLegalHold);
 
     private final ApplyContext entry;
     private final BucketCommands buckets;
@@ -48,11 +48,11 @@ final class LockCommands {
         return new Command.Done();
     }
 
-    ObjectInfo retain(Command.SetRetention set) {
-        set.retention().ifPresent(this::requireToCome);
+    ObjectInfo setRetention(Command.SetRetention set) {
+        set.retention().ifPresent(this::requireFuture);
         return change(set.bucket(), set.key(), set.version(), old -> {
             ApplyContext.require(
-                    old.allowsRetentionChange(set.retention(), entry.surelyNow(), set.bypass()),
+                    old.allowsRetentionChange(set.retention(), entry.earliestNow(), set.bypass()),
                     Fault.ACCESS_DENIED,
                     () -> "the retention of " + set.key() + " holds until "
                             + old.retention().orElseThrow().until() + ": it can't be shortened or removed before"
@@ -63,11 +63,11 @@ final class LockCommands {
         });
     }
 
-    private void requireToCome(Retention retention) {
-        BucketCommands.requireToCome(retention, entry.surelyNow());
+    private void requireFuture(Retention retention) {
+        BucketCommands.requireFuture(retention, entry.earliestNow());
     }
 
-    ObjectInfo hold(Command.SetLegalHold set) {
+    ObjectInfo setLegalHold(Command.SetLegalHold set) {
         return change(set.bucket(), set.key(), set.version(), old -> old.withLegalHold(set.on()));
     }
 

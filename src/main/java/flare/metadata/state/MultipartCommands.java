@@ -35,7 +35,7 @@ import java.util.Optional;
  */
 final class MultipartCommands {
 
-    static final Effects<MultipartCommands> EFFECTS = new Effects<MultipartCommands>()
+    static final Effects<MultipartCommands> HANDLERS = new Effects<MultipartCommands>()
             .on(Command.CreateUpload.class, MultipartCommands::create)
             .on(Command.PutPart.class, MultipartCommands::put)
             .on(Command.CopyPart.class, MultipartCommands::copy)
@@ -48,7 +48,7 @@ final class MultipartCommands {
     /** Extents of one version: as many as can be read as one row. */
     static final int MAX_EXTENTS = 50_000;
     /** Bytes of one version that are in its row and not in blobs. */
-    static final long MAX_RUN_BYTES = 4L << 20;
+    static final long MAX_INLINE_BYTES = 4L << 20;
 
     private final ApplyContext entry;
     private final EntryBatch batch;
@@ -96,11 +96,12 @@ final class MultipartCommands {
     PartInfo put(Command.PutPart put) {
         BucketRow.Builder bucket = buckets.get(put.upload().bucket());
         Optional<WrappedKey> key = key(rows.open(put.upload()));
-        boolean isSealed = put.content() instanceof Command.NewContent.Encrypted;
-        requireAlike(put.upload(), key, isSealed, isSealed || put.size() == 0);
-        requireRoom(bucket, put.upload(), put.number(), put.size());
-        ExtentsRow extents = objects.take(put.content(), put.size(), key, isCounted(put.upload(), put.number()));
-        return keep(
+        boolean isEncrypted = put.content() instanceof Command.NewContent.Encrypted;
+        requireMatchingEncryption(put.upload(), key, isEncrypted, isEncrypted || put.size() == 0);
+        checkQuota(bucket, put.upload(), put.number(), put.size());
+        ExtentsRow extents =
+                objects.storeContent(put.content(), put.size(), key, isCounted(put.upload(), put.number()));
+        return storePart(
                 put.upload(),
                 new PartInfo(put.number(), entry.version(), put.size(), put.etag(), now(), put.checksum()),
                 extents);
@@ -118,14 +119,14 @@ final class MultipartCommands {
         ExtentsRow extents =
                 Extents.cut(copy.keys().isEmpty() ? all : Extents.withKeys(all, copy.keys()), copy.range());
         // Into an upload that is not encrypted bytes come as they are.
-        requireAlike(copy.upload(), key, false, Extents.isAllSealed(extents));
-        withinBounds(extents);
-        requireRoom(bucket, copy.upload(), copy.number(), copy.range().length());
+        requireMatchingEncryption(copy.upload(), key, false, Extents.isFullyEncrypted(extents));
+        checkLimits(extents);
+        checkQuota(bucket, copy.upload(), copy.number(), copy.range().length());
         objects.references().share(extents, isCounted(copy.upload(), copy.number()));
         String etag = copy.etag().orElseGet(() -> etag(source, copy));
         PartInfo part =
                 new PartInfo(copy.number(), entry.version(), copy.range().length(), etag, now(), copy.checksum());
-        return keep(copy.upload(), part, extents);
+        return storePart(copy.upload(), part, extents);
     }
 
     private static Optional<WrappedKey> key(UploadRow upload) {
@@ -133,7 +134,7 @@ final class MultipartCommands {
     }
 
     /** An object that says it is encrypted has no byte that is not. */
-    private static void requireAlike(
+    private static void requireMatchingEncryption(
             UploadRef upload, Optional<WrappedKey> key, boolean needsKey, boolean hasNoPlainByte) {
         ApplyContext.require(
                 key.isPresent() ? hasNoPlainByte : !needsKey,
@@ -142,7 +143,7 @@ final class MultipartCommands {
                         + " the part is" + (key.isPresent() ? " not" : ""));
     }
 
-    private void requireRoom(BucketRow.Builder bucket, UploadRef upload, int number, long bytes) {
+    private void checkQuota(BucketRow.Builder bucket, UploadRef upload, int number, long bytes) {
         if (bucket.hasQuota()) {
             byte[] old = batch.get(Family.PART, Keys.part(upload.id(), number));
             long replaced = old == null
@@ -150,7 +151,7 @@ final class MultipartCommands {
                     : EntryBatch.parse(Family.PART, old, PartRow.parser())
                             .getInfo()
                             .getSize();
-            Quotas.requireRoom(bucket, bytes - replaced, 0);
+            Quotas.check(bucket, bytes - replaced, 0);
         }
     }
 
@@ -167,11 +168,11 @@ final class MultipartCommands {
     }
 
     private boolean isCounted(UploadRef upload, int number) {
-        return batch.space().counts(Family.PART, Keys.part(upload.id(), number));
+        return batch.space().isCounted(Family.PART, Keys.part(upload.id(), number));
     }
 
     /** In place of the part of that number. */
-    private PartInfo keep(UploadRef upload, PartInfo part, ExtentsRow extents) {
+    private PartInfo storePart(UploadRef upload, PartInfo part, ExtentsRow extents) {
         byte[] key = Keys.part(upload.id(), part.number());
         byte[] old = batch.get(Family.PART, key);
         batch.put(
@@ -203,19 +204,20 @@ final class MultipartCommands {
         }
         BucketRow.Builder bucket = buckets.get(upload.bucket());
         UploadInfo info = UploadRows.info(upload.id(), upload.key(), rows.open(upload));
-        ObjectCommands.holds(complete.condition(), objects.rows().current(upload.bucket(), upload.key()), upload.key());
+        ObjectCommands.checkCondition(
+                complete.condition(), objects.rows().current(upload.bucket(), upload.key()), upload.key());
         List<PartRow> used = new ArrayList<>(complete.parts().size());
         List<PartRow> unused = new ArrayList<>();
-        chosen(complete, used, unused);
+        selectParts(complete, used, unused);
         ExtentsRow extents = Extents.join(used);
-        withinBounds(extents);
+        checkLimits(extents);
         // Its bytes are counted already.
-        objects.versions().requireRoom(bucket, upload.key(), 0);
-        used.forEach(part -> take(upload, part));
+        objects.versions().checkQuota(bucket, upload.key(), 0);
+        used.forEach(part -> moveToObject(upload, part));
         unused.forEach(part -> release(upload, part));
         close(upload);
         long size = used.stream().mapToLong(part -> part.getInfo().getSize()).sum();
-        ObjectInfo made = objects.add(
+        ObjectInfo object = objects.add(
                 bucket,
                 upload.key(),
                 new ObjectCommands.NewVersion(
@@ -224,22 +226,22 @@ final class MultipartCommands {
                         info.attributes(),
                         info.extras()
                                 .withChecksum(complete.checksum())
-                                .withLock(
-                                        buckets.lockOfNew(bucket, info.extras().lock())),
+                                .withLock(buckets.lockForNewVersion(
+                                        bucket, info.extras().lock())),
                         used.size()),
                 extents);
         batch.put(
                 Family.UPLOAD_ID,
                 Keys.number(upload.id().number()),
                 idRow.toBuilder()
-                        .setCompleted(ObjectValue.newBuilder().setRow(ValueCodec.encode(made)))
+                        .setCompleted(ObjectValue.newBuilder().setRow(ValueCodec.encode(object)))
                         .setCompletedMillis(entry.nowMillis())
                         .build());
-        return made;
+        return object;
     }
 
     /** What the part refers to becomes the object's: the blobs' rows stay as they are where both places are counted, or neither. */
-    private void take(UploadRef upload, PartRow part) {
+    private void moveToObject(UploadRef upload, PartRow part) {
         int number = part.getInfo().getNumber();
         boolean counted = objects.isCounted();
         if (isCounted(upload, number) != counted) {
@@ -255,7 +257,7 @@ final class MultipartCommands {
     }
 
     /** Parts that are there, as they were judged; INVALID_PART where one is another by now. */
-    private void chosen(Command.CompleteUpload complete, List<PartRow> used, List<PartRow> unused) {
+    private void selectParts(Command.CompleteUpload complete, List<PartRow> used, List<PartRow> unused) {
         List<Command.PartRef> wanted = complete.parts();
         try (RowScan scan = rows.parts(complete.upload().id(), 0)) {
             while (scan.next()) {
@@ -277,13 +279,13 @@ final class MultipartCommands {
         }
     }
 
-    private static void withinBounds(ExtentsRow extents) {
-        long runBytes = Extents.runBytes(extents);
+    private static void checkLimits(ExtentsRow extents) {
+        long inlineBytes = Extents.inlineBytes(extents);
         ApplyContext.require(
-                extents.getSlicesCount() <= MAX_EXTENTS && runBytes <= MAX_RUN_BYTES,
+                extents.getSlicesCount() <= MAX_EXTENTS && inlineBytes <= MAX_INLINE_BYTES,
                 Fault.ENTITY_TOO_LARGE,
-                () -> extents.getSlicesCount() + " extents with " + runBytes + " bytes in the row: at most "
-                        + MAX_EXTENTS + " with " + MAX_RUN_BYTES + " are allowed");
+                () -> extents.getSlicesCount() + " extents with " + inlineBytes + " bytes in the row: at most "
+                        + MAX_EXTENTS + " with " + MAX_INLINE_BYTES + " are allowed");
     }
 
     /** The upload's row and its parts' go. */
@@ -291,7 +293,7 @@ final class MultipartCommands {
         batch.deleteAll(
                 Family.PART,
                 Keys.part(upload.id(), 1),
-                Keys.behind(Keys.number(upload.id().number())));
+                Keys.prefixEnd(Keys.number(upload.id().number())));
         batch.delete(Family.UPLOAD, Keys.upload(upload.bucket(), upload.key(), upload.id()));
         BucketRow.Builder bucket = batch.bucket(upload.bucket());
         if (bucket != null) {
@@ -321,20 +323,20 @@ final class MultipartCommands {
     }
 
     Command.Done expire(Command.ExpireUploads expire) {
-        entry.fence(expire.term());
+        entry.requireTerm(expire.term());
         for (UploadId id : expire.uploads()) {
             UploadIdRow row = rows.byId(id);
             if (row == null) {
                 continue;
             }
             BucketId bucket = new BucketId(row.getBucket());
-            BucketRow.Builder in = batch.bucket(bucket);
-            if (UploadRows.isForgotten(row, entry.nowMillis())) {
+            BucketRow.Builder bucketRow = batch.bucket(bucket);
+            if (UploadRows.isResultExpired(row, entry.nowMillis())) {
                 batch.delete(Family.UPLOAD_ID, Keys.number(id.number()));
             } else if (!row.hasCompleted()
-                    && (in == null
+                    && (bucketRow == null
                             || (row.getCreatedMillis() < expire.createdBeforeMillis()
-                                    && in.getRules() == expire.rules()))) {
+                                    && bucketRow.getRules() == expire.rules()))) {
                 discard(new UploadRef(bucket, ObjectKey.of(row.getKey().toByteArray()), id));
             }
         }

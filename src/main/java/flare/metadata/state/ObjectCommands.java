@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /** Objects: put, copied, changed and deleted, under the conditions their users set. */
 final class ObjectCommands {
 
-    static final Effects<ObjectCommands> EFFECTS = new Effects<ObjectCommands>()
+    static final Effects<ObjectCommands> HANDLERS = new Effects<ObjectCommands>()
             .on(Command.PutObject.class, ObjectCommands::put)
             .on(Command.CopyObject.class, ObjectCommands::copy)
             .on(Command.AmendVersion.class, ObjectCommands::amend)
@@ -83,38 +83,39 @@ final class ObjectCommands {
 
     ObjectInfo put(Command.PutObject put) {
         BucketRow.Builder bucket = buckets.get(put.bucket());
-        holds(put.condition(), versions.rows().current(put.bucket(), put.key()), put.key());
+        checkCondition(put.condition(), versions.rows().current(put.bucket(), put.key()), put.key());
         buckets.requireLockable(bucket, put.extras().lock());
         BucketCommands.requireEncrypted(bucket, put.extras().encryption().isPresent());
-        VersionLock lock = buckets.lockOfNew(bucket, put.extras().lock());
-        versions.requireRoom(bucket, put.key(), put.size());
-        ExtentsRow extents = take(put.content(), put.size(), put.extras().encryption(), isCounted());
-        NewVersion made = new NewVersion(
+        VersionLock lock = buckets.lockForNewVersion(bucket, put.extras().lock());
+        versions.checkQuota(bucket, put.key(), put.size());
+        ExtentsRow extents =
+                storeContent(put.content(), put.size(), put.extras().encryption(), isCounted());
+        NewVersion created = new NewVersion(
                 put.size(), put.etag(), put.attributes(), put.extras().withLock(lock), 0);
-        return add(bucket, put.key(), made, extents);
+        return add(bucket, put.key(), created, extents);
     }
 
     /** Whether bytes are kept count of where the content of a version that is written now will be. */
     boolean isCounted() {
-        return batch.space().counts(Family.EXTENTS, Keys.number(entry.version()));
+        return batch.space().isCounted(Family.EXTENTS, Keys.number(entry.version()));
     }
 
     /** What a version that is about to be written will say of itself. */
     record NewVersion(long size, String etag, ObjectAttributes attributes, ObjectExtras extras, int parts) {}
 
     /** Makes the extents, whose references are the caller's to count, the key's newest version. */
-    ObjectInfo add(BucketRow.Builder bucket, ObjectKey key, NewVersion made, ExtentsRow extents) {
-        VersionId id = VersionCommands.named(bucket) ? new VersionId(entry.version()) : VersionId.NULL;
+    ObjectInfo add(BucketRow.Builder bucket, ObjectKey key, NewVersion created, ExtentsRow extents) {
+        VersionId id = VersionCommands.assignsVersionIds(bucket) ? new VersionId(entry.version()) : VersionId.NULL;
         ObjectInfo info = new ObjectInfo(
                         key,
                         entry.version(),
-                        made.size(),
-                        made.etag(),
+                        created.size(),
+                        created.etag(),
                         Instant.ofEpochMilli(entry.nowMillis()),
-                        made.attributes(),
-                        made.extras(),
+                        created.attributes(),
+                        created.extras(),
                         new VersionMark(id, true, false),
-                        made.parts())
+                        created.parts())
                 .withRulesRevision(bucket.getRules());
         references.put(info.version(), extents);
         versions.add(bucket, key, ValueCodec.encode(info));
@@ -124,17 +125,17 @@ final class ObjectCommands {
     ObjectInfo copy(Command.CopyObject copy) {
         BucketRow.Builder bucket = buckets.get(copy.bucket());
         ObjectRow source = source(copy.source());
-        holds(copy.condition(), versions.rows().current(copy.bucket(), copy.key()), copy.key());
+        checkCondition(copy.condition(), versions.rows().current(copy.bucket(), copy.key()), copy.key());
         buckets.requireLockable(bucket, copy.lock());
-        VersionLock lock = buckets.lockOfNew(bucket, copy.lock());
-        versions.requireRoom(bucket, copy.key(), source.getSize());
+        VersionLock lock = buckets.lockForNewVersion(bucket, copy.lock());
+        versions.checkQuota(bucket, copy.key(), source.getSize());
         ObjectInfo from = ValueCodec.decode(copy.source().key(), source, true);
         ExtentsRow shared = references.extents(source.getVersion());
         ExtentsRow extents = copy.keys()
                 .map(keys -> Extents.withKeys(shared, keys.content()))
                 .orElse(shared);
         ApplyContext.require(
-                copy.keys().flatMap(Command.NewKeys::own).isEmpty() || Extents.isAllSealed(extents),
+                copy.keys().flatMap(Command.NewKeys::own).isEmpty() || Extents.isFullyEncrypted(extents),
                 Fault.INVALID_REQUEST,
                 () -> copy.source().key() + " has bytes that are not encrypted, and its copy would say that it is");
         references.share(extents, isCounted());
@@ -145,9 +146,9 @@ final class ObjectCommands {
                 copy.acl(),
                 lock,
                 copy.keys().map(Command.NewKeys::own).orElse(from.extras().encryption()));
-        NewVersion made = new NewVersion(
+        NewVersion created = new NewVersion(
                 from.size(), from.etag(), copy.attributes().orElse(from.attributes()), extras, from.parts());
-        return add(bucket, copy.key(), made, extents);
+        return add(bucket, copy.key(), created, extents);
     }
 
     /** The version whose bytes are to be shared: still the one that was seen. */
@@ -185,13 +186,13 @@ final class ObjectCommands {
         if (row == null) {
             return new Deletion(false, Optional.of(id), false);
         }
-        holds(delete.condition(), row.getDeleteMarker() ? null : row, delete.key());
+        checkCondition(delete.condition(), row.getDeleteMarker() ? null : row, delete.key());
         versions.remove(bucket, delete.key(), row, delete.bypass());
         return new Deletion(true, Optional.of(id), row.getDeleteMarker());
     }
 
     private Deletion deleteKey(BucketRow.Builder bucket, Command.DeleteObject delete) {
-        holds(delete.condition(), versions.rows().current(delete.bucket(), delete.key()), delete.key());
+        checkCondition(delete.condition(), versions.rows().current(delete.bucket(), delete.key()), delete.key());
         return deleteKey(bucket, delete.key());
     }
 
@@ -207,20 +208,20 @@ final class ObjectCommands {
         ObjectRow marker = ObjectRow.newBuilder()
                 .setVersion(entry.version())
                 .setModifiedMillis(entry.nowMillis())
-                .setNamed(VersionCommands.named(bucket))
+                .setNamed(VersionCommands.assignsVersionIds(bucket))
                 .setDeleteMarker(true)
                 .build();
         versions.add(bucket, key, marker);
         return new Deletion(current != null, Optional.of(ValueCodec.id(marker)), true);
     }
 
-    static void holds(WriteCondition condition, @Nullable ObjectRow current, ObjectKey key) {
+    static void checkCondition(WriteCondition condition, @Nullable ObjectRow current, ObjectKey key) {
         if (condition.isNone()) {
             return;
         }
-        boolean match = condition.ifMatch().isEmpty() || (current != null && names(condition.ifMatch(), current));
+        boolean match = condition.ifMatch().isEmpty() || (current != null && matches(condition.ifMatch(), current));
         boolean noneMatch =
-                condition.ifNoneMatch().isEmpty() || current == null || !names(condition.ifNoneMatch(), current);
+                condition.ifNoneMatch().isEmpty() || current == null || !matches(condition.ifNoneMatch(), current);
         ApplyContext.require(
                 match && noneMatch,
                 match || current != null ? Fault.PRECONDITION_FAILED : Fault.NO_SUCH_KEY,
@@ -228,7 +229,7 @@ final class ObjectCommands {
                         + (current == null ? ", which does not exist" : " with ETag " + current.getEtag()));
     }
 
-    private static boolean names(List<String> etags, ObjectRow current) {
+    private static boolean matches(List<String> etags, ObjectRow current) {
         return etags.contains("*") || etags.contains(current.getEtag());
     }
 
@@ -238,18 +239,18 @@ final class ObjectCommands {
      * @param key that the content is encrypted with, if it is
      * @param counted whether bytes are kept count of where the extents will be
      */
-    ExtentsRow take(Command.NewContent content, long size, Optional<WrappedKey> key, boolean counted) {
+    ExtentsRow storeContent(Command.NewContent content, long size, Optional<WrappedKey> key, boolean counted) {
         if (content instanceof Command.NewContent.Encrypted sealed) {
             WrappedKeyValue wrapped = KeyCodec.encode(key.orElseThrow());
-            ExtentsRow stored = take(sealed.stored(), CiphertextSize.of(size), counted);
-            return Extents.seal(stored, sealed.salt(), size, wrapped);
+            ExtentsRow stored = storeContent(sealed.stored(), CiphertextSize.of(size), counted);
+            return Extents.withEncryption(stored, sealed.salt(), size, wrapped);
         }
-        return take(content, size, counted);
+        return storeContent(content, size, counted);
     }
 
-    private ExtentsRow take(Command.NewContent content, long size, boolean counted) {
+    private ExtentsRow storeContent(Command.NewContent content, long size, boolean counted) {
         if (content instanceof Command.NewContent.Blob blob) {
-            mayCreate(blob);
+            checkNewBlob(blob);
             create(blob, size, counted ? size : 0);
             return ExtentsRow.newBuilder()
                     .addSlices(SliceRow.newBuilder()
@@ -262,8 +263,8 @@ final class ObjectCommands {
         return ExtentsRow.newBuilder().setInline(ByteString.copyFrom(inline)).build();
     }
 
-    private void mayCreate(Command.NewContent.Blob blob) {
-        sessions.mayCreate(blob.id());
+    private void checkNewBlob(Command.NewContent.Blob blob) {
+        sessions.checkNewBlob(blob.id());
         ApplyContext.require(
                 batch.get(Family.BLOB, Keys.blob(blob.id())) == null,
                 Fault.CONFLICT,
@@ -283,21 +284,21 @@ final class ObjectCommands {
     }
 
     private void create(Command.NewContent.Blob blob, long size, long referredBytes) {
-        cluster.created(blob.wantedCopies());
+        cluster.onBlobCreated(blob.wantedCopies());
         long traces = 0;
         for (ChunkRecord chunk : blob.chunks()) {
             ChunkRow.Builder row =
                     ChunkRow.newBuilder().setLength(chunk.length()).setCrc32C(chunk.crc32c());
             for (NodeId node : chunk.nodes()) {
                 row.addNodes(node.value());
-                copies.count(node, 1, chunk.length());
+                copies.changeUsage(node, 1, chunk.length());
             }
             traces += chunk.nodes().size();
             batch.put(Family.CHUNK, Keys.chunk(chunk.id()), row.build());
             copies.requeue(chunk.id(), 0, chunk.nodes().size(), blob.wantedCopies());
         }
         byte[] key = Keys.blob(blob.id());
-        BlobRow made = BlobRow.newBuilder()
+        BlobRow created = BlobRow.newBuilder()
                 .setSize(size)
                 .setWantedCopies(blob.wantedCopies())
                 .setReferences(1)
@@ -305,8 +306,8 @@ final class ObjectCommands {
                 .setTraces(traces)
                 .setReferredBytes(referredBytes)
                 .build();
-        batch.put(Family.BLOB, key, made);
-        batch.space().blob(key, null, made);
+        batch.put(Family.BLOB, key, created);
+        batch.space().blob(key, null, created);
         batch.counters()
                 .setBlobs(batch.counters().getBlobs() + 1)
                 .setChunks(batch.counters().getChunks() + blob.chunks().size());

@@ -36,7 +36,7 @@ final class ObjectListing {
     Query.ObjectPage page() {
         byte[] prefix = row(list.prefix());
         byte[] start = start();
-        byte[] end = Keys.behind(prefix);
+        byte[] end = Keys.prefixEnd(prefix);
         if (Arrays.compareUnsigned(start, end) >= 0) {
             return new Query.ObjectPage(List.of(), List.of(), Optional.empty());
         }
@@ -48,7 +48,7 @@ final class ObjectListing {
                     return new Query.ObjectPage(objects, commonPrefixes, Optional.of(last));
                 }
                 byte[] key = Keys.keyOfObject(scan.key());
-                byte[] group = groups.group(key);
+                byte[] group = groups.prefixOf(key);
                 if (group == null) {
                     ObjectRow object = EntryBatch.parse(Family.OBJECT, scan.value(), ObjectRow.parser());
                     objects.add(ValueCodec.decode(ObjectKey.of(key), object, true));
@@ -57,7 +57,7 @@ final class ObjectListing {
                 } else {
                     commonPrefixes.add(group);
                     last = group;
-                    found = scan.seek(Keys.behind(row(group)));
+                    found = scan.seek(Keys.prefixEnd(row(group)));
                 }
             }
         }
@@ -70,8 +70,8 @@ final class ObjectListing {
         if (list.after().length == 0) {
             return prefix;
         }
-        byte[] group = groups.around(list.after());
-        byte[] behind = group == null ? Keys.after(row(list.after())) : Keys.behind(row(group));
+        byte[] group = groups.enclosing(list.after());
+        byte[] behind = group == null ? Keys.after(row(list.after())) : Keys.prefixEnd(row(group));
         return Arrays.compareUnsigned(behind, prefix) > 0 ? behind : prefix;
     }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 /** How much buckets may hold. Exact, since the rows that count it are changed by the very commands that are judged. */
 final class Quotas {
 
-    static final Effects<Quotas> EFFECTS = new Effects<Quotas>().on(Command.SetQuota.class, Quotas::set);
+    static final Effects<Quotas> HANDLERS = new Effects<Quotas>().on(Command.SetQuota.class, Quotas::set);
 
     private final ApplyContext entry;
     private final BucketCommands buckets;
@@ -42,13 +42,13 @@ final class Quotas {
      * @param bytes that come, less those that go with what is replaced
      * @param versions likewise
      */
-    static void requireRoom(BucketRowOrBuilder bucket, long bytes, long versions) {
+    static void check(BucketRowOrBuilder bucket, long bytes, long versions) {
         if (!bucket.hasQuota()) {
             return;
         }
         Quota quota = ValueCodec.decode(bucket.getQuota());
-        long hasBytes = bucket.getBytes() + bucket.getOlderBytes() + bucket.getUploadBytes();
-        require(bucket, quota.maxBytes(), hasBytes, bytes, "bytes");
+        long usedBytes = bucket.getBytes() + bucket.getOlderBytes() + bucket.getUploadBytes();
+        require(bucket, quota.maxBytes(), usedBytes, bytes, "bytes");
         require(
                 bucket,
                 quota.maxObjects(),
@@ -57,11 +57,11 @@ final class Quotas {
                 "objects and versions");
     }
 
-    private static void require(BucketRowOrBuilder bucket, Optional<Long> max, long has, long more, String what) {
+    private static void require(BucketRowOrBuilder bucket, Optional<Long> max, long used, long added, String unit) {
         ApplyContext.require(
-                more <= 0 || max.isEmpty() || has + more <= max.get(),
+                added <= 0 || max.isEmpty() || used + added <= max.get(),
                 Fault.QUOTA_EXCEEDED,
-                () -> "bucket " + bucket.getName() + " may hold " + max.orElseThrow() + " " + what + ", and has " + has
-                        + ": " + more + " more do not fit");
+                () -> "bucket " + bucket.getName() + " may hold " + max.orElseThrow() + " " + unit + ", and has " + used
+                        + ": " + added + " more do not fit");
     }
 }

@@ -41,7 +41,7 @@ final class References {
         ExtentsRow extents = extents(version);
         byte[] key = Keys.number(version);
         batch.delete(Family.EXTENTS, key);
-        release(extents, batch.space().counts(Family.EXTENTS, key));
+        release(extents, batch.space().isCounted(Family.EXTENTS, key));
     }
 
     /**

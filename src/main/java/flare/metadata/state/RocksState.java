@@ -38,7 +38,7 @@ import java.util.function.Function;
 public final class RocksState implements ReplicatedState {
 
     private final Store store;
-    private final ReadWriteLock openness = new ReentrantReadWriteLock();
+    private final ReadWriteLock closeLock = new ReentrantReadWriteLock();
     private boolean closed;
     private volatile Position applied;
     private volatile long lastStampMillis;
@@ -51,11 +51,11 @@ public final class RocksState implements ReplicatedState {
 
     /** Opens the state in {@code directory}, creating an empty one. Throws if it is damaged or of a newer version. */
     public static RocksState open(Path directory, Store.Memory memory) throws IOException {
-        return over(Store.open(directory, memory));
+        return open(Store.open(directory, memory));
     }
 
     /** The state that the store holds; owns the store, also when it throws. */
-    public static RocksState over(Store store) throws IOException {
+    public static RocksState open(Store store) throws IOException {
         try (SnapshotReader rows = new SnapshotReader(store)) {
             byte[] cluster = rows.get(Family.META, Keys.CLUSTER);
             if (cluster != null) {
@@ -97,7 +97,7 @@ public final class RocksState implements ReplicatedState {
     @Override
     public List<Outcome> apply(Position position, LogTime time, List<Envelope> commands) throws IOException {
         if (position.index() <= applied.index()) {
-            Outcome again = new Outcome.Refused(
+            Outcome again = new Outcome.Rejected(
                     Fault.UNAVAILABLE, "entry " + position.index() + " is applied already, up to " + applied.index());
             return commands.stream().map(command -> again).toList();
         }
@@ -105,9 +105,9 @@ public final class RocksState implements ReplicatedState {
             throw new IllegalArgumentException(commands.size() + " commands in entry " + position.index());
         }
         long nowMillis = Math.max(time.stampMillis(), lastStampMillis);
-        openness.readLock().lock();
+        closeLock.readLock().lock();
         try (EntryBatch batch = openBatch()) {
-            ApplyContext entry = new ApplyContext(batch, position, new LogTime(nowMillis, time.surelyMillis()));
+            ApplyContext entry = new ApplyContext(batch, position, new LogTime(nowMillis, time.earliestMillis()));
             List<Outcome> outcomes = new EntryApplier(entry).apply(commands);
             batch.finish();
             moveTo(position, entry.nowMillis(), batch);
@@ -115,7 +115,7 @@ public final class RocksState implements ReplicatedState {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         } finally {
-            openness.readLock().unlock();
+            closeLock.readLock().unlock();
         }
     }
 
@@ -124,13 +124,13 @@ public final class RocksState implements ReplicatedState {
         if (position.index() <= applied.index()) {
             return;
         }
-        openness.readLock().lock();
+        closeLock.readLock().lock();
         try (EntryBatch batch = openBatch()) {
             moveTo(position, lastStampMillis, batch);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         } finally {
-            openness.readLock().unlock();
+            closeLock.readLock().unlock();
         }
     }
 
@@ -170,12 +170,12 @@ public final class RocksState implements ReplicatedState {
      */
     @Override
     public <R> R query(Query<R> query) {
-        return read(rows -> new StateQueries(rows).answer(query));
+        return read(rows -> new StateQueries(rows).execute(query));
     }
 
     /** What the reader makes of all rows as they are now. */
     public <R> R read(Function<RowReader, R> reader) {
-        openness.readLock().lock();
+        closeLock.readLock().lock();
         try {
             if (closed) {
                 throw new FlareException(Fault.UNAVAILABLE, "the metadata is closed");
@@ -184,20 +184,20 @@ public final class RocksState implements ReplicatedState {
                 return reader.apply(rows);
             }
         } finally {
-            openness.readLock().unlock();
+            closeLock.readLock().unlock();
         }
     }
 
     @Override
     public void checkpoint(Path directory) throws IOException {
-        openness.readLock().lock();
+        closeLock.readLock().lock();
         try {
             if (closed) {
                 throw new IOException("the metadata is closed");
             }
             store.checkpoint(directory);
         } finally {
-            openness.readLock().unlock();
+            closeLock.readLock().unlock();
         }
         DurableFiles.syncTree(directory);
     }
@@ -210,14 +210,14 @@ public final class RocksState implements ReplicatedState {
 
     @Override
     public void close() {
-        openness.writeLock().lock();
+        closeLock.writeLock().lock();
         try {
             if (!closed) {
                 closed = true;
                 store.close();
             }
         } finally {
-            openness.writeLock().unlock();
+            closeLock.writeLock().unlock();
         }
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Sessions of API processes: their marks, and what they have been answered. */
 public final class SessionCommands {
 
-    static final Effects<SessionCommands> EFFECTS = new Effects<SessionCommands>()
+    static final Effects<SessionCommands> HANDLERS = new Effects<SessionCommands>()
             .on(Command.OpenSession.class, SessionCommands::open)
             .on(Command.RenewSession.class, SessionCommands::renew)
             .on(Command.CloseSession.class, SessionCommands::close)
@@ -77,7 +77,7 @@ public final class SessionCommands {
         long oldWriteMark = session.getWriteMark();
         session.setWriteMark(Math.max(oldWriteMark, renew.writeMark()))
                 .setReadMark(Math.max(session.getReadMark(), renew.readMark()))
-                .setRenewedMillis(rising(session.getRenewedMillis()));
+                .setRenewedMillis(nextRenewalTime(session.getRenewedMillis()));
         for (Command.NewContent.Blob blob : renew.abandoned()) {
             abandon(blob, session.getWriteMark());
         }
@@ -94,7 +94,7 @@ public final class SessionCommands {
      * The coordinator sees a renewal as a change of this stamp, which must therefore change also while the entries' time
      * stands still: after the leader's clock was set back that may take hours.
      */
-    private long rising(long lastMillis) {
+    private long nextRenewalTime(long lastMillis) {
         return Math.max(entry.nowMillis(), lastMillis + 1);
     }
 
@@ -119,7 +119,7 @@ public final class SessionCommands {
     }
 
     private Command.Done expire(Command.ExpireSession expire) {
-        entry.fence(expire.term());
+        entry.requireTerm(expire.term());
         return end(batch, expire.session());
     }
 
@@ -146,7 +146,7 @@ public final class SessionCommands {
     }
 
     /** I7: the session lives, and has not said that the blob's outcome is known. */
-    void mayCreate(BlobId blob) {
+    void checkNewBlob(BlobId blob) {
         SessionRow.Builder session = live(blob.session());
         if (session == null) {
             throw notLive(blob.session());
@@ -165,32 +165,32 @@ public final class SessionCommands {
      * What is to be answered without executing the command: the first answer to this operation, or a refusal. Empty: the
      * operation is new.
      */
-    Optional<Outcome> known(Envelope envelope) {
+    Optional<Outcome> earlierOutcome(Envelope envelope) {
         SessionRow.Builder session = live(envelope.session());
         if (session == null) {
-            FlareException refusal = notLive(envelope.session());
-            return Optional.of(new Outcome.Refused(refusal.fault(), String.valueOf(refusal.getMessage())));
+            FlareException failure = notLive(envelope.session());
+            return Optional.of(new Outcome.Rejected(failure.fault(), String.valueOf(failure.getMessage())));
         }
         if (envelope.sequence() < session.getLowestUnanswered()) {
-            return Optional.of(new Outcome.Refused(
+            return Optional.of(new Outcome.Rejected(
                     Fault.CONFLICT,
                     "operation " + envelope.sequence() + " of session " + envelope.session()
                             + " has been answered: the lowest unanswered is " + session.getLowestUnanswered()));
         }
         session.setLowestUnanswered(Math.max(session.getLowestUnanswered(), envelope.lowestUnanswered()));
-        byte[] kept = batch.get(Family.RESULT, Keys.result(envelope.session(), envelope.sequence()));
-        return kept == null ? Optional.empty() : Optional.of(decode(kept));
+        byte[] saved = batch.get(Family.RESULT, Keys.result(envelope.session(), envelope.sequence()));
+        return saved == null ? Optional.empty() : Optional.of(decode(saved));
     }
 
-    private static Outcome decode(byte[] kept) {
+    private static Outcome decode(byte[] saved) {
         try {
-            return OutcomeCodec.decode(kept);
+            return OutcomeCodec.decode(saved);
         } catch (MalformedEntryException e) {
             throw new java.io.UncheckedIOException(e);
         }
     }
 
-    void keep(Envelope envelope, Outcome outcome) {
+    void saveOutcome(Envelope envelope, Outcome outcome) {
         SessionRow.Builder session = live(envelope.session());
         if (session != null && envelope.sequence() >= session.getLowestUnanswered()) {
             batch.put(

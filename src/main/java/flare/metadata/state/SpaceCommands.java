@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The walk that brings rows into the sums of {@link SpaceTally} which were there before these. */
 final class SpaceCommands {
 
-    static final Effects<SpaceCommands> EFFECTS =
+    static final Effects<SpaceCommands> HANDLERS =
             new Effects<SpaceCommands>().on(Command.CountSpace.class, SpaceCommands::count);
 
     private final ApplyContext entry;
@@ -35,19 +35,19 @@ final class SpaceCommands {
     }
 
     boolean count(Command.CountSpace count) {
-        entry.fence(count.term());
-        int left = count.limit();
-        while (left > 0 && !SpaceTally.isComplete(batch.counters())) {
-            left -= page(left);
+        entry.requireTerm(count.term());
+        int remaining = count.limit();
+        while (remaining > 0 && !SpaceTally.isComplete(batch.counters())) {
+            remaining -= countPage(remaining);
         }
         return !SpaceTally.isComplete(batch.counters());
     }
 
     /** Goes on in the family that the walk is in, and to the next where that ends before the limit; answers how many rows. */
-    private int page(int limit) {
+    private int countPage(int limit) {
         CountersRow.Builder counters = batch.counters();
         int phase = Math.max(1, counters.getSpacePhase());
-        Family family = SpaceTally.WALKED.get(phase - 1);
+        Family family = SpaceTally.SCAN_ORDER.get(phase - 1);
         byte[] position = counters.getSpacePosition().toByteArray();
         int rows = 0;
         try (RowScan scan = batch.scan(family, position.length == 0 ? Keys.FIRST : Keys.after(position), Keys.LAST)) {

@@ -37,17 +37,17 @@ final class SpaceQueries {
     Query.Space space() {
         return new Query.Space(
                 counted,
-                told(counters.getBytes()),
-                told(counters.getOlderBytes()),
-                told(counters.getUploadBytes()),
-                told(counters.getBlobBytes()),
-                told(counters.getDeadBytes()),
-                told(counters.getHeldBytes()),
+                ifCounted(counters.getBytes()),
+                ifCounted(counters.getOlderBytes()),
+                ifCounted(counters.getUploadBytes()),
+                ifCounted(counters.getBlobBytes()),
+                ifCounted(counters.getDeadBytes()),
+                ifCounted(counters.getHeldBytes()),
                 freed());
     }
 
     /** A part of a sum would look like one. */
-    private long told(long bytes) {
+    private long ifCounted(long bytes) {
         return counted ? bytes : 0;
     }
 
@@ -92,11 +92,11 @@ final class SpaceQueries {
                 new BucketName(bucket.getName()),
                 bucket.getOwner(),
                 bucket.getObjects(),
-                told(bucket.getBytes()),
+                ifCounted(bucket.getBytes()),
                 bucket.getVersions(),
-                told(bucket.getOlderBytes()),
+                ifCounted(bucket.getOlderBytes()),
                 bucket.getUploads(),
-                told(bucket.getUploadBytes()),
+                ifCounted(bucket.getUploadBytes()),
                 ValueCodec.decode(bucket.getQuota()));
     }
 }

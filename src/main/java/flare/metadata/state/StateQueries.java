@@ -68,7 +68,7 @@ final class StateQueries {
 
     /** What each query answers is its type parameter; the dispatch below is where that is held true. */
     @SuppressWarnings("unchecked")
-    <R> R answer(Query<R> query) {
+    <R> R execute(Query<R> query) {
         return (R) ask(query);
     }
 
@@ -83,10 +83,10 @@ final class StateQueries {
             return new ObjectListing(rows, list).page();
         } else if (query instanceof Query.FindBucket find) {
             return buckets.find(find.name());
-        } else if (query instanceof Query.CheckQuota room) {
-            return roomFor(room);
+        } else if (query instanceof Query.CheckQuota check) {
+            return checkQuota(check);
         } else if (query instanceof Query.FindWriteTarget find) {
-            return buckets.target(find.name());
+            return buckets.writeTarget(find.name());
         } else if (query instanceof Query.GetBucket get) {
             return buckets.get(get.name());
         } else if (query instanceof Query.ListBuckets list) {
@@ -175,21 +175,21 @@ final class StateQueries {
     }
 
     /** What is replaced may go. */
-    private boolean roomFor(Query.CheckQuota room) {
-        BucketRow bucket = bucket(room.bucket());
+    private boolean checkQuota(Query.CheckQuota check) {
+        BucketRow bucket = bucket(check.bucket());
         if (bucket.hasQuota()) {
-            ObjectRow replaced = versions.current(room.bucket(), room.key());
-            Quotas.requireRoom(bucket, room.bytes() - (replaced == null ? 0 : replaced.getSize()), 0);
+            ObjectRow replaced = versions.current(check.bucket(), check.key());
+            Quotas.check(bucket, check.bytes() - (replaced == null ? 0 : replaced.getSize()), 0);
         }
         return true;
     }
 
     private ObjectInfo object(BucketId bucket, ObjectKey key, Optional<VersionId> version) {
-        BucketRow in = bucket(bucket);
-        ObjectRow row = versions.readable(in, key, version);
+        BucketRow bucketRow = bucket(bucket);
+        ObjectRow row = versions.readable(bucketRow, key, version);
         boolean latest = version.isEmpty() || versions.isLatest(bucket, key, row);
-        ObjectInfo info = ValueCodec.decode(key, row, latest).withRulesRevision(latest ? in.getRules() : 0);
-        return in.getVersioning().isEmpty() ? info : info.withVisibleId();
+        ObjectInfo info = ValueCodec.decode(key, row, latest).withRulesRevision(latest ? bucketRow.getRules() : 0);
+        return bucketRow.getVersioning().isEmpty() ? info : info.withVisibleId();
     }
 
     private Query.OpenedObject open(Query.OpenObject open) {
@@ -213,11 +213,11 @@ final class StateQueries {
         if (info.parts() == 0) {
             return new Query.ObjectParts(info, List.of(), false);
         }
-        List<ObjectPart> behind = Extents.parts(extents(info)).stream()
+        List<ObjectPart> remaining = Extents.parts(extents(info)).stream()
                 .filter(part -> part.number() > list.after())
                 .toList();
-        boolean more = behind.size() > list.limit();
-        return new Query.ObjectParts(info, more ? behind.subList(0, list.limit()) : behind, more);
+        boolean truncated = remaining.size() > list.limit();
+        return new Query.ObjectParts(info, truncated ? remaining.subList(0, list.limit()) : remaining, truncated);
     }
 
     private ExtentsRow extents(ObjectInfo info) {

@@ -14,7 +14,7 @@ import java.time.Instant;
  */
 final class TimeCommands {
 
-    static final Effects<TimeCommands> EFFECTS =
+    static final Effects<TimeCommands> HANDLERS =
             new Effects<TimeCommands>().on(Command.ResetTime.class, TimeCommands::reset);
 
     private final ApplyContext entry;
@@ -36,7 +36,7 @@ final class TimeCommands {
     }
 
     private Command.Done reset(Command.ResetTime reset) {
-        long millis = Math.max(reset.clock().toEpochMilli(), entry.surelyNow().toEpochMilli());
+        long millis = Math.max(reset.clock().toEpochMilli(), entry.earliestNow().toEpochMilli());
         if (millis < entry.nowMillis()) {
             entry.resetTime(millis);
             lifecycles.restartAll();

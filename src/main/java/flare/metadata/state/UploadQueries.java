@@ -48,7 +48,7 @@ final class UploadQueries {
         }
         Optional<ObjectInfo> completed = UploadRows.completed(row, nowMillis());
         if (completed.isEmpty()) {
-            throw UploadRows.none(upload);
+            throw UploadRows.noSuchUpload(upload);
         }
         return new Query.UploadState(Optional.empty(), completed);
     }
@@ -82,7 +82,7 @@ final class UploadQueries {
         CommonPrefixes groups = new CommonPrefixes(list.prefix(), list.delimiter());
         List<UploadInfo> found = new ArrayList<>();
         List<byte[]> commonPrefixes = new ArrayList<>();
-        byte[] end = Keys.behind(Keys.object(list.bucket(), list.prefix()));
+        byte[] end = Keys.prefixEnd(Keys.object(list.bucket(), list.prefix()));
         byte[] from = from(list, groups);
         Query.UploadsMarker last = Query.UploadsMarker.START;
         try (RowScan scan = rows.scan(Family.UPLOAD, Arrays.compareUnsigned(from, end) < 0 ? from : end, end)) {
@@ -92,7 +92,7 @@ final class UploadQueries {
                     return new Query.UploadPage(found, commonPrefixes, Optional.of(last));
                 }
                 byte[] key = Keys.keyOfVersion(scan.key());
-                byte[] group = groups.group(key);
+                byte[] group = groups.prefixOf(key);
                 if (group == null) {
                     UploadId id = new UploadId(Keys.numberOfUpload(scan.key()));
                     UploadRow row = EntryBatch.parse(Family.UPLOAD, scan.value(), UploadRow.parser());
@@ -102,7 +102,7 @@ final class UploadQueries {
                 } else {
                     commonPrefixes.add(group);
                     last = new Query.UploadsMarker(group, Optional.empty());
-                    more = scan.seek(Keys.behind(Keys.object(list.bucket(), group)));
+                    more = scan.seek(Keys.prefixEnd(Keys.object(list.bucket(), group)));
                 }
             }
         }
@@ -115,15 +115,15 @@ final class UploadQueries {
         if (mark.length == 0) {
             return prefix;
         }
-        byte[] group = groups.around(mark);
+        byte[] group = groups.enclosing(mark);
         byte[] behind;
         if (group != null) {
-            behind = Keys.behind(Keys.object(list.bucket(), group));
+            behind = Keys.prefixEnd(Keys.object(list.bucket(), group));
         } else if (list.after().upload().isPresent()) {
             behind = Keys.after(Keys.upload(
                     list.bucket(), ObjectKey.of(mark), list.after().upload().get()));
         } else {
-            behind = Keys.behind(Keys.versions(list.bucket(), mark));
+            behind = Keys.prefixEnd(Keys.versions(list.bucket(), mark));
         }
         return Arrays.compareUnsigned(behind, prefix) > 0 ? behind : prefix;
     }
@@ -136,14 +136,14 @@ final class UploadQueries {
         byte[] from = list.after().map(id -> Keys.number(id.number() + 1)).orElse(Keys.FIRST);
         List<Query.OldUpload> due = new ArrayList<>();
         try (RowScan scan = rows.scan(Family.UPLOAD_ID, from, Keys.LAST)) {
-            for (int looked = 0; scan.next(); looked++) {
+            for (int scanned = 0; scan.next(); scanned++) {
                 UploadId id = new UploadId(ByteBuffer.wrap(scan.key()).getLong());
-                if (looked == list.limit()) {
+                if (scanned == list.limit()) {
                     return new Query.OldUploads(due, createdBefore, Optional.of(new UploadId(id.number() - 1)));
                 }
                 UploadIdRow row = EntryBatch.parse(Family.UPLOAD_ID, scan.value(), UploadIdRow.parser());
                 if (row.hasCompleted()) {
-                    if (UploadRows.isForgotten(row, now)) {
+                    if (UploadRows.isResultExpired(row, now)) {
                         due.add(new Query.OldUpload(id, 0));
                     }
                 } else {
@@ -164,7 +164,7 @@ final class UploadQueries {
             return Optional.empty();
         }
         BucketRow bucket = EntryBatch.parse(Family.BUCKET, found, BucketRow.parser());
-        boolean ruled = lifecycles
+        boolean coveredByRule = lifecycles
                 .rules(bucket)
                 .flatMap(rules -> rules.rules()
                         .ofUpload(
@@ -172,7 +172,7 @@ final class UploadQueries {
                                 Instant.ofEpochMilli(row.getCreatedMillis()),
                                 LifecycleDays.REAL))
                 .isPresent();
-        return ruled ? Optional.empty() : Optional.of(bucket.getRules());
+        return coveredByRule ? Optional.empty() : Optional.of(bucket.getRules());
     }
 
     List<Query.DueUpload> due(Query.ListDueUploads list) {
@@ -185,22 +185,22 @@ final class UploadQueries {
             return due;
         }
         byte[] all = Keys.bucket(list.bucket());
-        try (RowScan scan = rows.scan(Family.UPLOAD, all, Keys.behind(all))) {
+        try (RowScan scan = rows.scan(Family.UPLOAD, all, Keys.prefixEnd(all))) {
             while (due.size() < list.limit() && scan.next()) {
                 UploadId id = new UploadId(Keys.numberOfUpload(scan.key()));
                 ObjectKey key = ObjectKey.of(Keys.keyOfVersion(scan.key()));
-                long begun = EntryBatch.parse(Family.UPLOAD, scan.value(), UploadRow.parser())
+                long created = EntryBatch.parse(Family.UPLOAD, scan.value(), UploadRow.parser())
                         .getCreatedMillis();
                 rules.get()
                         .rules()
-                        .ofUpload(key, Instant.ofEpochMilli(begun), list.days())
-                        .filter(that -> !that.at().isAfter(list.midnight()))
-                        .ifPresent(that -> due.add(new Query.DueUpload(
+                        .ofUpload(key, Instant.ofEpochMilli(created), list.days())
+                        .filter(match -> !match.at().isAfter(list.midnight()))
+                        .ifPresent(match -> due.add(new Query.DueUpload(
                                 id,
                                 key,
-                                begun + 1,
+                                created + 1,
                                 rules.get().number(),
-                                that.rule().id())));
+                                match.rule().id())));
             }
         }
         return due;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class UploadRows {
 
     /** So long, in the log's time, a finished upload answers a repeated completion as it did the first. */
-    static final Duration RESULT_KEPT = Duration.ofDays(1);
+    static final Duration RESULT_RETENTION = Duration.ofDays(1);
 
     private final RowReader rows;
 
@@ -40,7 +40,7 @@ public final class UploadRows {
         if (row == null
                 || row.getBucket() != upload.bucket().value()
                 || !row.getKey().equals(ValueCodec.bytes(upload.key()))) {
-            throw none(upload);
+            throw noSuchUpload(upload);
         }
         return row;
     }
@@ -56,31 +56,31 @@ public final class UploadRows {
         byId(upload);
         byte[] row = rows.get(Family.UPLOAD, Keys.upload(upload.bucket(), upload.key(), upload.id()));
         if (row == null) {
-            throw none(upload);
+            throw noSuchUpload(upload);
         }
         return EntryBatch.parse(Family.UPLOAD, row, UploadRow.parser());
     }
 
-    static FlareException none(UploadRef upload) {
+    static FlareException noSuchUpload(UploadRef upload) {
         return new FlareException(
                 Fault.NO_SUCH_UPLOAD, "there is no upload " + upload.id() + " of key " + upload.key());
     }
 
     /** What the upload became; empty while it is open, or when that is too long ago. */
     static Optional<ObjectInfo> completed(UploadIdRow row, long nowMillis) {
-        if (!row.hasCompleted() || isForgotten(row, nowMillis)) {
+        if (!row.hasCompleted() || isResultExpired(row, nowMillis)) {
             return Optional.empty();
         }
         return Optional.of(ValueCodec.decode(
                 ObjectKey.of(row.getKey().toByteArray()), row.getCompleted().getRow(), true));
     }
 
-    static boolean isForgotten(UploadIdRow row, long nowMillis) {
-        return row.hasCompleted() && nowMillis - row.getCompletedMillis() > RESULT_KEPT.toMillis();
+    static boolean isResultExpired(UploadIdRow row, long nowMillis) {
+        return row.hasCompleted() && nowMillis - row.getCompletedMillis() > RESULT_RETENTION.toMillis();
     }
 
     RowScan parts(UploadId upload, int after) {
-        return rows.scan(Family.PART, Keys.part(upload, after + 1), Keys.behind(Keys.number(upload.number())));
+        return rows.scan(Family.PART, Keys.part(upload, after + 1), Keys.prefixEnd(Keys.number(upload.number())));
     }
 
     public static PartRow part(RowScan scan) {

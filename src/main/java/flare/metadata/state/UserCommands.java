@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 /** Users with their keys and policies. A name and an access key are one user's: rows beside the user's lead to it. */
 final class UserCommands {
 
-    static final Effects<UserCommands> EFFECTS = new Effects<UserCommands>()
+    static final Effects<UserCommands> HANDLERS = new Effects<UserCommands>()
             .on(Command.CreateUser.class, UserCommands::create)
             .on(Command.RemoveUser.class, UserCommands::remove)
             .on(Command.EnableUser.class, UserCommands::enable)
@@ -57,14 +57,14 @@ final class UserCommands {
                 batch.counters().getUsers() < MAX_USERS,
                 Fault.LIMIT_EXCEEDED,
                 () -> "there are " + MAX_USERS + " users already: remove one first");
-        create.key().ifPresent(this::requireFree);
+        create.key().ifPresent(this::requireUnused);
         UserRow.Builder user = UserRow.newBuilder()
                 .setProfile(UserCodec.encode(create.profile()))
                 .setCreatedMillis(entry.nowMillis());
         create.key().ifPresent(key -> add(user, key));
         batch.put(Family.USER_NAME, name, Keys.name(id));
         batch.counters().setUsers(batch.counters().getUsers() + 1);
-        return keep(user);
+        return save(user);
     }
 
     Command.Done remove(Command.RemoveUser remove) {
@@ -79,32 +79,32 @@ final class UserCommands {
     }
 
     Command.Done enable(Command.EnableUser enable) {
-        return keep(get(enable.user()).setDisabled(!enable.enabled()));
+        return save(get(enable.user()).setDisabled(!enable.enabled()));
     }
 
     Command.Done addKey(Command.AddUserKey add) {
         UserRow.Builder user = get(add.user());
-        requireFree(add.key());
+        requireUnused(add.key());
         ApplyContext.require(
                 user.getKeysCount() < UserInfo.MAX_KEYS,
                 Fault.LIMIT_EXCEEDED,
                 () -> "user " + user.getProfile().getName() + " has " + UserInfo.MAX_KEYS
                         + " access keys already: remove one first");
         add(user, add.key());
-        return keep(user);
+        return save(user);
     }
 
     Command.Done removeKey(Command.RemoveUserKey remove) {
         UserRow.Builder user = get(remove.user());
-        user.removeKeys(placeOf(user, remove.accessKey()));
+        user.removeKeys(indexOf(user, remove.accessKey()));
         batch.delete(Family.ACCESS_KEY, Keys.name(remove.accessKey()));
-        return keep(user);
+        return save(user);
     }
 
     Command.Done enableKey(Command.EnableUserKey enable) {
         UserRow.Builder user = get(enable.user());
-        user.getKeysBuilder(placeOf(user, enable.accessKey())).setDisabled(!enable.enabled());
-        return keep(user);
+        user.getKeysBuilder(indexOf(user, enable.accessKey())).setDisabled(!enable.enabled());
+        return save(user);
     }
 
     Command.Done setPolicy(Command.SetUserPolicy set) {
@@ -134,14 +134,14 @@ final class UserCommands {
                 () -> "the policies of user " + user.getProfile().getName() + " would have " + bytes
                         + " bytes together: " + UserInfo.MAX_ALL_POLICY_BYTES + " are allowed");
         policies.sort(Comparator.comparing(UserPolicyRow::getName));
-        return keep(user.clearPolicies().addAllPolicies(policies));
+        return save(user.clearPolicies().addAllPolicies(policies));
     }
 
     private static Predicate<UserPolicyRow> named(PolicyName name) {
         return policy -> policy.getName().equals(name.value());
     }
 
-    private void requireFree(AccessCredentials key) {
+    private void requireUnused(AccessCredentials key) {
         ApplyContext.require(
                 batch.get(Family.ACCESS_KEY, Keys.name(key.accessKey())) == null,
                 Fault.ACCESS_KEY_ALREADY_EXISTS,
@@ -162,10 +162,10 @@ final class UserCommands {
                 Keys.name(user.getProfile().getId()));
     }
 
-    private static int placeOf(UserRow.Builder user, String accessKey) {
-        for (int place = 0; place < user.getKeysCount(); place++) {
-            if (user.getKeys(place).getPair().getAccessKey().equals(accessKey)) {
-                return place;
+    private static int indexOf(UserRow.Builder user, String accessKey) {
+        for (int index = 0; index < user.getKeysCount(); index++) {
+            if (user.getKeys(index).getPair().getAccessKey().equals(accessKey)) {
+                return index;
             }
         }
         throw new FlareException(
@@ -180,7 +180,7 @@ final class UserCommands {
         return EntryBatch.parse(Family.USER, row, UserRow.parser()).toBuilder();
     }
 
-    private Command.Done keep(UserRow.Builder user) {
+    private Command.Done save(UserRow.Builder user) {
         batch.put(
                 Family.USER,
                 Keys.name(user.getProfile().getId()),

@@ -37,11 +37,11 @@ final class UserQueries {
     }
 
     Optional<UserInfo> byAccessKey(String accessKey) {
-        return led(Family.ACCESS_KEY, accessKey).map(UserQueries::info);
+        return lookUp(Family.ACCESS_KEY, accessKey).map(UserQueries::info);
     }
 
     Optional<UserInfo> byName(UserName name) {
-        return led(Family.USER_NAME, name.value()).map(UserQueries::info);
+        return lookUp(Family.USER_NAME, name.value()).map(UserQueries::info);
     }
 
     Optional<UserInfo> byId(CanonicalId id) {
@@ -86,7 +86,7 @@ final class UserQueries {
         return new Query.UserPage(found, Optional.empty());
     }
 
-    private Optional<UserRow> led(Family from, String key) {
+    private Optional<UserRow> lookUp(Family from, String key) {
         return Optional.ofNullable(rows.get(from, Keys.name(key))).map(id -> existing(from, id));
     }
 

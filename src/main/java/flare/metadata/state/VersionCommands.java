@@ -37,20 +37,21 @@ final class VersionCommands {
     }
 
     /** Whether a version that is written now gets an id of its own. */
-    static boolean named(BucketRow.Builder bucket) {
+    static boolean assignsVersionIds(BucketRow.Builder bucket) {
         return BucketCommands.versioning(bucket) == Versioning.ENABLED;
     }
 
     /** Refuses another version of the key that the bucket has no room for. It may take the place of the null version. */
-    void requireRoom(BucketRow.Builder bucket, ObjectKey key, long bytes) {
+    void checkQuota(BucketRow.Builder bucket, ObjectKey key, long bytes) {
         if (!bucket.hasQuota()) {
             return;
         }
         BucketId id = new BucketId(bucket.getId());
         ObjectRow current = rows.current(id, key);
-        ObjectRow replaced =
-                named(bucket) ? null : current != null && !current.getNamed() ? current : rows.olderNull(id, key);
-        Quotas.requireRoom(bucket, bytes - (replaced == null ? 0 : replaced.getSize()), replaced == null ? 1 : 0);
+        ObjectRow replaced = assignsVersionIds(bucket)
+                ? null
+                : current != null && !current.getNamed() ? current : rows.olderNull(id, key);
+        Quotas.check(bucket, bytes - (replaced == null ? 0 : replaced.getSize()), replaced == null ? 1 : 0);
     }
 
     /**
@@ -61,34 +62,34 @@ final class VersionCommands {
         BucketId id = new BucketId(bucket.getId());
         ObjectRow current = rows.current(id, key);
         if (current != null && !current.getNamed() && !row.getNamed() && !row.getDeleteMarker()) {
-            leaves(bucket, key, current);
-            byte[] place = Keys.object(id, key);
-            batch.put(Family.OBJECT, place, row);
-            ages.keep(bucket, key, row);
-            batch.space().object(bucket, place, row.getSize() - current.getSize());
+            dropReplaced(bucket, key, current);
+            byte[] rowKey = Keys.object(id, key);
+            batch.put(Family.OBJECT, rowKey, row);
+            ages.add(bucket, key, row);
+            batch.space().object(bucket, rowKey, row.getSize() - current.getSize());
             return;
         }
         if (!row.getNamed()) {
             if (current != null && !current.getNamed()) {
-                takeOut(bucket, key, current);
-                leaves(bucket, key, current);
+                deleteCurrent(bucket, key, current);
+                dropReplaced(bucket, key, current);
                 current = null;
             } else if (bucket.getVersions() > 0) {
                 ObjectRow old = rows.olderNull(id, key);
                 if (old != null) {
-                    takeOutOlder(bucket, key, old);
-                    leaves(bucket, key, old);
+                    deleteOlder(bucket, key, old);
+                    dropReplaced(bucket, key, old);
                 }
             }
         }
         if (current != null) {
-            takeOut(bucket, key, current);
+            deleteCurrent(bucket, key, current);
             putOlder(bucket, key, current);
         }
         if (row.getDeleteMarker()) {
             putOlder(bucket, key, row);
         } else {
-            put(bucket, key, row);
+            putCurrent(bucket, key, row);
         }
     }
 
@@ -99,36 +100,36 @@ final class VersionCommands {
      */
     void remove(BucketRow.Builder bucket, ObjectKey key, ObjectRow row, boolean bypass) {
         VersionLock lock = ValueCodec.decode(row.getExtras()).lock();
-        ApplyContext.require(!isLocked(row, bypass), Fault.ACCESS_DENIED, () -> locked(key, row, lock));
+        ApplyContext.require(!isLocked(row, bypass), Fault.ACCESS_DENIED, () -> lockedMessage(key, row, lock));
         BucketId id = new BucketId(bucket.getId());
         ObjectRow current = rows.current(id, key);
         boolean isCurrent = current != null && current.getVersion() == row.getVersion();
         if (isCurrent) {
-            takeOut(bucket, key, row);
+            deleteCurrent(bucket, key, row);
         } else {
-            takeOutOlder(bucket, key, row);
+            deleteOlder(bucket, key, row);
         }
         drop(bucket, key, row);
         if ((isCurrent || current == null) && bucket.getVersions() > 0) {
             ObjectRow next = rows.newestOlder(id, key);
             if (next != null && !next.getDeleteMarker()) {
-                takeOutOlder(bucket, key, next);
-                put(bucket, key, next);
+                deleteOlder(bucket, key, next);
+                putCurrent(bucket, key, next);
             }
         }
-        ages.left(bucket, key, row);
+        ages.afterRemoval(bucket, key, row);
     }
 
     /** @param bypass whether governance is lifted */
     boolean isLocked(ObjectRow row, boolean bypass) {
-        return ValueCodec.decode(row.getExtras()).lock().preventsDeletion(entry.surelyNow(), bypass);
+        return ValueCodec.decode(row.getExtras()).lock().preventsDeletion(entry.earliestNow(), bypass);
     }
 
     /** The row with another content in the same place. */
     void replace(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
         BucketId id = new BucketId(bucket.getId());
         ObjectRow current = rows.current(id, key);
-        ages.change(bucket, key, row);
+        ages.update(bucket, key, row);
         if (current != null && current.getVersion() == row.getVersion()) {
             batch.put(Family.OBJECT, Keys.object(id, key), row);
         } else {
@@ -136,7 +137,7 @@ final class VersionCommands {
         }
     }
 
-    private static String locked(ObjectKey key, ObjectRow row, VersionLock lock) {
+    private static String lockedMessage(ObjectKey key, ObjectRow row, VersionLock lock) {
         return "version " + ValueCodec.id(row) + " of " + key + " is locked"
                 + lock.retention()
                         .map(retention -> " until " + retention.until() + " (" + retention.mode() + ")")
@@ -146,7 +147,7 @@ final class VersionCommands {
     }
 
     /** A null version that another takes the place of. Buckets with object lock name all that is written, and replace none. */
-    private void leaves(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
+    private void dropReplaced(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
         if (isLocked(row, false)) {
             throw new IllegalStateException("version " + row.getVersion() + " is locked and would be replaced");
         }
@@ -154,25 +155,25 @@ final class VersionCommands {
     }
 
     private void drop(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
-        ages.forget(bucket, key, row);
+        ages.remove(bucket, key, row);
         if (!row.getDeleteMarker()) {
             references.drop(row.getVersion());
         }
     }
 
-    private void put(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
-        byte[] place = Keys.object(new BucketId(bucket.getId()), key);
-        batch.put(Family.OBJECT, place, row);
-        ages.keep(bucket, key, row);
+    private void putCurrent(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
+        byte[] rowKey = Keys.object(new BucketId(bucket.getId()), key);
+        batch.put(Family.OBJECT, rowKey, row);
+        ages.add(bucket, key, row);
         countObjects(bucket, 1);
-        batch.space().object(bucket, place, row.getSize());
+        batch.space().object(bucket, rowKey, row.getSize());
     }
 
-    private void takeOut(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
-        byte[] place = Keys.object(new BucketId(bucket.getId()), key);
-        batch.delete(Family.OBJECT, place);
+    private void deleteCurrent(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
+        byte[] rowKey = Keys.object(new BucketId(bucket.getId()), key);
+        batch.delete(Family.OBJECT, rowKey);
         countObjects(bucket, -1);
-        batch.space().object(bucket, place, -row.getSize());
+        batch.space().object(bucket, rowKey, -row.getSize());
     }
 
     private void countObjects(BucketRow.Builder bucket, int change) {
@@ -182,22 +183,22 @@ final class VersionCommands {
 
     private void putOlder(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
         BucketId id = new BucketId(bucket.getId());
-        byte[] place = Keys.version(id, key.bytes(), row.getVersion());
-        batch.put(Family.VERSION, place, row);
-        ages.keep(bucket, key, row);
+        byte[] rowKey = Keys.version(id, key.bytes(), row.getVersion());
+        batch.put(Family.VERSION, rowKey, row);
+        ages.add(bucket, key, row);
         bucket.setVersions(bucket.getVersions() + 1);
-        batch.space().older(bucket, place, row.getSize());
+        batch.space().older(bucket, rowKey, row.getSize());
         if (!row.getNamed()) {
             batch.put(Family.NULL_VERSION, Keys.object(id, key), Keys.number(row.getVersion()));
         }
     }
 
-    private void takeOutOlder(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
+    private void deleteOlder(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
         BucketId id = new BucketId(bucket.getId());
-        byte[] place = Keys.version(id, key.bytes(), row.getVersion());
-        batch.delete(Family.VERSION, place);
+        byte[] rowKey = Keys.version(id, key.bytes(), row.getVersion());
+        batch.delete(Family.VERSION, rowKey);
         bucket.setVersions(bucket.getVersions() - 1);
-        batch.space().older(bucket, place, -row.getSize());
+        batch.space().older(bucket, rowKey, -row.getSize());
         if (!row.getNamed()) {
             batch.delete(Family.NULL_VERSION, Keys.object(id, key));
         }

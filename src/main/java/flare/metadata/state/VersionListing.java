@@ -41,7 +41,7 @@ final class VersionListing {
     }
 
     Query.VersionPage page() {
-        byte[] end = Keys.behind(Keys.object(bucket, list.prefix()));
+        byte[] end = Keys.prefixEnd(Keys.object(bucket, list.prefix()));
         byte[] newestFrom = newestFrom();
         byte[] olderFrom = olderFrom();
         boolean newestEnded = Arrays.compareUnsigned(newestFrom, end) >= 0;
@@ -65,11 +65,11 @@ final class VersionListing {
             byte[] olderKey = inOlder ? Keys.keyOfVersion(older.key()) : Keys.LAST;
             boolean takeNewest = inNewest && Arrays.compareUnsigned(newestKey, olderKey) <= 0;
             byte[] key = takeNewest ? newestKey : olderKey;
-            byte[] group = groups.group(key);
+            byte[] group = groups.prefixOf(key);
             if (group != null) {
                 commonPrefixes.add(group);
                 last = new Query.VersionsMarker(group, Optional.empty());
-                byte[] behind = Keys.behind(Keys.object(bucket, group));
+                byte[] behind = Keys.prefixEnd(Keys.object(bucket, group));
                 inNewest = inNewest && newest.seek(behind);
                 inOlder = inOlder && older.seek(behind);
                 continue;
@@ -105,16 +105,16 @@ final class VersionListing {
         if (mark.length == 0) {
             return prefix;
         }
-        byte[] group = groups.around(mark);
+        byte[] group = groups.enclosing(mark);
         if (group != null) {
-            return later(prefix, Keys.behind(Keys.object(bucket, group)));
+            return later(prefix, Keys.prefixEnd(Keys.object(bucket, group)));
         }
         byte[] row = Keys.object(bucket, mark);
-        return later(prefix, isNewestBehindMark(mark) ? row : Keys.after(row));
+        return later(prefix, isNewestAfterMarker(mark) ? row : Keys.after(row));
     }
 
     /** Who deletes each page before asking for the next has brought up an older version, which no page has shown. */
-    private boolean isNewestBehindMark(byte[] mark) {
+    private boolean isNewestAfterMarker(byte[] mark) {
         ObjectKey key = ObjectKey.of(mark);
         return list.after()
                 .version()
@@ -128,9 +128,9 @@ final class VersionListing {
         if (mark.length == 0) {
             return prefix;
         }
-        byte[] group = groups.around(mark);
+        byte[] group = groups.enclosing(mark);
         if (group != null) {
-            return later(prefix, Keys.behind(Keys.object(bucket, group)));
+            return later(prefix, Keys.prefixEnd(Keys.object(bucket, group)));
         }
         Optional<VersionId> version = list.after().version();
         long number = version.map(id -> versions.number(bucket, ObjectKey.of(mark), id))

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class VersionRows {
 
     /** Rows of one key that are read to count its versions: of more delete markers in a row something stays that might go. */
-    static final int MAX_LOOKED = 1000;
+    static final int MAX_SCANNED = 1000;
 
     private final RowReader rows;
 
@@ -46,7 +46,7 @@ public final class VersionRows {
     @Nullable
     ObjectRow newestOlder(BucketId bucket, ObjectKey key) {
         byte[] from = Keys.versions(bucket, key.bytes());
-        try (RowScan scan = rows.scan(Family.VERSION, from, Keys.behind(from))) {
+        try (RowScan scan = rows.scan(Family.VERSION, from, Keys.prefixEnd(from))) {
             return scan.next() ? parse(Family.VERSION, scan.value()) : null;
         }
     }
@@ -58,7 +58,7 @@ public final class VersionRows {
     }
 
     /** By its number, wherever it is. */
-    public @Nullable ObjectRow numbered(BucketId bucket, ObjectKey key, long number) {
+    public @Nullable ObjectRow byNumber(BucketId bucket, ObjectKey key, long number) {
         ObjectRow current = current(bucket, key);
         return current != null && current.getVersion() == number ? current : older(bucket, key, number);
     }
@@ -73,10 +73,10 @@ public final class VersionRows {
     /** The next newer one; null for the newest. */
     @Nullable
     ObjectRow successor(BucketId bucket, ObjectKey key, long number) {
-        byte[] of = Keys.versions(bucket, key.bytes());
-        try (RowScan scan = rows.scan(Family.VERSION, of, Keys.behind(of))) {
+        byte[] prefix = Keys.versions(bucket, key.bytes());
+        try (RowScan scan = rows.scan(Family.VERSION, prefix, Keys.prefixEnd(prefix))) {
             boolean found = scan.seekBefore(Keys.version(bucket, key.bytes(), number))
-                    && Arrays.compareUnsigned(scan.key(), of) > 0;
+                    && Arrays.compareUnsigned(scan.key(), prefix) > 0;
             if (found) {
                 return parse(Family.VERSION, scan.value());
             }
@@ -89,7 +89,7 @@ public final class VersionRows {
     @Nullable
     ObjectRow predecessor(BucketId bucket, ObjectKey key, long number) {
         byte[] from = Keys.after(Keys.version(bucket, key.bytes(), number));
-        try (RowScan scan = rows.scan(Family.VERSION, from, Keys.behind(Keys.versions(bucket, key.bytes())))) {
+        try (RowScan scan = rows.scan(Family.VERSION, from, Keys.prefixEnd(Keys.versions(bucket, key.bytes())))) {
             return scan.next() ? parse(Family.VERSION, scan.value()) : null;
         }
     }
@@ -98,8 +98,8 @@ public final class VersionRows {
     List<ObjectRow> olderThan(BucketId bucket, ObjectKey key, long number) {
         List<ObjectRow> older = new ArrayList<>();
         byte[] from = Keys.after(Keys.version(bucket, key.bytes(), number));
-        try (RowScan scan = rows.scan(Family.VERSION, from, Keys.behind(Keys.versions(bucket, key.bytes())))) {
-            while (older.size() < MAX_LOOKED && scan.next()) {
+        try (RowScan scan = rows.scan(Family.VERSION, from, Keys.prefixEnd(Keys.versions(bucket, key.bytes())))) {
+            while (older.size() < MAX_SCANNED && scan.next()) {
                 older.add(EntryBatch.parse(Family.VERSION, scan.value(), ObjectRow.parser()));
             }
         }
@@ -119,11 +119,11 @@ public final class VersionRows {
      * How many versions there are between this one and the key's newest. Delete markers don't count, nor does what is past the
      * limits: then there are more than it says.
      */
-    int between(BucketId bucket, ObjectKey key, long number, int most) {
+    int countNewerNoncurrent(BucketId bucket, ObjectKey key, long number, int max) {
         byte[] from = Keys.versions(bucket, key.bytes());
         int count = 0;
         try (RowScan scan = rows.scan(Family.VERSION, from, Keys.version(bucket, key.bytes(), number))) {
-            for (int looked = 0; count < most && looked < MAX_LOOKED && scan.next(); looked++) {
+            for (int scanned = 0; count < max && scanned < MAX_SCANNED && scan.next(); scanned++) {
                 count += EntryBatch.parse(Family.VERSION, scan.value(), ObjectRow.parser())
                                 .getDeleteMarker()
                         ? 0

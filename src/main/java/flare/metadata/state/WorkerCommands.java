@@ -11,9 +11,9 @@ import flare.metadata.wire.WorkerRow;
 /** What background workers keep over terms, and what operators want of them. */
 public final class WorkerCommands {
 
-    static final Effects<WorkerCommands> EFFECTS = new Effects<WorkerCommands>()
+    static final Effects<WorkerCommands> HANDLERS = new Effects<WorkerCommands>()
             .on(Command.SaveCursor.class, WorkerCommands::save)
-            .on(Command.ControlWorker.class, WorkerCommands::order);
+            .on(Command.ControlWorker.class, WorkerCommands::control);
 
     private final ApplyContext entry;
     private final EntryBatch batch;
@@ -24,17 +24,17 @@ public final class WorkerCommands {
     }
 
     Command.Done save(Command.SaveCursor save) {
-        entry.fence(save.term());
+        entry.requireTerm(save.term());
         put(save.worker(), row(save.worker()).setCursor(ValueCodec.encode(save.cursor())));
         return new Command.Done();
     }
 
-    public Command.Done order(Command.ControlWorker order) {
-        WorkerRow.Builder row = row(order.worker()).setPaused(order.action() == Command.WorkerAction.PAUSE);
-        if (order.action() == Command.WorkerAction.START) {
+    public Command.Done control(Command.ControlWorker control) {
+        WorkerRow.Builder row = row(control.worker()).setPaused(control.action() == Command.WorkerAction.PAUSE);
+        if (control.action() == Command.WorkerAction.START) {
             row.setStarted(entry.version());
         }
-        put(order.worker(), row);
+        put(control.worker(), row);
         return new Command.Done();
     }
 

@@ -19,7 +19,7 @@ public final class EntryBytes {
         return EntryCodec.encode(
                 stampMillis,
                 commands.stream()
-                        .map(envelope -> new WrittenEnvelope(envelope, CommandBytes.of(envelope.command())))
+                        .map(envelope -> new EncodedEnvelope(envelope, CommandBytes.of(envelope.command())))
                         .toList());
     }
 }

@@ -188,7 +188,7 @@ final class EntryCodecTest {
                 .build()
                 .toByteArray();
         assertThat(OutcomeCodec.decode(newer))
-                .isEqualTo(new Outcome.Refused(Fault.INVALID_REQUEST, "bring it back first"));
+                .isEqualTo(new Outcome.Rejected(Fault.INVALID_REQUEST, "bring it back first"));
     }
 
     @Test

@@ -54,7 +54,7 @@ public final class MetadataTargets {
         for (Object value : List.of(new Command.Done(), 5L, true, new BucketId(3))) {
             seeds.add(OutcomeCodec.encode(new Outcome.Accepted(value)));
         }
-        seeds.add(OutcomeCodec.encode(new Outcome.Refused(flare.model.Fault.NO_SUCH_KEY, "none")));
+        seeds.add(OutcomeCodec.encode(new Outcome.Rejected(flare.model.Fault.NO_SUCH_KEY, "none")));
         return new Target("metadata-outcome", Set.of(MalformedEntryException.class), seeds, input -> {
             Outcome read = OutcomeCodec.decode(input);
             byte[] encoded = OutcomeCodec.encode(read);

@@ -121,15 +121,15 @@ class FsckTest {
     @Test
     void tellsWhatIsRecordedAndWhatTheRowsComeTo() throws Exception {
         FsckFindings findings = new FsckFindings();
-        findings.same("blobs", 3, 3);
-        findings.same("chunks", 3, 4);
-        for (int problem = 0; problem < FsckFindings.MAX_KEPT; problem++) {
+        findings.compare("blobs", 3, 3);
+        findings.compare("chunks", 3, 4);
+        for (int problem = 0; problem < FsckFindings.MAX_REPORTED; problem++) {
             findings.problem("another");
         }
         FsckReport report = findings.report(new Position(2, 7));
         assertThat(report.first().get(0)).isEqualTo("chunks: recorded are 3, the rows come to 4");
-        assertThat(report.first()).hasSize(FsckFindings.MAX_KEPT);
-        assertThat(report.problems()).isEqualTo(FsckFindings.MAX_KEPT + 1);
+        assertThat(report.first()).hasSize(FsckFindings.MAX_REPORTED);
+        assertThat(report.problems()).isEqualTo(FsckFindings.MAX_REPORTED + 1);
         assertThat(report.index()).isEqualTo(7);
     }
 }

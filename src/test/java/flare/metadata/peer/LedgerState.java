@@ -132,7 +132,7 @@ public final class LedgerState implements ReplicatedState {
             return effect(position, envelope.command());
         }
         if (!sessions.contains(session)) {
-            return new Outcome.Refused(Fault.UNAVAILABLE, "session " + session + " is not live");
+            return new Outcome.Rejected(Fault.UNAVAILABLE, "session " + session + " is not live");
         }
         results.keySet().removeIf(id -> id.session == session && id.sequence < envelope.lowestUnanswered());
         OperationId id = new OperationId(session, envelope.sequence());
@@ -155,7 +155,7 @@ public final class LedgerState implements ReplicatedState {
             return new Outcome.Accepted(position.index());
         }
         if (command instanceof RenewSession renewal && !sessions.contains(renewal.session())) {
-            return new Outcome.Refused(Fault.UNAVAILABLE, "session " + renewal.session() + " is not live");
+            return new Outcome.Rejected(Fault.UNAVAILABLE, "session " + renewal.session() + " is not live");
         }
         if (command instanceof CloseSession close) {
             sessions.remove(close.session());

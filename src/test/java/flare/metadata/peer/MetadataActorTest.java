@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
 import flare.metadata.Unavailable;
+import flare.metadata.codec.EncodedEnvelope;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.Outcome;
-import flare.metadata.codec.WrittenEnvelope;
 import flare.metadata.peer.ScriptedLog.Proposal;
 import flare.metadata.raft.CommandLog;
 import flare.metadata.state.ReplicatedState.Position;
@@ -48,7 +48,7 @@ class MetadataActorTest extends MetadataActorFixture {
     void aCommandGivenUpIsNotProposedAgainButItsOutcomeIsAskedFor() throws Exception {
         ActorRef<MetadataActor.Message> actor = actor(log);
         for (Outcome outcome : List.of(
-                new Outcome.Accepted(new BucketId(5)), new Outcome.Refused(Fault.CONFLICT, "no copy is pending"))) {
+                new Outcome.Accepted(new BucketId(5)), new Outcome.Rejected(Fault.CONFLICT, "no copy is pending"))) {
             CompletableFuture<Object> result =
                     tell(actor, new Command.CreateBucket(LedgerState.name(1)), Duration.ofMillis(100));
             Proposal first = log.next();
@@ -133,7 +133,7 @@ class MetadataActorTest extends MetadataActorFixture {
         log.next()
                 .commit(
                         new Outcome.Accepted(new BucketId(3)),
-                        new Outcome.Refused(Fault.BUCKET_ALREADY_EXISTS, "there is one"));
+                        new Outcome.Rejected(Fault.BUCKET_ALREADY_EXISTS, "there is one"));
         assertThat(accepted).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(new BucketId(3));
         assertThat(fault(refused)).isEqualTo(Fault.BUCKET_ALREADY_EXISTS);
     }
@@ -190,13 +190,13 @@ class MetadataActorTest extends MetadataActorFixture {
         }
 
         @Override
-        public synchronized CompletionStage<Committed> propose(List<WrittenEnvelope> commands) {
+        public synchronized CompletionStage<Committed> propose(List<EncodedEnvelope> commands) {
             Position next = new Position(1, state.applied().index() + 1);
             try {
                 List<Outcome> outcomes = state.apply(
                         next,
                         0,
-                        commands.stream().map(WrittenEnvelope::envelope).toList());
+                        commands.stream().map(EncodedEnvelope::envelope).toList());
                 return attempts++ % 2 == 0
                         ? CompletableFuture.failedFuture(Unavailable.because("the leader is gone"))
                         : CompletableFuture.completedFuture(new Committed(next.index(), outcomes));

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
 import flare.metadata.Unavailable;
+import flare.metadata.codec.EncodedEnvelope;
 import flare.metadata.codec.Envelope;
 import flare.metadata.codec.Outcome;
-import flare.metadata.codec.WrittenEnvelope;
 import flare.metadata.raft.CommandLog;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,9 +59,9 @@ final class ScriptedLog implements CommandLog {
     }
 
     @Override
-    public CompletionStage<Committed> propose(List<WrittenEnvelope> commands) {
+    public CompletionStage<Committed> propose(List<EncodedEnvelope> commands) {
         Proposal proposal =
-                new Proposal(commands.stream().map(WrittenEnvelope::envelope).toList(), new CompletableFuture<>());
+                new Proposal(commands.stream().map(EncodedEnvelope::envelope).toList(), new CompletableFuture<>());
         proposals.add(proposal);
         return proposal.answer;
     }

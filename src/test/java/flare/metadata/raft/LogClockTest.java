@@ -38,7 +38,7 @@ class LogClockTest {
         long later = NOW + Duration.ofDays(3650).toMillis();
         LogTime jumped = clock.now(List.of(1L), LOG);
         assertThat(jumped.stampMillis()).isEqualTo(later);
-        assertThat(jumped.surelyMillis()).isBetween(NOW, NOW + 60_000);
+        assertThat(jumped.earliestMillis()).isBetween(NOW, NOW + 60_000);
         // Put right, the log's time stays where it was, and locks still go by the clock.
         own.set(SetClock.START);
         pass(5_000);

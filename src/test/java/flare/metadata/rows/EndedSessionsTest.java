@@ -48,7 +48,7 @@ class EndedSessionsTest {
                 }
                 int count = 0;
                 int bytes = 0;
-                try (RowScan scan = rows.scan(Family.META, Keys.ENDED, Keys.behind(Keys.ENDED))) {
+                try (RowScan scan = rows.scan(Family.META, Keys.ENDED, Keys.prefixEnd(Keys.ENDED))) {
                     while (scan.next()) {
                         count++;
                         bytes += scan.value().length;
@@ -63,7 +63,7 @@ class EndedSessionsTest {
     @Test
     void aSessionThatEndedLeavesNoRowButItsId() throws Exception {
         try (Store store = Store.open(directory, States.MEMORY)) {
-            RocksState state = RocksState.over(store);
+            RocksState state = RocksState.open(store);
             for (int i = 1; i <= 50; i++) {
                 Outcome opened = apply(state, new Command.OpenSession(new UUID(1, i), Optional.empty()));
                 long session = (Long) ((Outcome.Accepted) opened).value();

@@ -71,10 +71,10 @@ final class KeysTest {
 
     @Test
     void behindAPrefixIsTheFirstKeyThatDoesNotBeginWithIt() {
-        assertThat(Keys.behind(new byte[] {1, 2})).containsExactly(1, 3);
-        assertThat(Keys.behind(new byte[] {1, (byte) 0xff})).containsExactly(2);
-        assertThat(Keys.behind(new byte[] {(byte) 0xff})).isEqualTo(Keys.LAST);
-        assertThat(Keys.behind(Keys.FIRST)).isEqualTo(Keys.LAST);
+        assertThat(Keys.prefixEnd(new byte[] {1, 2})).containsExactly(1, 3);
+        assertThat(Keys.prefixEnd(new byte[] {1, (byte) 0xff})).containsExactly(2);
+        assertThat(Keys.prefixEnd(new byte[] {(byte) 0xff})).isEqualTo(Keys.LAST);
+        assertThat(Keys.prefixEnd(Keys.FIRST)).isEqualTo(Keys.LAST);
     }
 
     private static int sign(int comparison) {

@@ -45,7 +45,7 @@ public final class Replica implements AutoCloseable {
         this.root = root;
         this.directory = root.resolve("0");
         this.store = Store.open(directory, MEMORY);
-        this.state = RocksState.over(store);
+        this.state = RocksState.open(store);
     }
 
     public RocksState state() {
@@ -73,7 +73,7 @@ public final class Replica implements AutoCloseable {
             }
             store.write(deletes, Set.of());
         }
-        state = RocksState.over(store);
+        state = RocksState.open(store);
     }
 
     public void restart() throws IOException {
@@ -171,7 +171,7 @@ public final class Replica implements AutoCloseable {
     private void open(Path at) throws IOException {
         directory = at;
         store = Store.open(at, MEMORY);
-        state = RocksState.over(store);
+        state = RocksState.open(store);
     }
 
     private Path next() {

@@ -9,6 +9,6 @@ class EffectsTest {
 
     @Test
     void eachCommandHasOne() {
-        assertThat(EntryApplier.EFFECTS.commands()).containsExactlyInAnyOrder(Command.class.getPermittedSubclasses());
+        assertThat(EntryApplier.HANDLERS.types()).containsExactlyInAnyOrder(Command.class.getPermittedSubclasses());
     }
 }

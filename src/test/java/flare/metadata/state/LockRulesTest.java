@@ -90,7 +90,7 @@ final class LockRulesTest extends VersionRulesFixture {
         index++;
         Outcome outcome = state.apply(new Position(TERM, index), jumped, List.of(deletion))
                 .get(0);
-        assertThat(outcome).isInstanceOf(Outcome.Refused.class);
+        assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
     }
 
     @Test

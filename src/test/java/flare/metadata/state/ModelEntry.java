@@ -17,7 +17,7 @@ final class ModelEntry {
     void begin(Position next, LogTime time) {
         position = next;
         nowMillis = Math.max(nowMillis, time.stampMillis());
-        surelyMillis = time.surelyMillis();
+        surelyMillis = time.earliestMillis();
     }
 
     /** Returns whether the time went back. */

@@ -45,10 +45,10 @@ final class ModelSessions {
     Outcome once(Envelope envelope, Supplier<Outcome> effect) {
         Row session = all.get(envelope.session());
         if (session == null || !session.live) {
-            return new Outcome.Refused(Fault.UNAVAILABLE, "session");
+            return new Outcome.Rejected(Fault.UNAVAILABLE, "session");
         }
         if (envelope.sequence() < session.lowest) {
-            return new Outcome.Refused(Fault.CONFLICT, "answered");
+            return new Outcome.Rejected(Fault.CONFLICT, "answered");
         }
         if (envelope.lowestUnanswered() > session.lowest) {
             session.lowest = envelope.lowestUnanswered();

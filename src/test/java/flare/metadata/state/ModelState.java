@@ -99,7 +99,7 @@ public final class ModelState implements ReplicatedState {
             return new Outcome.Accepted(result);
         } catch (FlareException refusal) {
             int level = cluster.state == null ? 1 : cluster.state.featureLevel();
-            return new Outcome.Refused(refusal.fault().at(level), String.valueOf(refusal.getMessage()));
+            return new Outcome.Rejected(refusal.fault().at(level), String.valueOf(refusal.getMessage()));
         }
     }
 

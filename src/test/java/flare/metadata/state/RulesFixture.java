@@ -82,7 +82,7 @@ abstract class RulesFixture {
         assertThat(apply(new Envelope(0, 0, 0, command)))
                 .as("%s", command)
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Outcome.Rejected.class,
                         refused -> assertThat(refused.fault()).isEqualTo(fault));
     }
 }

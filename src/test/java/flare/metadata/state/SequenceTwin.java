@@ -146,7 +146,7 @@ final class SequenceTwin implements AutoCloseable {
 
     /** Texts of refusals are the store's own. */
     private static Object comparable(Outcome outcome) {
-        return outcome instanceof Outcome.Refused refused ? refused.fault() : outcome;
+        return outcome instanceof Outcome.Rejected refused ? refused.fault() : outcome;
     }
 
     @Override

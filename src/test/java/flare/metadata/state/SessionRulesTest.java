@@ -43,7 +43,7 @@ final class SessionRulesTest extends ChunkRulesFixture {
         Outcome refusal = apply(given.with(Envelope.NO_EFFECT));
         assertThat(refusal)
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Outcome.Rejected.class,
                         refused -> assertThat(refused.fault()).isEqualTo(Fault.CONFLICT));
         assertThat(apply(given)).isEqualTo(refusal);
         assertThat(accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE))
@@ -55,7 +55,7 @@ final class SessionRulesTest extends ChunkRulesFixture {
         assertThat(apply(done.with(Envelope.NO_EFFECT))).isInstanceOf(Outcome.Accepted.class);
 
         apply(new Envelope(session, 4, 4, new Command.CreateBucket(new BucketName("later"))));
-        assertThat(apply(new Envelope(session, 3, 3, put(blob(3, NODE_1), 10)))).isInstanceOf(Outcome.Refused.class);
+        assertThat(apply(new Envelope(session, 3, 3, put(blob(3, NODE_1), 10)))).isInstanceOf(Outcome.Rejected.class);
     }
 
     @Test
@@ -134,6 +134,6 @@ final class SessionRulesTest extends ChunkRulesFixture {
                 List.of(
                         new Envelope(0, 0, 0, new Command.OpenSession(new UUID(3, 8), Optional.empty(), 1)),
                         new Envelope(0, 0, 0, new Command.RaiseFeatureLevel(2))));
-        assertThat(outcomes.get(1)).isInstanceOf(Outcome.Refused.class);
+        assertThat(outcomes.get(1)).isInstanceOf(Outcome.Rejected.class);
     }
 }

@@ -91,7 +91,7 @@ final class SpaceRulesTest {
     private void refuse(Fault fault, Command<?> command) throws Exception {
         assertThat(apply(command))
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class, e -> assertThat(e.fault()).isEqualTo(fault));
+                        Outcome.Rejected.class, e -> assertThat(e.fault()).isEqualTo(fault));
     }
 
     private void count() throws Exception {

@@ -33,11 +33,11 @@ final class StateRulesTest extends ChunkRulesFixture {
         apply(new Envelope(session, 6, 6, new Command.CreateBucket(new BucketName("another"))));
         assertThat(apply(put))
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class, e -> assertThat(e.fault()).isEqualTo(Fault.CONFLICT));
+                        Outcome.Rejected.class, e -> assertThat(e.fault()).isEqualTo(Fault.CONFLICT));
         accept(new Command.CloseSession(session));
         assertThat(apply(new Envelope(session, 7, 6, put.command())))
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class, e -> assertThat(e.fault()).isEqualTo(Fault.UNAVAILABLE));
+                        Outcome.Rejected.class, e -> assertThat(e.fault()).isEqualTo(Fault.UNAVAILABLE));
     }
 
     @Test
@@ -52,7 +52,7 @@ final class StateRulesTest extends ChunkRulesFixture {
                         new Envelope(0, 0, 0, put(new Command.NewContent.Inline(new byte[2]), 2))));
         ObjectInfo one = (ObjectInfo) ((Outcome.Accepted) outcomes.get(0)).value();
         ObjectInfo two = (ObjectInfo) ((Outcome.Accepted) outcomes.get(2)).value();
-        assertThat(outcomes.get(1)).isInstanceOf(Outcome.Refused.class);
+        assertThat(outcomes.get(1)).isInstanceOf(Outcome.Rejected.class);
         assertThat(two.version()).isGreaterThan(one.version());
         index++;
         Outcome later = state.apply(
@@ -127,7 +127,7 @@ final class StateRulesTest extends ChunkRulesFixture {
                         1,
                         List.of(new Envelope(0, 0, 0, new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE))))
                 .get(0);
-        assertThat(again).isInstanceOf(Outcome.Refused.class);
+        assertThat(again).isInstanceOf(Outcome.Rejected.class);
         assertThat(state.query(new Query.StatObject(BUCKET, KEY)).key()).isEqualTo(KEY);
     }
 

@@ -60,7 +60,7 @@ public final class StoredMetadata implements Metadata, AutoCloseable {
             LogTime time = new LogTime(now.toEpochMilli(), now.minus(doubt).toEpochMilli());
             Outcome outcome = state.apply(new Position(TERM, index), time, List.of(new Envelope(0, 0, 0, command)))
                     .get(0);
-            if (outcome instanceof Outcome.Refused refused) {
+            if (outcome instanceof Outcome.Rejected refused) {
                 throw new FlareException(refused.fault(), refused.message());
             }
             return (R) ((Outcome.Accepted) outcome).value();

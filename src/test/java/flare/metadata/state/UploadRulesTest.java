@@ -230,7 +230,7 @@ final class UploadRulesTest {
         assertThat(apply(command))
                 .as("%s", command)
                 .isInstanceOfSatisfying(
-                        Outcome.Refused.class,
+                        Outcome.Rejected.class,
                         refused -> assertThat(refused.fault()).isEqualTo(fault));
     }
 

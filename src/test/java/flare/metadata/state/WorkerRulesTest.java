@@ -50,9 +50,9 @@ final class WorkerRulesTest {
 
     private void refuse(Fault fault, String saying, Command<?> command) throws Exception {
         Outcome outcome = apply(command);
-        assertThat(outcome).isInstanceOf(Outcome.Refused.class);
-        assertThat(((Outcome.Refused) outcome).fault()).isEqualTo(fault);
-        assertThat(((Outcome.Refused) outcome).message()).contains(saying);
+        assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
+        assertThat(((Outcome.Rejected) outcome).fault()).isEqualTo(fault);
+        assertThat(((Outcome.Rejected) outcome).message()).contains(saying);
     }
 
     private Query.WorkerState worker(String name) {
