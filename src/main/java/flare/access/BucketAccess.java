@@ -101,6 +101,6 @@ public record BucketAccess(
     }
 
     boolean isOwnedBy(Caller caller) {
-        return caller instanceof Caller.User user && user.id().equals(owner);
+        return caller.hasId(owner);
     }
 }

@@ -1,30 +1,28 @@
 package flare.access;
 
+import flare.iam.Principal;
 import java.util.List;
-import java.util.Objects;
 
-/** Who asks, as policies and ACLs tell people apart. */
-public sealed interface Caller {
+/** A principal together with its parsed user policies. Only users have policies. */
+public record Caller(Principal principal, List<Policy> policies) {
 
-    Caller ROOT = new Root();
-    Caller ANONYMOUS = new Anonymous();
+    public static final Caller ROOT = new Caller(Principal.ROOT, List.of());
+    public static final Caller ANONYMOUS = new Caller(Principal.ANONYMOUS, List.of());
 
-    /** Stands above every policy. */
-    record Root() implements Caller {}
+    public Caller {
+        policies = List.copyOf(policies);
+    }
 
-    record Anonymous() implements Caller {}
+    public boolean isRoot() {
+        return principal instanceof Principal.Root;
+    }
 
-    /**
-     * @param id canonical
-     * @param policies what the user was given
-     */
-    record User(String id, String name, List<Policy> policies) implements Caller {
-        public User {
-            if (id.isEmpty()) {
-                throw new IllegalArgumentException("user " + name + " has no id");
-            }
-            Objects.requireNonNull(name);
-            policies = List.copyOf(policies);
-        }
+    public boolean isAnonymous() {
+        return principal instanceof Principal.Anonymous;
+    }
+
+    /** Returns true if the caller is the user with this canonical id. Always false for root. */
+    public boolean hasId(String id) {
+        return principal.owner().filter(id::equals).isPresent();
     }
 }

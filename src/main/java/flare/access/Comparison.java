@@ -1,6 +1,7 @@
 package flare.access;
 
 import flare.access.WildcardPattern.Wildcards;
+import flare.iam.Principal;
 import flare.model.AddressBlock;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -62,7 +63,7 @@ enum Comparison {
                 require(
                         value.equals("*") || pattern.countLiteral(':') >= ARN_COLONS,
                         value,
-                        "ARN such as " + CallerFacts.USER_ARN_PREFIX + "anna");
+                        "ARN such as " + Principal.USER_ARN_PREFIX + "anna");
             case NUMERIC_EQUALS, NUMERIC_LESS, NUMERIC_LESS_OR_EQUAL, NUMERIC_GREATER, NUMERIC_GREATER_OR_EQUAL ->
                 require(number(value).isPresent(), value, "number");
             case DATE_EQUALS, DATE_LESS, DATE_LESS_OR_EQUAL, DATE_GREATER, DATE_GREATER_OR_EQUAL ->

@@ -1,6 +1,7 @@
 package flare.access;
 
 import flare.access.WildcardPattern.Wildcards;
+import flare.iam.Principal;
 import flare.model.AddressBlock;
 import java.util.List;
 import java.util.Optional;
@@ -95,9 +96,9 @@ record Condition(
             boolean namesUser = parts.length <= Comparison.ARN_COLONS
                     || WildcardPattern.of(parts[Comparison.ARN_COLONS], Wildcards.YES)
                             .canBegin("user/");
-            if (!namesUser || !expected.pattern().canBegin(CallerFacts.USER_ARN_PREFIX)) {
+            if (!namesUser || !expected.pattern().canBegin(Principal.USER_ARN_PREFIX)) {
                 throw new MalformedPolicyException("aws:PrincipalArn '" + expected.text()
-                        + "' matches no user of Flare: write " + CallerFacts.USER_ARN_PREFIX + "NAME");
+                        + "' matches no user of Flare: write " + Principal.USER_ARN_PREFIX + "NAME");
             }
         }
     }

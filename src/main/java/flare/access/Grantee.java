@@ -16,7 +16,7 @@ public sealed interface Grantee {
     record User(String id) implements Grantee {
         @Override
         public boolean is(Caller caller) {
-            return caller instanceof Caller.User user && user.id().equals(id);
+            return caller.hasId(id);
         }
     }
 
@@ -45,7 +45,7 @@ public sealed interface Grantee {
 
         @Override
         public boolean is(Caller caller) {
-            return this == ALL_USERS || !(caller instanceof Caller.Anonymous);
+            return this == ALL_USERS || !caller.isAnonymous();
         }
     }
 }

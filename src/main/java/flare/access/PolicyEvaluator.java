@@ -51,7 +51,7 @@ public final class PolicyEvaluator {
 
     /** Of what concerns no bucket that is there: listing all of them, making one. */
     public static Verdict of(AccessRequest question) {
-        if (question.caller() instanceof Caller.Root) {
+        if (question.caller().isRoot()) {
             return Verdict.ALLOWED;
         }
         return ofPolicies(question) == Effect.ALLOW ? Verdict.ALLOWED : Verdict.DENIED;
@@ -73,19 +73,19 @@ public final class PolicyEvaluator {
     }
 
     /** Returns true if one of the caller's own policies allows the action on some resource, under some condition. */
-    public static boolean isEverAllowed(Caller.User user, String action) {
+    public static boolean isEverAllowed(Caller user, String action) {
         return user.policies().stream().anyMatch(policy -> policy.hasAllowFor(action));
     }
 
     /** Returns an example of each {@code s3:prefix} that the user's own policies name for the question's action and resource. */
-    public static Stream<String> namedPrefixes(Caller.User user, AccessRequest question) {
+    public static Stream<String> namedPrefixes(Caller user, AccessRequest question) {
         ConditionKey prefix = new ConditionKey("s3:prefix");
         return user.policies().stream().flatMap(policy -> policy.examples(question, prefix));
     }
 
     /** Of a bucket, or of what is in it whatever that is. */
     public static Verdict of(AccessRequest question, BucketAccess bucket) {
-        if (question.caller() instanceof Caller.Root) {
+        if (question.caller().isRoot()) {
             return Verdict.ALLOWED;
         }
         if (isForKnownCallersOnly(question)) {
@@ -110,7 +110,7 @@ public final class PolicyEvaluator {
      * @param object empty: there is none
      */
     public static Verdict of(AccessRequest question, BucketAccess bucket, Optional<ObjectAccess> object) {
-        if (question.caller() instanceof Caller.Root) {
+        if (question.caller().isRoot()) {
             return Verdict.ALLOWED;
         }
         RequestContext.Builder facts = question.facts().more();
@@ -132,7 +132,7 @@ public final class PolicyEvaluator {
      * by signed requests only, whatever its policy or ACL says.
      */
     private static boolean isForKnownCallersOnly(AccessRequest question) {
-        return question.caller() instanceof Caller.Anonymous
+        return question.caller().isAnonymous()
                 && (Actions.changesBucket(question.action()) || Actions.isOnPolicy(question.action()));
     }
 
@@ -144,16 +144,13 @@ public final class PolicyEvaluator {
 
     private static boolean anyPolicy(Caller caller, BucketAccess bucket, Predicate<Policy> test) {
         return bucket.policy().filter(test).isPresent()
-                || (caller instanceof Caller.User user
-                        && user.policies().stream().anyMatch(test));
+                || caller.policies().stream().anyMatch(test);
     }
 
     private static Effect ofPolicies(AccessRequest question) {
         Effect effect = Effect.NOTHING;
-        if (question.caller() instanceof Caller.User user) {
-            for (Policy policy : user.policies()) {
-                effect = effect.and(policy.of(question));
-            }
+        for (Policy policy : question.caller().policies()) {
+            effect = effect.and(policy.of(question));
         }
         return effect;
     }

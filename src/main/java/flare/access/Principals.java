@@ -1,5 +1,6 @@
 package flare.access;
 
+import flare.iam.Principal;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -33,8 +34,9 @@ record Principals(boolean everybody, Set<Named> named, boolean negated) {
     }
 
     private boolean isNamed(Caller caller) {
-        return caller instanceof Caller.User user
-                && (named.contains(new Named.Account(user.id())) || named.contains(new Named.User(user.name())));
+        return caller.principal() instanceof Principal.User user
+                && (named.contains(new Named.Account(user.info().id().value()))
+                        || named.contains(new Named.User(user.info().name().value())));
     }
 
     Set<String> userNames() {

@@ -1,5 +1,8 @@
 package flare.access;
 
+import flare.iam.Principal;
+import flare.model.Origin;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +36,21 @@ public final class RequestContext {
 
     public static Builder builder() {
         return new Builder(new HashMap<>());
+    }
+
+    /** Returns a builder with the condition keys for the principal, its connection and the current time. */
+    public static Builder builder(Principal principal, Origin origin, Instant now) {
+        // Drop the zone of an IPv6 address.
+        Optional<String> sourceIp = Optional.ofNullable(origin.address())
+                .map(address -> address.getHostAddress().split("%", 2)[0]);
+        Builder builder = builder()
+                .put("aws:SourceIp", sourceIp)
+                .put("aws:SecureTransport", Boolean.toString(origin.secure()))
+                .put("s3:TlsVersion", Optional.ofNullable(origin.tlsVersion()))
+                .put("aws:CurrentTime", now.toString())
+                .put("aws:EpochTime", Long.toString(now.getEpochSecond()));
+        Principal.conditionKeys(principal).forEach(builder::put);
+        return builder;
     }
 
     public static final class Builder {

@@ -2,18 +2,14 @@ package flare.console;
 
 import flare.access.AccessRequest;
 import flare.access.Caller;
-import flare.access.CallerFacts;
 import flare.access.ParsedPolicies;
 import flare.access.Policy;
 import flare.access.PolicyEvaluator;
 import flare.access.RequestContext;
 import flare.iam.Login;
 import flare.iam.Logins;
-import flare.model.BucketInfo.Document;
 import flare.model.Origin;
-import flare.model.user.UserInfo;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -74,19 +70,16 @@ final class ConsoleAuth {
     }
 
     boolean isAdministrator(Login login, Origin origin) {
-        return login.user().map(user -> mayAdministrate(user, origin)).orElse(true);
-    }
-
-    private boolean mayAdministrate(UserInfo user, Origin origin) {
-        List<Policy> given = new ArrayList<>();
-        for (Document policy : user.policies().values()) {
-            given.add(policies.ofUser(policy));
-        }
-        String id = user.id().value();
-        String name = user.name().value();
-        RequestContext.Builder facts = CallerFacts.of(Optional.of(user), origin, clock.instant());
-        AccessRequest question = new AccessRequest(
-                new Caller.User(id, name, given), PolicyEvaluator.ADMINISTER, AccessRequest.EVERYTHING, facts.build());
-        return PolicyEvaluator.of(question) == PolicyEvaluator.Verdict.ALLOWED;
+        List<Policy> parsed = login.user().stream()
+                .flatMap(user -> user.policies().values().stream())
+                .map(policies::ofUser)
+                .toList();
+        AccessRequest request = new AccessRequest(
+                new Caller(login.principal(), parsed),
+                PolicyEvaluator.ADMINISTER,
+                AccessRequest.EVERYTHING,
+                RequestContext.builder(login.principal(), origin, clock.instant())
+                        .build());
+        return PolicyEvaluator.of(request) == PolicyEvaluator.Verdict.ALLOWED;
     }
 }

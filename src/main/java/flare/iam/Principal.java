@@ -1,20 +1,37 @@
 package flare.iam;
 
 import flare.model.user.UserInfo;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
-/** Who asks. */
+/** The authenticated identity behind a request. */
 public sealed interface Principal {
 
-    /** Somebody whose name nobody knows. */
     Principal ANONYMOUS = new Anonymous();
-
-    /** Who may do everything. */
     Principal ROOT = new Root();
 
-    /** Whose is what this one makes, as buckets and objects keep it: a canonical id, or empty for root. */
+    String USER_ARN_PREFIX = "arn:aws:iam:::user/";
+
+    /** Returns the owner id to store on buckets and objects that this principal creates. Empty means root. */
     Optional<String> owner();
 
+    /** Returns the policy condition keys that describe the principal. They are never evaluated for root. */
+    static Map<String, String> conditionKeys(Principal principal) {
+        Map<String, String> keys = new HashMap<>();
+        keys.put("aws:PrincipalType", principal instanceof User ? "User" : "Anonymous");
+        if (principal instanceof User user) {
+            keys.put("aws:username", user.info().name().value());
+            keys.put("aws:userid", user.info().id().value());
+            keys.put("aws:PrincipalAccount", user.info().id().value());
+            keys.put("aws:PrincipalArn", USER_ARN_PREFIX + user.info().name().value());
+            keys.put("aws:PrincipalIsAWSService", "false");
+            keys.put("aws:ViaAWSService", "false");
+        }
+        return keys;
+    }
+
+    /** The sender of an unsigned request. */
     record Anonymous() implements Principal {
         @Override
         public Optional<String> owner() {
@@ -22,7 +39,7 @@ public sealed interface Principal {
         }
     }
 
-    /** The key pair of the settings. What is nobody's in particular is root's. */
+    /** The holder of the root credentials from the settings. Policies do not apply to root. */
     record Root() implements Principal {
         @Override
         public Optional<String> owner() {
@@ -30,7 +47,7 @@ public sealed interface Principal {
         }
     }
 
-    /** @param info as it was when the request was authenticated */
+    /** @param info the user's state at the time the request was authenticated */
     record User(UserInfo info) implements Principal {
         @Override
         public Optional<String> owner() {

@@ -44,7 +44,7 @@ public final class AccessTargets {
                     Policy policy = Policy.ofBucket(input, Policies.BUCKET);
                     policy.userNames().forEach(UserName::new);
                     policy.userIds();
-                    judged(policy, new Caller.User(Policies.ALICE, "alice", List.of()));
+                    judged(policy, Policies.user("alice"));
                 });
     }
 

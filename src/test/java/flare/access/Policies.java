@@ -1,8 +1,15 @@
 package flare.access;
 
+import flare.iam.Principal;
 import flare.model.BucketName;
+import flare.model.CanonicalId;
+import flare.model.user.UserInfo;
+import flare.model.user.UserName;
+import flare.model.user.UserProfile;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Short words for tests: single quotes for double ones. */
@@ -26,8 +33,11 @@ final class Policies {
         return Policy.ofBucket(json("{'Version': '2012-10-17', 'Statement': [" + statements + "]}"), BUCKET);
     }
 
-    static Caller.User user(String name, Policy... policies) {
-        return new Caller.User(name.equals("alice") ? ALICE : BOB, name, List.of(policies));
+    static Caller user(String name, Policy... policies) {
+        CanonicalId id = new CanonicalId(name.equals("alice") ? ALICE : BOB);
+        UserProfile profile = new UserProfile(id, new UserName(name), Optional.empty(), Optional.empty());
+        UserInfo user = new UserInfo(profile, true, Instant.EPOCH, 1, Map.of(), Map.of());
+        return new Caller(new Principal.User(user), List.of(policies));
     }
 
     static RequestContext facts(String... keysAndValues) {

@@ -119,7 +119,7 @@ public final class Authorization implements Authorizer {
     }
 
     private CompletionStage<Rights> in(BucketName name, Caller caller, Principal who, Operation what, S3Request head) {
-        boolean free = caller instanceof Caller.Root;
+        boolean free = caller.isRoot();
         boolean writesAcl = WrittenAcl.isWrittenBy(what) && AclHeaders.areIn(head.headers());
         if (free
                 && !writesAcl
@@ -188,7 +188,7 @@ public final class Authorization implements Authorizer {
 
     /** Root stands above what a bucket says, whether it can be understood or not, but for which ACLs there may be. */
     private BucketAccess access(BucketInfo bucket, Caller caller) {
-        return caller instanceof Caller.Root ? BucketAccess.of(bucket, WrittenAcl.RULES) : parsed.of(bucket);
+        return caller.isRoot() ? BucketAccess.of(bucket, WrittenAcl.RULES) : parsed.of(bucket);
     }
 
     private RequestContext facts(Principal who, Operation what, S3Request head, BucketInfo bucket) {
@@ -222,7 +222,7 @@ public final class Authorization implements Authorizer {
                             e);
                 }
             }
-            return new Caller.User(user.info().id().value(), user.info().name().value(), policies);
+            return new Caller(who, policies);
         }
         return who instanceof Principal.Root ? Caller.ROOT : Caller.ANONYMOUS;
     }

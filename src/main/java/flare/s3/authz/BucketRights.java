@@ -105,7 +105,7 @@ final class BucketRights {
     }
 
     CompletionStage<Rights> permit(Operation what, S3Request head) {
-        if (caller instanceof Caller.Root) {
+        if (caller.isRoot()) {
             return CompletableFuture.completedFuture(Rights.ALL.withBucket(bucket));
         }
         Rights rights = Rights.ALL.withBucket(bucket).withOthers(this::mayAlso);
@@ -151,7 +151,7 @@ final class BucketRights {
     private void requireSomethingGiven(Operation what) {
         boolean given =
                 access.policy().isPresent() || (access.hasAcls() && access.acl().isPublic());
-        if (caller instanceof Caller.Anonymous && !given) {
+        if (caller.isAnonymous() && !given) {
             throw Authorization.denied(who, what.name());
         }
     }
@@ -165,7 +165,7 @@ final class BucketRights {
     record Copying(Consumer<ObjectInfo> reading, Map<String, String> tags) {}
 
     CompletionStage<Copying> permitCopyOf(CopySource source, boolean withTags) {
-        if (caller instanceof Caller.Root) {
+        if (caller.isRoot()) {
             return CompletableFuture.completedFuture(new Copying(Rights.ANY_VERSION, Map.of()));
         }
         boolean version = source.version().isPresent();
@@ -213,7 +213,7 @@ final class BucketRights {
 
     /** What comes with an object that is being written. */
     CompletionStage<Void> permitWithWrite(String action, ObjectKey key) {
-        return caller instanceof Caller.Root
+        return caller.isRoot()
                 ? CompletableFuture.completedFuture(null)
                 : judge(
                                 question(action, resource(key.text()), facts).comingWithWrite(),

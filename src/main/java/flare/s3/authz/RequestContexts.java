@@ -1,12 +1,10 @@
 package flare.s3.authz;
 
-import flare.access.CallerFacts;
 import flare.access.RequestContext;
 import flare.http.Headers;
 import flare.http.RawTarget;
 import flare.iam.Principal;
 import flare.model.VersionId;
-import flare.model.user.UserInfo;
 import flare.s3.authn.SignatureAuthenticator;
 import flare.s3.route.BucketRoute;
 import flare.s3.route.CopySource;
@@ -42,8 +40,8 @@ final class RequestContexts {
      * @param owner of the bucket, canonical id
      */
     static RequestContext of(Principal who, Operation what, S3Request head, String owner, Instant now) {
-        Optional<UserInfo> user = who instanceof Principal.User known ? Optional.of(known.info()) : Optional.empty();
-        RequestContext.Builder facts = CallerFacts.of(user, head.origin(), now);
+
+        RequestContext.Builder facts = RequestContext.builder(who, head.origin(), now);
         Headers headers = head.headers();
         facts.put("aws:Referer", headers.first("referer"));
         facts.put("aws:UserAgent", headers.first("user-agent"));

@@ -45,7 +45,8 @@ public final class VisibleBuckets {
      */
     static Optional<VisibleBuckets> of(AccessRequest listAll, UnaryOperator<String> account) {
         boolean allowed = PolicyEvaluator.of(listAll) == Verdict.ALLOWED;
-        if (!(listAll.caller() instanceof Caller.User user)) {
+        Caller user = listAll.caller();
+        if (user.isRoot() || user.isAnonymous()) {
             return allowed ? Optional.of(ALL) : Optional.empty();
         }
         if (!allowed
@@ -53,9 +54,8 @@ public final class VisibleBuckets {
                         || !PolicyEvaluator.isEverAllowed(user, LIST_BUCKET))) {
             return Optional.empty();
         }
-        return Optional.of(
-                new VisibleBuckets(bucket -> (allowed && bucket.owner().equals(user.id()))
-                        || mayList(user, listAll, bucket, account.apply(bucket.owner()))));
+        return Optional.of(new VisibleBuckets(bucket -> (allowed && user.hasId(bucket.owner()))
+                || mayList(user, listAll, bucket, account.apply(bucket.owner()))));
     }
 
     /** Returns up to {@code limit} visible buckets. The page's {@code next} never names a hidden bucket. */
@@ -79,7 +79,7 @@ public final class VisibleBuckets {
     }
 
     /** Tries the top level and the prefixes that the policies name. */
-    private static boolean mayList(Caller.User user, AccessRequest listAll, BucketInfo bucket, String account) {
+    private static boolean mayList(Caller user, AccessRequest listAll, BucketInfo bucket, String account) {
         RequestContext facts = listAll.facts()
                 .more()
                 .put("s3:ResourceAccount", account)
