@@ -7,13 +7,12 @@ import flare.http.ClientAddressResolver;
 import flare.http.GuardHeaders;
 import flare.iam.Login;
 import flare.iam.Logins;
-import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.s3.BucketFeatures;
-import flare.s3.ObjectWalk;
-import flare.s3.RefusedWalkException;
+import flare.s3.LocalClient;
 import flare.s3.S3Endpoint;
+import flare.s3.S3Exception;
 import flare.telemetry.BuildInfo;
 import flare.telemetry.RequestIds;
 import java.net.URI;
@@ -175,12 +174,12 @@ public final class Console {
 
     /** Answers what needs many objects. */
     private CompletionStage<HttpResponse> walk(
-            ConsoleRequest request, BiFunction<ConsoleRequest, ObjectWalk, CompletionStage<HttpResponse>> answer) {
+            ConsoleRequest request, BiFunction<ConsoleRequest, LocalClient, CompletionStage<HttpResponse>> answer) {
         return forLogin(request, login -> {
             skip(request.http());
             requireGet(request);
-            BucketName bucket = new BucketName(request.parameter("bucket"));
-            return answer.apply(request, new ObjectWalk(system, server.objects(), request.http(), login, bucket));
+
+            return answer.apply(request, new LocalClient(system, server.objects(), login, request.http()));
         });
     }
 
@@ -285,7 +284,7 @@ public final class Console {
             return ConsoleResponses.sealed(
                     ConsoleResponses.refusal(refused.status(), String.valueOf(refused.getMessage())));
         }
-        if (cause instanceof RefusedWalkException refused) {
+        if (cause instanceof S3Exception refused) {
             return ConsoleResponses.sealed(
                     ConsoleResponses.refusal(refused.status(), String.valueOf(refused.getMessage())));
         }

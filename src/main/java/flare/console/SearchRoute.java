@@ -1,7 +1,8 @@
 package flare.console;
 
-import flare.s3.ObjectWalk;
-import flare.s3.ObjectWalk.Item;
+import flare.model.BucketName;
+import flare.s3.LocalClient;
+import flare.s3.LocalClient.Item;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,31 +29,34 @@ final class SearchRoute {
 
     record Match(String key, long size, String lastModified) {}
 
-    private final ObjectWalk walk;
+    private final LocalClient s3;
+    private final BucketName bucket;
     private final String prefix;
     private final String contains;
     private final long begunNanos = System.nanoTime();
     private final List<Match> found = new ArrayList<>();
     private long looked;
 
-    private SearchRoute(ObjectWalk walk, String prefix, String contains) {
-        this.walk = walk;
+    private SearchRoute(LocalClient s3, BucketName bucket, String prefix, String contains) {
+        this.s3 = s3;
+        this.bucket = bucket;
         this.prefix = prefix;
         this.contains = contains.toLowerCase(Locale.ROOT);
     }
 
-    static CompletionStage<HttpResponse> answer(ConsoleRequest request, ObjectWalk walk) {
+    static CompletionStage<HttpResponse> answer(ConsoleRequest request, LocalClient s3) {
+        BucketName bucket = new BucketName(request.parameter("bucket"));
         String contains = request.parameter("contains");
         if (contains.isEmpty()) {
             throw new RefusedException(400, "a search needs the parameter contains, with a part of the name");
         }
-        return new SearchRoute(walk, request.parameter("prefix"), contains)
+        return new SearchRoute(s3, bucket, request.parameter("prefix"), contains)
                 .from(request.parameter("after"))
                 .thenApply(result -> ConsoleResponses.json(200, result));
     }
 
     private CompletionStage<Found> from(String after) {
-        return walk.list(prefix, after).thenCompose(page -> {
+        return s3.list(bucket, prefix, after).thenCompose(page -> {
             for (Item item : page.items()) {
                 looked++;
                 if (item.key()
@@ -65,7 +69,7 @@ final class SearchRoute {
                     return ended(item.key());
                 }
             }
-            if (!page.more()) {
+            if (!page.truncated()) {
                 return ended(null);
             }
             String last = page.items().get(page.items().size() - 1).key();

@@ -1,9 +1,12 @@
 package flare.console;
 
 import flare.console.ZipWriter.Piece;
+import flare.model.BucketName;
+import flare.model.FlareException;
 import flare.model.PercentCode;
-import flare.s3.ObjectWalk;
-import flare.s3.ObjectWalk.Item;
+import flare.s3.LocalClient;
+import flare.s3.LocalClient.Item;
+import flare.s3.S3Exception;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -27,17 +30,18 @@ final class ZipRoute {
     /** Their names are kept until the end. */
     static final int MAX_OBJECTS = 100_000;
 
-    private static final int OK = 200;
-
-    private final ObjectWalk walk;
+    private final LocalClient s3;
+    private final BucketName bucket;
     private final String prefix;
 
-    private ZipRoute(ObjectWalk walk, String prefix) {
-        this.walk = walk;
+    private ZipRoute(LocalClient s3, BucketName bucket, String prefix) {
+        this.s3 = s3;
+        this.bucket = bucket;
         this.prefix = prefix;
     }
 
-    static CompletionStage<HttpResponse> answer(ConsoleRequest request, ObjectWalk walk) {
+    static CompletionStage<HttpResponse> answer(ConsoleRequest request, LocalClient s3) {
+        BucketName bucket = new BucketName(request.parameter("bucket"));
         String prefix = request.parameter("prefix");
         List<String> selected = request.target().query().stream()
                 .filter(parameter -> parameter.name().equals("name"))
@@ -45,11 +49,11 @@ final class ZipRoute {
                 .distinct()
                 .toList();
         // The first listing also checks the bucket and the permission, while an error status can still be sent.
-        return walk.list(prefix, "").thenApply(first -> {
+        return s3.list(bucket, prefix, "").thenApply(first -> {
             if (first.items().isEmpty()) {
                 throw new RefusedException(404, "there are no objects here");
             }
-            ZipRoute route = new ZipRoute(walk, prefix);
+            ZipRoute route = new ZipRoute(s3, bucket, prefix);
             Source<Item, NotUsed> items = selected.isEmpty()
                     ? route.listing(prefix, first)
                     : Source.from(selected).flatMapConcat(route::select);
@@ -63,7 +67,7 @@ final class ZipRoute {
 
     /** Lists a selected folder, or finds a selected object. An object that is gone is kept, so that the archive reports it as missing. */
     private Source<Item, NotUsed> select(String key) {
-        return Source.completionStage(walk.list(key, ""))
+        return Source.completionStage(s3.list(bucket, key, ""))
                 .flatMapConcat(page -> key.endsWith("/")
                         ? listing(key, page)
                         : Source.single(page.items().stream()
@@ -72,8 +76,8 @@ final class ZipRoute {
                                 .orElseGet(() -> new Item(key, 0, Instant.EPOCH.toString()))));
     }
 
-    private Source<Item, NotUsed> listing(String folder, ObjectWalk.Page first) {
-        return Source.from(first.items()).concat(first.more() ? after(folder, last(first)) : Source.empty());
+    private Source<Item, NotUsed> listing(String folder, LocalClient.Page first) {
+        return Source.from(first.items()).concat(first.truncated() ? after(folder, last(first)) : Source.empty());
     }
 
     private Source<ByteString, NotUsed> archive(Source<Item, NotUsed> items) {
@@ -93,30 +97,26 @@ final class ZipRoute {
                         Optional.of(key),
                         from -> from.isEmpty()
                                 ? CompletableFuture.completedStage(Optional.empty())
-                                : walk.list(folder, from.get())
+                                : s3.list(bucket, folder, from.get())
                                         .thenApply(page -> Optional.of(Pair.create(
-                                                page.more() ? Optional.of(last(page)) : Optional.empty(),
+                                                page.truncated() ? Optional.of(last(page)) : Optional.empty(),
                                                 page.items()))))
                 .mapConcat(items -> items);
     }
 
-    private static String last(ObjectWalk.Page page) {
+    private static String last(LocalClient.Page page) {
         return page.items().get(page.items().size() - 1).key();
     }
 
+    /** An object that was deleted in the meantime or may not be read is reported as missing, and the archive continues. */
     private Source<Piece, NotUsed> pieces(Item item) {
-        return Source.completionStage(walk.get(item.key()).thenCompose(response -> pieces(item, response)))
-                .flatMapConcat(pieces -> pieces);
-    }
-
-    /** One that was deleted meanwhile, or may not be read, is no reason to withhold the others. */
-    private CompletionStage<Source<Piece, NotUsed>> pieces(Item item, HttpResponse response) {
-        if (response.status().intValue() != OK) {
-            return walk.reason(response).thenApply(reason -> Source.single(new Piece.Missing(item.key(), reason)));
-        }
         Source<Piece, NotUsed> begin = Source.single(new Piece.Begin(item.key(), item.modified()));
-        return CompletableFuture.completedStage(
-                begin.concat(response.entity().getDataBytes().map(Piece.Bytes::new)));
+        CompletionStage<Source<Piece, NotUsed>> opened = s3.get(bucket, item.key())
+                .thenApply(content -> begin.concat(content.map(Piece.Bytes::new)))
+                .exceptionally(failure -> FlareException.unwrap(failure) instanceof S3Exception error
+                        ? Source.single(new Piece.Missing(item.key(), String.valueOf(error.getMessage())))
+                        : Source.failed(failure));
+        return Source.completionStage(opened).flatMapConcat(pieces -> pieces);
     }
 
     private static Source<Piece, NotUsed> rest(Item first) {

@@ -28,7 +28,7 @@ import flare.object.service.MetadataUserService;
 import flare.object.service.ObjectLocator;
 import flare.object.service.StreamingObjectService;
 import flare.repair.Repair;
-import flare.s3.OwnRequests;
+import flare.s3.LocalClient;
 import flare.s3.RequestTelemetry;
 import flare.s3.S3Endpoint;
 import flare.s3.S3EndpointSettings;
@@ -178,7 +178,7 @@ final class ApiRole {
                 nodes::health,
                 repair,
                 users,
-                new S3Documents(new OwnRequests(system, port)),
+                new S3Documents(LocalClient.forOperator(system, port)),
                 new KeyAdministration(objects.keys(), secret.secret()),
                 objects.locator());
         admin.alsoReport(local.disks()::packsNotReady);

@@ -5,7 +5,8 @@ import flare.admin.json.BucketSettings;
 import flare.model.BucketName;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.s3.OwnRequests;
+import flare.s3.LocalClient;
+import flare.s3.S3Exception;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,9 +15,6 @@ import java.util.concurrent.CompletionStage;
 
 /** Settings of buckets by the object port's own handlers: there is one set of rules for them. */
 final class S3Documents implements BucketDocuments {
-
-    private static final String NO_BUCKET = "NoSuchBucket";
-    private static final byte[] NOTHING = new byte[0];
 
     /** S3's sub-resources, by the names that operators type. */
     private static final Map<String, String> RESOURCES = new TreeMap<>(Map.of(
@@ -30,10 +28,10 @@ final class S3Documents implements BucketDocuments {
             "tags", "tagging",
             "versioning", "versioning"));
 
-    private final OwnRequests objects;
+    private final LocalClient s3;
 
-    S3Documents(OwnRequests objects) {
-        this.objects = objects;
+    S3Documents(LocalClient s3) {
+        this.s3 = s3;
     }
 
     @Override
@@ -41,61 +39,58 @@ final class S3Documents implements BucketDocuments {
         Map<String, String> documents = new HashMap<>();
         CompletionStage<?> read = CompletableFuture.completedStage(bucket);
         for (Map.Entry<String, String> setting : RESOURCES.entrySet()) {
-            read = read.thenCompose(before -> ask("GET", bucket, setting.getValue(), NOTHING))
-                    .thenAccept(answer -> {
-                        if (answer.isDone()) {
-                            documents.put(setting.getKey(), answer.document());
-                        } else if (!isUnset(answer)) {
-                            throw refusal(answer);
-                        }
-                    });
+            read = read.thenCompose(previous -> s3.getConfig(bucket, setting.getValue())
+                    .thenAccept(document -> documents.put(setting.getKey(), document))
+                    .exceptionallyCompose(
+                            failure -> isUnset(failure) ? CompletableFuture.completedStage(null) : translate(failure)));
         }
-        return read.thenApply(all -> new BucketSettings(bucket.value(), documents));
+        return read.thenApply(done -> new BucketSettings(bucket.value(), documents));
     }
 
     @Override
     public CompletionStage<BucketSettings> put(BucketName bucket, String setting, byte[] document) {
-        return change("PUT", bucket, setting, document);
+        return s3.putConfig(bucket, subresource(setting), document)
+                .exceptionallyCompose(S3Documents::translate)
+                .thenCompose(done -> of(bucket));
     }
 
     @Override
     public CompletionStage<BucketSettings> remove(BucketName bucket, String setting) {
-        return change("DELETE", bucket, setting, NOTHING);
+        return s3.deleteConfig(bucket, subresource(setting))
+                .exceptionallyCompose(S3Documents::translate)
+                .thenCompose(done -> of(bucket));
     }
 
-    private CompletionStage<BucketSettings> change(String method, BucketName bucket, String setting, byte[] document) {
-        String resource = RESOURCES.get(setting);
-        if (resource == null) {
+    private static String subresource(String setting) {
+        String subresource = RESOURCES.get(setting);
+        if (subresource == null) {
             throw FlareException.ofArgument(
                     "setting",
                     setting,
                     "there is no setting '" + setting + "': " + String.join(", ", RESOURCES.keySet()) + " are");
         }
-        return ask(method, bucket, resource, document).thenCompose(answer -> {
-            if (!answer.isDone()) {
-                throw refusal(answer);
-            }
-            return of(bucket);
-        });
+        return subresource;
     }
 
-    private CompletionStage<OwnRequests.Answer> ask(String method, BucketName bucket, String resource, byte[] body) {
-        return objects.ask(method, "/" + bucket.value() + "?" + resource, body);
+    /** S3 reports a setting that was never set as 404, with an error code specific to that setting. */
+    private static boolean isUnset(Throwable failure) {
+        return FlareException.unwrap(failure) instanceof S3Exception error
+                && error.status() == 404
+                && error.fault() != Fault.NO_SUCH_BUCKET;
     }
 
-    /** Whether nobody set it: S3 answers 404 then, with a code of the setting's own. */
-    private static boolean isUnset(OwnRequests.Answer answer) {
-        return answer.status() == 404 && !answer.code().equals(NO_BUCKET);
-    }
-
-    private static FlareException refusal(OwnRequests.Answer answer) {
-        Fault fault = switch (answer.status()) {
+    /** Maps an S3 error to one of the faults that the admin API reports. */
+    private static <T> CompletionStage<T> translate(Throwable failure) {
+        if (!(FlareException.unwrap(failure) instanceof S3Exception error)) {
+            return CompletableFuture.failedStage(failure);
+        }
+        Fault fault = switch (error.status()) {
             case 404 -> Fault.NO_SUCH_BUCKET;
             case 409 -> Fault.CONFLICT;
             case 501 -> Fault.NOT_IMPLEMENTED;
             case 503 -> Fault.UNAVAILABLE;
-            default -> answer.status() < 500 ? Fault.INVALID_ARGUMENT : Fault.INTERNAL;
+            default -> error.status() < 500 ? Fault.INVALID_ARGUMENT : Fault.INTERNAL;
         };
-        return new FlareException(fault, answer.message());
+        return CompletableFuture.failedStage(new FlareException(fault, String.valueOf(error.getMessage())));
     }
 }

@@ -5,6 +5,7 @@ import flare.http.RawTarget;
 import flare.model.BucketRef;
 import flare.model.ObjectInfo;
 import flare.object.ObjectService;
+import flare.object.ObjectService.Listing;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.wire.Owners;
 import flare.s3.wire.Responses;
@@ -14,10 +15,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Listings of a bucket's keys and of their versions. */
 public final class ListHandlers {
+
+    /** The listing behind a ListObjects response, for callers in this process. */
+    public static final AttributeKey<Listing> LISTING = AttributeKey.create("listing", Listing.class);
 
     private final ObjectService objects;
     private final Owners owners;
@@ -37,7 +42,8 @@ public final class ListHandlers {
                 MinioListing.elements(version, target, request.rights().others());
         return objects.list(query.request())
                 .thenCompose(listing -> owners.named(query.withOwner() ? owners(listing.objects()) : Stream.empty())
-                        .thenApply(named -> Responses.xml(200, ListXml.listing(query, listing, named, extension))));
+                        .thenApply(named -> Responses.xml(200, ListXml.listing(query, listing, named, extension))
+                                .addAttribute(LISTING, listing)));
     }
 
     public CompletionStage<HttpResponse> versions(BucketRef bucket, RawTarget target) {

@@ -35,6 +35,9 @@ public final class Responses {
         String text();
     }
 
+    /** The failure behind an error response, for callers in this process. */
+    public static final AttributeKey<FlareException> ERROR = AttributeKey.create("error", FlareException.class);
+
     private Responses() {}
 
     public static HttpResponse empty(int status) {
@@ -90,7 +93,8 @@ public final class Responses {
                     .addHeaders(object.map(ObjectHeaders::validators).orElse(List.of()));
         }
         Map<String, String> details = ErrorDetails.of(error, asked, object);
-        HttpResponse response = error(mapped.status(), mapped.code(), S3Errors.message(error), details, asked);
+        HttpResponse response = error(mapped.status(), mapped.code(), S3Errors.message(error), details, asked)
+                .addAttribute(ERROR, error);
         String resource = details.get(Resource.TYPE);
         if (error.fault() == Fault.METHOD_NOT_ALLOWED && resource != null) {
             response = response.addHeader(RawHeader.create("Allow", Resource.allowed(resource)));

@@ -1,0 +1,139 @@
+package flare.s3;
+
+import flare.iam.Login;
+import flare.model.BucketName;
+import flare.model.FlareException;
+import flare.model.PercentCode;
+import flare.object.ObjectService.Listing;
+import flare.s3.op.ListHandlers;
+import flare.s3.wire.Responses;
+import flare.s3.wire.XmlWriter;
+import java.net.InetAddress;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpMethod;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Typed S3 operations for the console and the admin API, performed on behalf of one login.
+ *
+ * <p>Each call passes through {@link S3Endpoint}, so it is authorized, limited, counted and logged exactly like a remote request.
+ * Listings and errors come back as response attributes, so no XML is parsed. An S3 error fails the stage with {@link S3Exception}.
+ */
+public final class LocalClient {
+
+    /** The client's headers that policy conditions depend on. Preconditions and ranges must not be passed on. */
+    private static final Set<String> FORWARDED_HEADERS =
+            Set.of("user-agent", "x-forwarded-for", "x-forwarded-proto", "forwarded");
+
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
+
+    /** @param modified the modification time in the format of an S3 listing */
+    public record Item(String key, long size, String modified) {}
+
+    public record Page(List<Item> items, boolean truncated) {}
+
+    private final ActorSystem<?> system;
+    private final S3Endpoint endpoint;
+    private final Login login;
+    private final HttpRequest template;
+
+    /** @param request the request being served, whose source address and transport security apply to every call */
+    public LocalClient(ActorSystem<?> system, S3Endpoint endpoint, Login login, HttpRequest request) {
+        this.system = system;
+        this.endpoint = endpoint;
+        this.login = login;
+        this.template = request.withMethod(HttpMethods.GET)
+                .withEntity(HttpEntities.EMPTY)
+                .withHeaders(StreamSupport.stream(request.getHeaders().spliterator(), false)
+                        .filter(header -> FORWARDED_HEADERS.contains(header.lowercaseName()))
+                        .toList());
+    }
+
+    /** Returns a client with root's permissions, for callers that have already checked admin access. */
+    public static LocalClient forOperator(ActorSystem<?> system, S3Endpoint endpoint) {
+        RemoteAddress loopback = RemoteAddress.create(InetAddress.getLoopbackAddress());
+        HttpRequest request = HttpRequest.create().addAttribute(AttributeKeys.remoteAddress, loopback);
+        return new LocalClient(system, endpoint, Login.OPERATOR, request);
+    }
+
+    /** Lists one page of objects in key order. An empty {@code after} starts at the first key. */
+    public CompletionStage<Page> list(BucketName bucket, String prefix, String after) {
+        String query = "?list-type=2&encoding-type=url&prefix=" + PercentCode.encodePath(prefix)
+                + (after.isEmpty() ? "" : "&start-after=" + PercentCode.encodePath(after));
+        return call(template, "/" + bucket + query)
+                .thenApply(response ->
+                        page(response.getAttribute(ListHandlers.LISTING).orElseThrow()));
+    }
+
+    /** Opens an object. The caller must run or cancel the returned source. */
+    public CompletionStage<Source<ByteString, ?>> get(BucketName bucket, String key) {
+        return call(template, "/" + bucket + "/" + PercentCode.encodePath(key))
+                .thenApply(response -> response.entity().getDataBytes());
+    }
+
+    /** Returns the XML or JSON document of a bucket subresource, such as {@code cors}. */
+    public CompletionStage<String> getConfig(BucketName bucket, String subresource) {
+        return config(HttpMethods.GET, bucket, subresource, new byte[0]);
+    }
+
+    public CompletionStage<?> putConfig(BucketName bucket, String subresource, byte[] document) {
+        return config(HttpMethods.PUT, bucket, subresource, document);
+    }
+
+    public CompletionStage<?> deleteConfig(BucketName bucket, String subresource) {
+        return config(HttpMethods.DELETE, bucket, subresource, new byte[0]);
+    }
+
+    private CompletionStage<String> config(HttpMethod method, BucketName bucket, String subresource, byte[] body) {
+        // S3 requires Content-MD5 for some documents.
+        HttpRequest request = template.withMethod(method)
+                .withEntity(HttpEntities.create(body))
+                .addHeader(RawHeader.create("Content-MD5", md5(body)));
+        return call(request, "/" + bucket + "?" + subresource)
+                .thenCompose(response -> response.entity().toStrict(READ_TIMEOUT.toMillis(), system))
+                .thenApply(entity -> entity.getData().utf8String());
+    }
+
+    private CompletionStage<HttpResponse> call(HttpRequest request, String target) {
+        return endpoint.answer(request, target, login).thenApply(response -> {
+            Optional<FlareException> error = response.getAttribute(Responses.ERROR);
+            if (error.isPresent()) {
+                throw new S3Exception(error.get());
+            }
+            return response;
+        });
+    }
+
+    private static Page page(Listing listing) {
+        List<Item> items = listing.objects().stream()
+                .map(object -> new Item(object.key().text(), object.size(), XmlWriter.iso(object.lastModified())))
+                .toList();
+        return new Page(items, listing.next().isPresent());
+    }
+
+    private static String md5(byte[] body) {
+        try {
+            return Base64.getEncoder()
+                    .encodeToString(MessageDigest.getInstance("MD5").digest(body));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("MD5 is not available", e);
+        }
+    }
+}
