@@ -41,6 +41,7 @@ import flare.s3.wire.Responses;
 import flare.s3.wire.S3Errors;
 import flare.s3.wire.S3Request;
 import flare.s3.wire.Services;
+import flare.sigv4.CredentialScope;
 import flare.sigv4.Verifier;
 import flare.telemetry.RequestIds;
 import java.time.Clock;
@@ -148,8 +149,8 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         return root.isEmpty()
                 ? Access.open(clock)
                 : Access.signed(
-                        new Verifier(
-                                new Verifier.Rules(settings.region(), settings.clockSkew(), settings.presignedV2())),
+                        new Verifier(new Verifier.Rules(
+                                CredentialScope.S3, settings.region(), settings.clockSkew(), settings.presignedV2())),
                         new UserAccounts(root.get(), users),
                         clock);
     }

@@ -31,9 +31,9 @@ final class AuthorizationHeader {
 
     private AuthorizationHeader() {}
 
-    static Version4Claim parse(WireRequest request) {
+    static Version4Claim parse(WireRequest request, String service) {
         Map<String, String> fields = fields(value(request));
-        Credential credential = Credential.parse(field(fields, CREDENTIAL), SignatureFault.HEADER_MALFORMED);
+        Credential credential = Credential.parse(field(fields, CREDENTIAL), service, SignatureFault.HEADER_MALFORMED);
         List<String> signedHeaders =
                 SignedHeaders.parse(field(fields, SIGNED_HEADERS), SignatureFault.HEADER_MALFORMED);
         Signature signature = Signature.of(field(fields, SIGNATURE));

@@ -9,25 +9,26 @@ public record Credential(AccessKeyId accessKey, CredentialScope scope) {
     private static final int PARTS = 5;
 
     /** @param malformed the refusal, of the carrier that the text came in */
-    static Credential parse(String text, SignatureFault malformed) {
+    static Credential parse(String text, String service, SignatureFault malformed) {
         String[] parts = text.split("/", -1);
         if (parts.length != PARTS) {
             throw new SignatureRefusedException(
                     malformed,
-                    "the credential has " + parts.length + " parts instead of " + PARTS
-                            + ": key/yyyymmdd/region/s3/aws4_request");
+                    "the credential has " + parts.length + " parts instead of " + PARTS + ": key/yyyymmdd/region/"
+                            + service + "/aws4_request");
         }
         Optional<LocalDate> date = AmzDate.parseDay(parts[1]);
         if (!AccessKeyId.isValid(parts[0]) || date.isEmpty() || !CredentialScope.isRegion(parts[2])) {
             throw new SignatureRefusedException(
                     malformed, "the credential's access key, date or region is malformed: '" + text + "'");
         }
-        if (!parts[3].equals(CredentialScope.SERVICE) || !parts[4].equals(CredentialScope.TERMINATOR)) {
+        if (!parts[3].equals(service) || !parts[4].equals(CredentialScope.TERMINATOR)) {
             throw new SignatureRefusedException(
                     malformed,
-                    "the credential is for '" + parts[3] + "/" + parts[4] + "' instead of 's3/aws4_request'");
+                    "the credential is for '" + parts[3] + "/" + parts[4] + "' instead of '" + service
+                            + "/aws4_request'");
         }
-        return new Credential(new AccessKeyId(parts[0]), new CredentialScope(date.get(), parts[2]));
+        return new Credential(new AccessKeyId(parts[0]), new CredentialScope(date.get(), parts[2], service));
     }
 
     String text() {

@@ -4,9 +4,10 @@ import java.time.LocalDate;
 import java.util.List;
 
 /** Day and region that a signing key is good for; the service is always S3. */
-public record CredentialScope(LocalDate date, String region) {
+public record CredentialScope(LocalDate date, String region, String service) {
 
-    static final String SERVICE = "s3";
+    public static final String S3 = "s3";
+
     static final String TERMINATOR = "aws4_request";
 
     private static final int MAX_REGION_LENGTH = 64;
@@ -29,7 +30,7 @@ public record CredentialScope(LocalDate date, String region) {
     }
 
     List<String> parts() {
-        return List.of(AmzDate.formatDay(date), region, SERVICE, TERMINATOR);
+        return List.of(AmzDate.formatDay(date), region, service, TERMINATOR);
     }
 
     /** As it stands in a string to sign. */

@@ -38,7 +38,7 @@ public final class FormClaim {
         this.policyText = decoded(policy);
     }
 
-    static Optional<FormClaim> parse(Map<String, String> fields) {
+    static Optional<FormClaim> parse(Map<String, String> fields, String service) {
         boolean four = fields.containsKey("x-amz-signature");
         boolean two = fields.containsKey("signature");
         if (!fields.containsKey(POLICY)) {
@@ -50,16 +50,17 @@ public final class FormClaim {
         if (four && two) {
             throw malformed("the form has two signatures");
         }
-        return Optional.of(two ? versionTwo(fields) : versionFour(fields));
+        return Optional.of(two ? versionTwo(fields) : versionFour(fields, service));
     }
 
-    private static FormClaim versionFour(Map<String, String> fields) {
+    private static FormClaim versionFour(Map<String, String> fields, String service) {
         Signature signature = Signature.of(field(fields, "x-amz-signature"));
         if (!field(fields, "x-amz-algorithm").equals(SigningKey.ALGORITHM)) {
             throw new SignatureRefusedException(
                     SignatureFault.UNSUPPORTED_SCHEME, "x-amz-algorithm must be " + SigningKey.ALGORITHM);
         }
-        Credential credential = Credential.parse(field(fields, "x-amz-credential"), SignatureFault.FORM_MALFORMED);
+        Credential credential =
+                Credential.parse(field(fields, "x-amz-credential"), service, SignatureFault.FORM_MALFORMED);
         Optional<Instant> time = AmzDate.parse(field(fields, "x-amz-date"));
         if (time.isEmpty()) {
             throw malformed("x-amz-date must be like 20130524T000000Z");

@@ -32,12 +32,12 @@ final class PresignedQuery {
         return query.has(ALGORITHM) || query.has(CREDENTIAL) || query.has(SIGNATURE);
     }
 
-    static Version4Claim parse(WireRequest request, QueryText query) {
+    static Version4Claim parse(WireRequest request, QueryText query, String service) {
         String algorithm = parameter(query, ALGORITHM);
         if (!algorithm.equals(SigningKey.ALGORITHM)) {
             throw malformed(ALGORITHM + " must be " + SigningKey.ALGORITHM);
         }
-        Credential credential = Credential.parse(parameter(query, CREDENTIAL), SignatureFault.QUERY_MALFORMED);
+        Credential credential = Credential.parse(parameter(query, CREDENTIAL), service, SignatureFault.QUERY_MALFORMED);
         Instant time = AmzDate.parse(parameter(query, DATE))
                 .orElseThrow(() -> malformed(DATE + " must be like 20130524T000000Z"));
         Duration validFor = validity(parameter(query, EXPIRES));

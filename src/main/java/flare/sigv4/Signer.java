@@ -91,7 +91,7 @@ public final class Signer {
     }
 
     private Credential credential(Instant time) {
-        return new Credential(accessKey, new CredentialScope(AmzDate.dayOf(time), region));
+        return new Credential(accessKey, new CredentialScope(AmzDate.dayOf(time), region, CredentialScope.S3));
     }
 
     private static WireRequest withQuery(WireRequest request, String query) {

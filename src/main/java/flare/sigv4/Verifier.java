@@ -30,7 +30,7 @@ public final class Verifier {
      * @param maxSkew by how much a request's time may be off, either way
      * @param version2Urls whether presigned URLs of signature version 2 are taken, which no other request is
      */
-    public record Rules(String region, Duration maxSkew, boolean version2Urls) {
+    public record Rules(String service, String region, Duration maxSkew, boolean version2Urls) {
 
         public Rules {
             if (!CredentialScope.isRegion(region) || maxSkew.isNegative()) {
@@ -59,10 +59,12 @@ public final class Verifier {
                             + "in the query");
         }
         if (inHeader) {
-            return Optional.of(inRegion(AuthorizationHeader.parse(request), SignatureFault.HEADER_MALFORMED));
+            return Optional.of(
+                    inRegion(AuthorizationHeader.parse(request, rules.service()), SignatureFault.HEADER_MALFORMED));
         }
         if (inQuery) {
-            return Optional.of(inRegion(PresignedQuery.parse(request, query), SignatureFault.QUERY_MALFORMED));
+            return Optional.of(
+                    inRegion(PresignedQuery.parse(request, query, rules.service()), SignatureFault.QUERY_MALFORMED));
         }
         if (version2 && !rules.version2Urls()) {
             throw new SignatureRefusedException(
@@ -127,7 +129,7 @@ public final class Verifier {
      * @param fields by lower-case name
      */
     public Optional<FormClaim> formClaim(Map<String, String> fields) {
-        Optional<FormClaim> claim = FormClaim.parse(fields);
+        Optional<FormClaim> claim = FormClaim.parse(fields, rules.service());
         claim.flatMap(FormClaim::credential)
                 .ifPresent(credential -> requireRegion(credential, SignatureFault.FORM_MALFORMED));
         return claim;

@@ -42,7 +42,7 @@ class SignedRequestTest {
     private static final Signer SIGNER = new Signer(KEY, SECRET, REGION);
 
     private static final TestPort port = new TestPort(S3Endpoint.Access.signed(
-            new Verifier(new Verifier.Rules(REGION, Duration.ofMinutes(15), true)),
+            new Verifier(new Verifier.Rules("s3", REGION, Duration.ofMinutes(15), true)),
             new RootAccount(KEY, SECRET),
             Clock.systemUTC()));
 

@@ -40,7 +40,7 @@ final class UsersPort implements AutoCloseable {
         UserService users = new MetadataUserService(new InMemoryMetadata(), Duration.ofSeconds(5));
         port = new TestPort(
                 S3Endpoint.Access.signed(
-                        new Verifier(new Verifier.Rules(SignedClient.REGION, Duration.ofMinutes(15), true)),
+                        new Verifier(new Verifier.Rules("s3", SignedClient.REGION, Duration.ofMinutes(15), true)),
                         new UserAccounts(new RootAccount(SignedClient.KEY, SignedClient.SECRET), users),
                         Clock.systemUTC()),
                 "",

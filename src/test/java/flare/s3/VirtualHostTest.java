@@ -46,7 +46,7 @@ class VirtualHostTest {
         open = new TestPort(S3Endpoint.Access.open(Clock.systemUTC()), DOMAINS);
         signed = new TestPort(
                 S3Endpoint.Access.signed(
-                        new Verifier(new Verifier.Rules(REGION, Duration.ofMinutes(15), true)),
+                        new Verifier(new Verifier.Rules("s3", REGION, Duration.ofMinutes(15), true)),
                         new RootAccount(KEY, SECRET),
                         Clock.systemUTC()),
                 DOMAINS);

@@ -28,7 +28,7 @@ final class Examples {
     private Examples() {}
 
     static Verifier verifier() {
-        return new Verifier(new Verifier.Rules(REGION, SKEW, true));
+        return new Verifier(new Verifier.Rules("s3", REGION, SKEW, true));
     }
 
     /** @param headers name, value, name, value, …; a name again adds a value */

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class SigningKeysTest {
 
-    private static final CredentialScope SCOPE = new CredentialScope(LocalDate.of(2015, 8, 30), "us-east-1");
+    private static final CredentialScope SCOPE = new CredentialScope(LocalDate.of(2015, 8, 30), "us-east-1", "s3");
     private static final SecretKey SECRET = SecretKey.of("wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY");
 
     private final SigningKeys keys = new SigningKeys();

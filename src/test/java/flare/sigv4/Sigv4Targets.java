@@ -80,7 +80,7 @@ public final class Sigv4Targets {
             if (claim.get() instanceof Version4Claim four) {
                 Credential credential = four.credential();
                 Target.require(
-                        Credential.parse(credential.text(), SignatureFault.HEADER_MALFORMED)
+                        Credential.parse(credential.text(), "s3", SignatureFault.HEADER_MALFORMED)
                                 .equals(credential),
                         "a credential is read as it was written");
             }

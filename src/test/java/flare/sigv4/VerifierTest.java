@@ -39,6 +39,13 @@ class VerifierTest {
     }
 
     @Test
+    void rejectsSignatureForAnotherService() {
+        Verifier sts = new Verifier(new Verifier.Rules("sts", Examples.REGION, Examples.SKEW, true));
+        assertThatThrownBy(() -> sts.claim(SIGNED)).hasMessageContaining("'sts/aws4_request'");
+        assertThatThrownBy(() -> sts.claim(PRESIGNED)).hasMessageContaining("'sts/aws4_request'");
+    }
+
+    @Test
     void claimsNothingForARequestWithoutASignature() {
         assertThat(verifier().claim(PLAIN)).isEmpty();
     }
@@ -164,7 +171,7 @@ class VerifierTest {
 
     @Test
     void refusesAScopeOfAnotherDayThatIsSignedWithThatDaysKey() {
-        CredentialScope yesterday = new CredentialScope(AmzDate.dayOf(TIME).minusDays(1), Examples.REGION);
+        CredentialScope yesterday = new CredentialScope(AmzDate.dayOf(TIME).minusDays(1), Examples.REGION, "s3");
         Version4Claim claim = (Version4Claim) verifier().claim(SIGNED).orElseThrow();
         String canonical = CanonicalRequest.candidates(
                         SIGNED, QueryText.parse(SIGNED.rawQuery()), claim.signedHeaders(), "UNSIGNED-PAYLOAD")
@@ -220,7 +227,7 @@ class VerifierTest {
         WireRequest dated =
                 with(request("GET", "/k", "host", "h", "x-amz-content-sha256", "UNSIGNED-PAYLOAD"), "date", date);
         List<String> names = List.of("date", "host", "x-amz-content-sha256");
-        SigningKey key = new SigningKey(SECRET, new CredentialScope(AmzDate.dayOf(TIME), Examples.REGION));
+        SigningKey key = new SigningKey(SECRET, new CredentialScope(AmzDate.dayOf(TIME), Examples.REGION, "s3"));
         Signature signature = key.signRequest(
                 TIME,
                 CanonicalRequest.candidates(dated, QueryText.parse(""), names, "UNSIGNED-PAYLOAD")
@@ -310,7 +317,7 @@ class VerifierTest {
 
     @Test
     void refusesRulesAndKeysThatCanNotBe() {
-        assertThatThrownBy(() -> new Verifier.Rules("", Examples.SKEW, true))
+        assertThatThrownBy(() -> new Verifier.Rules("s3", "", Examples.SKEW, true))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new AccessKeyId("a/b")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> SecretKey.of("short"))

@@ -170,7 +170,7 @@ class Version2UrlTest {
 
     @Test
     void refusesAllOfThemWhereTheSettingSaysSo() {
-        Verifier strict = new Verifier(new Verifier.Rules(Examples.REGION, Examples.SKEW, false));
+        Verifier strict = new Verifier(new Verifier.Rules("s3", Examples.REGION, Examples.SKEW, false));
         assertThat(faultOf(() -> strict.claim(GET))).isEqualTo(SignatureFault.UNSUPPORTED_SCHEME);
     }
 
