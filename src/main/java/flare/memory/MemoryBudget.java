@@ -1,42 +1,54 @@
 package flare.memory;
 
 import flare.model.ByteSize;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the heap that clients' connections, uploads and downloads share, so that a crowd is refused before it ends the
- * process. Each is reckoned with the most that its kind was seen to hold. Thread-safe.
+ * Counts the heap memory that requests hold against a limit, so that callers can reject or slow down work before the
+ * process runs out of memory. The budget allocates nothing: callers reserve an estimate of their use. Thread-safe.
  */
 public final class MemoryBudget {
 
     private final long limit;
+    private final @Nullable MemoryBudget parent;
     private final AtomicLong reserved = new AtomicLong();
 
-    public MemoryBudget(ByteSize size) {
-        this.limit = size.bytes();
+    public MemoryBudget(ByteSize limit) {
+        this(limit, null);
     }
 
-    /** For what has other bounds. */
+    private MemoryBudget(ByteSize limit, @Nullable MemoryBudget parent) {
+        this.limit = limit.bytes();
+        this.parent = parent;
+    }
+
     public static MemoryBudget unbounded() {
         return new MemoryBudget(new ByteSize(Long.MAX_VALUE));
     }
 
-    /** Takes nothing, and answers false, unless {@code toLeave} bytes are free afterwards. */
-    public boolean tryTake(long share, long toLeave) {
-        if (reserved.addAndGet(share) > limit - toLeave) {
-            giveBack(share);
-            return false;
+    /** Returns a budget whose reservations also count in this one. The child checks only its own limit. */
+    public MemoryBudget child(ByteSize childLimit) {
+        return new MemoryBudget(childLimit, this);
+    }
+
+    /** Reserves the bytes only if at least {@code headroom} bytes remain available afterwards. */
+    public Optional<Reservation> tryReserve(long bytes, long headroom) {
+        if (reserved.addAndGet(bytes) > limit - headroom) {
+            reserved.addAndGet(-bytes);
+            return Optional.empty();
         }
-        return true;
+        if (parent != null) {
+            parent.add(bytes);
+        }
+        return Optional.of(new Reservation(bytes));
     }
 
-    /** For what is there already, room or not. */
-    public void take(long share) {
-        reserved.addAndGet(share);
-    }
-
-    public void giveBack(long share) {
-        reserved.addAndGet(-share);
+    /** Reserves the bytes even if that exceeds the limit. Use this for memory that is already allocated. */
+    public Reservation reserve(long bytes) {
+        add(bytes);
+        return new Reservation(bytes);
     }
 
     public long limit() {
@@ -47,8 +59,49 @@ public final class MemoryBudget {
         return reserved.get();
     }
 
-    /** May be less than none. */
+    /** Returns the bytes that are not reserved. The result is negative if the limit is exceeded. */
     public long available() {
         return limit - reserved.get();
+    }
+
+    private void add(long bytes) {
+        reserved.addAndGet(bytes);
+        if (parent != null) {
+            parent.add(bytes);
+        }
+    }
+
+    /** Bytes that count against the budget until the reservation is closed. Thread-safe. */
+    public final class Reservation implements AutoCloseable {
+
+        private static final long CLOSED = -1;
+
+        private final AtomicLong held;
+
+        private Reservation(long bytes) {
+            this.held = new AtomicLong(bytes);
+        }
+
+        /** Changes the reserved size, even if that exceeds the limit. Does nothing after {@link #close}. */
+        public void resize(long bytes) {
+            if (bytes < 0) {
+                throw new IllegalArgumentException("Cannot reserve " + bytes + " bytes");
+            }
+            for (long before = held.get(); before != CLOSED && before != bytes; before = held.get()) {
+                if (held.compareAndSet(before, bytes)) {
+                    add(bytes - before);
+                    return;
+                }
+            }
+        }
+
+        /** Releases the bytes. Further calls do nothing. */
+        @Override
+        public void close() {
+            long before = held.getAndSet(CLOSED);
+            if (before != CLOSED) {
+                add(-before);
+            }
+        }
     }
 }

@@ -1,6 +1,7 @@
 package flare.http.server;
 
 import flare.memory.MemoryBudget;
+import flare.memory.MemoryBudget.Reservation;
 import java.util.Optional;
 
 /** How many connections a port takes: as many as are allowed, and as the heap has room for beside the transfers. Thread-safe. */
@@ -51,32 +52,21 @@ final class Admission {
 
     /** Of one that was accepted. */
     Share another() {
-        Share share = new Share();
-        share.busy(false);
-        return share;
+        return new Share();
     }
 
     /** What one connection has of the heap. */
     final class Share {
 
-        private long held;
-        private boolean ended;
+        private final Reservation memory = heap.reserve(idleBytes);
 
         /** Nothing once it has ended: an answer may come after its client has left. */
-        synchronized void busy(boolean busy) {
-            if (!ended) {
-                hold(busy ? busyBytes : idleBytes);
-            }
+        void busy(boolean busy) {
+            memory.resize(busy ? busyBytes : idleBytes);
         }
 
-        synchronized void end() {
-            ended = true;
-            hold(0);
-        }
-
-        private void hold(long bytes) {
-            heap.take(bytes - held);
-            held = bytes;
+        void end() {
+            memory.close();
         }
     }
 }

@@ -1,7 +1,8 @@
 package flare.http.socket;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import flare.memory.MemoryBudget;
+import flare.memory.MemoryBudget.Reservation;
+import flare.model.ByteSize;
 
 /**
  * How much the sockets of one port read at a time. A connection holds a few pieces before anybody has decided whether to take its
@@ -16,8 +17,7 @@ final class ReadSizes {
 
     private static final int SHARE_OF_HEAP = 32;
 
-    private final long room;
-    private final AtomicLong waiting = new AtomicLong();
+    private final MemoryBudget budget;
 
     ReadSizes() {
         this(Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
@@ -25,21 +25,21 @@ final class ReadSizes {
 
     /** @param room for the last pieces of all sockets */
     ReadSizes(long room) {
-        this.room = room;
+        this.budget = new MemoryBudget(new ByteSize(room));
     }
 
     /** One socket's part in it. Thread-safe. */
     final class OfSocket {
 
-        private final AtomicInteger last = new AtomicInteger();
+        private final Reservation lastRead = budget.reserve(0);
 
         int next() {
-            return (int) Math.max(SMALL_BYTES, Math.min(LARGE_BYTES, room - waiting.get()));
+            return (int) Math.max(SMALL_BYTES, Math.min(LARGE_BYTES, budget.available()));
         }
 
         /** @param bytes of its last piece; none once its stream waits for more, or has ended */
         void holds(int bytes) {
-            waiting.addAndGet(bytes - last.getAndSet(bytes));
+            lastRead.resize(bytes);
         }
     }
 

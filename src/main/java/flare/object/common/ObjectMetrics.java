@@ -28,8 +28,8 @@ public final class ObjectMetrics {
         commits = meters.timer("flare.commit");
     }
 
-    public void watch(DownloadBudget room) {
-        meters.gauge("flare.download.memory.bytes", room, DownloadBudget::takenBytes);
+    public void watch(TransferAdmission admission) {
+        meters.gauge("flare.download.memory.bytes", admission, TransferAdmission::downloadBytes);
     }
 
     public void uploaded(long bytes) {

@@ -1,63 +1,103 @@
 package flare.object.common;
 
 import flare.memory.MemoryBudget;
+import flare.memory.MemoryBudget.Reservation;
+import flare.model.ByteSize;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.util.Optional;
 
 /**
- * What uploads and downloads take of the {@link MemoryBudget}. As in {@link DownloadBudget}, one begins only while there is room for more
- * like it: large ones are refused first. Thread-safe.
+ * Admission control for uploads and downloads. Each transfer reserves the most memory that it can hold from the heap
+ * budget, which it shares with client connections. Downloads have an additional limit, {@code download-memory}.
+ *
+ * <p>A transfer is admitted only if several more of the same size would still fit. Large transfers are therefore
+ * rejected first, and slow readers of large objects cannot block reads of small ones. Thread-safe.
  */
 public final class TransferAdmission {
 
-    /** Transfers of its own size that one has to leave room for, itself included. */
-    static final int LIKE_IT = 32;
+    /** Number of transfers of the same size that must fit for one of them to be admitted. */
+    private static final int HEADROOM_FACTOR = 32;
 
-    static final double CROWDED_SHARE = 0.75;
+    private static final double PRESSURE_THRESHOLD = 0.75;
 
-    /** Of one upload whose client is faster than the disks: pieces at the socket, the parser, the chunker and the disk. */
-    private static final long MOST_UPLOAD_BYTES = 1024 * 1024;
+    /** Estimate for a client that is faster than the disks: buffers in the socket, parser, chunker and disk writer. */
+    private static final long MAX_UPLOAD_BYTES = 1024 * 1024;
 
-    private static final long LEAST_UPLOAD_BYTES = 64 * 1024;
+    private static final long MIN_UPLOAD_BYTES = 64 * 1024;
 
-    /** Large transfers leave one such part of the room to connections: to clients that are refused, and those that want little. */
-    private static final int PARTS = 16;
+    /** Estimate for a slow client: one buffer at the socket, one on its way there, two read ahead, and the stream. */
+    private static final long MAX_DOWNLOAD_BYTES = (4 * 256 + 32) * 1024;
+
+    private static final long MIN_DOWNLOAD_BYTES = 128 * 1024;
+
+    /** Divisor for the part of the heap budget that large transfers leave to rejected clients and small requests. */
+    private static final int CONNECTION_SHARE_DIVISOR = 16;
 
     private final MemoryBudget heap;
+    private final MemoryBudget downloads;
 
-    public TransferAdmission(MemoryBudget heap) {
+    public TransferAdmission(MemoryBudget heap, ByteSize downloadLimit) {
         this.heap = heap;
+        this.downloads = heap.child(downloadLimit);
     }
 
-    /** What an upload is reckoned with. */
-    public static long shareOfUpload(Optional<Long> length) {
-        return LEAST_UPLOAD_BYTES + Math.min(MOST_UPLOAD_BYTES - LEAST_UPLOAD_BYTES, length.orElse(Long.MAX_VALUE));
+    /** Reserves memory for an upload, or throws SLOW_DOWN. An upload of unknown length counts as a large one. */
+    public Reservation admitUpload(Optional<Long> length) {
+        long bytes = MIN_UPLOAD_BYTES + Math.min(MAX_UPLOAD_BYTES - MIN_UPLOAD_BYTES, length.orElse(Long.MAX_VALUE));
+        return heap.tryReserve(bytes, heapHeadroom(bytes)).orElseThrow(this::heapExhausted);
     }
 
-    /** Throws {@link FlareException} with SLOW_DOWN if there is no room. */
-    public void take(long share) {
-        if (!heap.tryTake(share, leftBy(share))) {
-            throw new FlareException(
-                            Fault.SLOW_DOWN,
-                            "the connections, uploads and downloads may need " + heap.reserved() + " of the "
-                                    + heap.limit()
-                                    + " bytes that the server's heap has for them, which leaves no room for " + LIKE_IT
-                                    + " like this one")
-                    .shownToClients();
+    /**
+     * Reserves memory for a download, or throws SLOW_DOWN.
+     *
+     * @param extraBytes buffers that this download needs in addition to the usual ones
+     */
+    public Reservation admitDownload(long length, long extraBytes) {
+        long bytes = Math.min(MAX_DOWNLOAD_BYTES, MIN_DOWNLOAD_BYTES + length) + extraBytes;
+        Reservation reservation = downloads
+                .tryReserve(bytes, headroom(bytes))
+                .orElseThrow(() -> exhausted("downloads", downloads, "that download-memory allows"));
+        if (heap.available() < heapHeadroom(bytes)) {
+            reservation.close();
+            throw heapExhausted();
         }
+        return reservation;
     }
 
-    private long leftBy(long share) {
-        return (LIKE_IT - 1) * share + (share > MOST_UPLOAD_BYTES / 2 ? heap.limit() / PARTS : 0);
+    /** Returns true if large uploads will soon be rejected. */
+    public boolean isHeapUnderPressure() {
+        return heap.reserved() > PRESSURE_THRESHOLD * (heap.limit() - heapHeadroom(MAX_UPLOAD_BYTES));
     }
 
-    public void giveBack(long share) {
-        heap.giveBack(share);
+    /** Returns true if large downloads will soon be rejected. */
+    public boolean areDownloadsUnderPressure() {
+        return isHeapUnderPressure()
+                || downloads.reserved() > PRESSURE_THRESHOLD * (downloads.limit() - headroom(MAX_DOWNLOAD_BYTES));
     }
 
-    /** Whether there is soon no room for a large upload. */
-    public boolean isCrowded() {
-        return heap.reserved() > CROWDED_SHARE * (heap.limit() - leftBy(MOST_UPLOAD_BYTES));
+    long downloadBytes() {
+        return downloads.reserved();
+    }
+
+    private static long headroom(long bytes) {
+        return (HEADROOM_FACTOR - 1) * bytes;
+    }
+
+    private long heapHeadroom(long bytes) {
+        return headroom(bytes) + (bytes > MAX_UPLOAD_BYTES / 2 ? heap.limit() / CONNECTION_SHARE_DIVISOR : 0);
+    }
+
+    private FlareException heapExhausted() {
+        return exhausted("connections and transfers", heap, "available to them in the server's heap");
+    }
+
+    private static FlareException exhausted(String users, MemoryBudget budget, String limitSource) {
+        return new FlareException(
+                        Fault.SLOW_DOWN,
+                        "Not enough memory for this request: active " + users + " have reserved "
+                                + new ByteSize(Math.max(0, budget.reserved())).format() + " of the "
+                                + new ByteSize(budget.limit()).format() + " " + limitSource)
+                .shownToClients();
     }
 }

@@ -1,13 +1,14 @@
 package flare.object.read;
 
+import flare.memory.MemoryBudget.Reservation;
 import flare.metadata.Session.Pin;
-import flare.object.common.DownloadBudget;
 import flare.object.common.ObjectMetrics;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.Cancellable;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a read under way holds: its pin, and parts opened ahead that nobody has begun to read. Given up once, by whichever
@@ -21,7 +22,7 @@ final class ReadLease {
     private final Set<ChunkRangeRead> ahead = ConcurrentHashMap.newKeySet();
 
     private volatile Cancellable expiry = Cancellable.alreadyCancelled();
-    private volatile Runnable givesRoomBack = () -> {};
+    private volatile @Nullable Reservation memory;
 
     private enum State {
         WAITING,
@@ -39,10 +40,9 @@ final class ReadLease {
         return pin.session();
     }
 
-    /** It is to carry so many bytes of chunks. Throws as {@link DownloadBudget#take}. */
-    void takeRoom(DownloadBudget room, long bytes, long more) {
-        long share = room.take(bytes, more);
-        givesRoomBack = () -> room.giveBack(share);
+    /** Takes ownership of the download's memory reservation. Must be called before the lease can be closed. */
+    void hold(Reservation reservation) {
+        memory = reservation;
     }
 
     /** The stream begins. False if it is too late for that, or it began before. */
@@ -89,7 +89,10 @@ final class ReadLease {
     private void release() {
         pin.close();
         metrics.reads.decrementAndGet();
-        givesRoomBack.run();
+        Reservation reservation = memory;
+        if (reservation != null) {
+            reservation.close();
+        }
         for (ChunkRangeRead part : List.copyOf(ahead)) {
             if (ahead.remove(part)) {
                 part.discard();

@@ -13,7 +13,6 @@ import flare.object.ObjectService.CopySource;
 import flare.object.ObjectService.ObjectRead;
 import flare.object.ObjectService.VersionRef;
 import flare.object.common.Buckets;
-import flare.object.common.DownloadBudget;
 import flare.object.common.Failures;
 import flare.object.common.KeyRing;
 import flare.object.common.ObjectEnvironment;
@@ -61,7 +60,7 @@ public final class ReadPath {
     private final Buckets buckets;
     private final CopyReader reader;
     private final DamageReport damage;
-    private final DownloadBudget room;
+    private final TransferAdmission admission;
     private final KeyRing keys;
 
     public ReadPath(
@@ -70,14 +69,13 @@ public final class ReadPath {
             Buckets buckets,
             DamageReport damage,
             KeyRing keys,
-            TransferAdmission transfers) {
+            TransferAdmission admission) {
         this.keys = keys;
         this.environment = environment;
         this.metrics = metrics;
         this.buckets = buckets;
         this.damage = damage;
-        this.room = new DownloadBudget(environment.settings().roomForDownloads(), transfers);
-        metrics.watch(room);
+        this.admission = admission;
         this.reader = new CopyReader(environment, new Hedging(environment, metrics));
     }
 
@@ -133,7 +131,7 @@ public final class ReadPath {
         Content.Extents content = (Content.Extents) opened.content();
         boolean aside = wanted.length() >= ASIDE_FROM_BYTES
                 && info.extras().encryption().isPresent();
-        lease.takeRoom(room, wanted.length(), aside ? BYTES_BETWEEN : 0);
+        lease.hold(admission.admitDownload(wanted.length(), aside ? BYTES_BETWEEN : 0));
         List<Segment> segments = Segment.of(content.extents(), wanted);
         return begun(segments.get(0), content, lease, customerKey).thenApply(first -> {
             if (segments.size() == 1 && first.atHand().isPresent()) {
@@ -146,8 +144,12 @@ public final class ReadPath {
                     .flatMapConcat(later -> later(later, lease, customerKey));
             Source<ByteString, NotUsed> bytes =
                     segments.size() == 1 ? first.bytes() : first.bytes().concatLazy(rest);
-            ReadGuard guard =
-                    new ReadGuard(lease, environment.session(), metrics, room::isCrowded, ReadGuard.RATE_INTERVAL);
+            ReadGuard guard = new ReadGuard(
+                    lease,
+                    environment.session(),
+                    metrics,
+                    admission::areDownloadsUnderPressure,
+                    ReadGuard.RATE_INTERVAL);
             lease.expireWith(expiry(lease));
             return new ObjectRead(info, range, bytes.via(guard));
         });

@@ -53,10 +53,12 @@ public final class StreamingObjectService implements ObjectService {
         this.metrics = new ObjectMetrics(environment.meters());
         this.buckets = new Buckets(environment.metadata());
         this.keys = new KeyRing(environment.metadata(), environment.encryption(), Clock.systemUTC());
-        TransferAdmission room = new TransferAdmission(environment.heap());
-        this.writes = new WritePath(environment, metrics, buckets, keys, room);
+        TransferAdmission admission =
+                new TransferAdmission(environment.heap(), environment.settings().roomForDownloads());
+        metrics.watch(admission);
+        this.writes = new WritePath(environment, metrics, buckets, keys, admission);
         this.damage = new CopyDropper(environment, metrics);
-        this.reads = new ReadPath(environment, metrics, buckets, damage, keys, room);
+        this.reads = new ReadPath(environment, metrics, buckets, damage, keys, admission);
     }
 
     @Override

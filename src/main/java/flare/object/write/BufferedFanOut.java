@@ -3,6 +3,7 @@ package flare.object.write;
 import flare.chunk.RunningCrc;
 import flare.data.DataNode;
 import flare.data.DataNode.CopyReceipt;
+import flare.memory.MemoryBudget.Reservation;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.object.common.ObjectEnvironment;
@@ -56,12 +57,12 @@ final class BufferedFanOut implements QuorumWrite.Sender {
             OutstandingBytes outstanding,
             ByteString bytes) {
         BufferedFanOut copies = new BufferedFanOut(environment, metrics, order, trace, bytes);
-        outstanding.add(bytes.size());
+        Reservation memory = outstanding.reserve(bytes.size());
         Cancellable ticks = copies.tick();
         copies.inTurn(copies.round::begin);
         return copies.result.whenComplete((stored, failure) -> {
             ticks.cancel();
-            outstanding.add(-bytes.size());
+            memory.close();
         });
     }
 

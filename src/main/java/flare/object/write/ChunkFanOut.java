@@ -2,6 +2,7 @@ package flare.object.write;
 
 import flare.data.DataNode;
 import flare.data.DataNode.CopyReceipt;
+import flare.memory.MemoryBudget.Reservation;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.object.common.ObjectEnvironment;
@@ -93,6 +94,8 @@ final class ChunkFanOut
         private @Nullable AsyncCallback<Runnable> turns;
         /** What the slowest copy has yet to take. */
         private long untakenBytes;
+
+        private final Reservation memory = outstanding.reserve(0);
 
         private OptionalLong inputEndedNanos = OptionalLong.empty();
 
@@ -218,9 +221,8 @@ final class ChunkFanOut
         }
 
         private void countUntaken() {
-            long untaken = backlog.length() - slowest(copy -> copy.takenBytes, backlog.length());
-            outstanding.add(untaken - untakenBytes);
-            untakenBytes = untaken;
+            untakenBytes = backlog.length() - slowest(copy -> copy.takenBytes, backlog.length());
+            memory.resize(untakenBytes);
         }
 
         /** How far the slowest copy under way is, or {@code end} if none is. */
@@ -273,7 +275,8 @@ final class ChunkFanOut
                 }
             } else {
                 // While all uploads wait for memory, none may go at the pace of a copy that it could do without.
-                boolean isShort = outstanding.isShort(environment.nanos().getAsLong(), lagTime.multipliedBy(2));
+                boolean isShort =
+                        outstanding.wasFullRecently(environment.nanos().getAsLong(), lagTime.multipliedBy(2));
                 round.dropLate(isShort ? Math.min(lagLimit, REPLAY_BYTES) : lagLimit);
             }
             advance();
@@ -282,7 +285,7 @@ final class ChunkFanOut
 
         @Override
         public void postStop() {
-            outstanding.add(-untakenBytes);
+            memory.close();
             result.completeExceptionally(new IllegalStateException("chunk " + order.chunk() + " was given up"));
         }
 

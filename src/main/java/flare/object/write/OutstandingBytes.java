@@ -1,57 +1,45 @@
 package flare.object.write;
 
+import flare.memory.MemoryBudget;
+import flare.memory.MemoryBudget.Reservation;
 import flare.model.ByteSize;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bytes that some copy has yet to take: those of one upload, over all its chunks in flight, and those of all uploads together.
- * Bounded by whoever adds.
+ * The bytes that one upload buffers, over all its chunks in flight, until its slowest copy has consumed them. They count
+ * against a budget that all uploads share. The copy writers enforce the limits through backpressure.
  */
 final class OutstandingBytes {
 
-    private final AtomicLong bytes = new AtomicLong();
-    private final AtomicLong ofAll;
-    private final long room;
-    private volatile long fullNanos;
+    private final MemoryBudget allUploads;
+    private final MemoryBudget thisUpload;
+    private volatile long lastFullNanos;
     private volatile boolean wasFull;
 
-    /** @param room for all uploads */
-    OutstandingBytes(ByteSize room) {
-        this(new AtomicLong(), room.bytes());
+    OutstandingBytes(MemoryBudget allUploads) {
+        this.allUploads = allUploads;
+        this.thisUpload = allUploads.child(new ByteSize(allUploads.limit()));
     }
 
-    private OutstandingBytes(AtomicLong ofAll, long room) {
-        this.ofAll = ofAll;
-        this.room = room;
-    }
-
-    /** Of one more upload. */
-    OutstandingBytes another() {
-        return new OutstandingBytes(ofAll, room);
-    }
-
-    /** @param count negative for bytes that have been taken */
-    void add(long count) {
-        bytes.addAndGet(count);
-        ofAll.addAndGet(count);
+    Reservation reserve(long bytes) {
+        return thisUpload.reserve(bytes);
     }
 
     long bytes() {
-        return bytes.get();
+        return thisUpload.reserved();
     }
 
-    /** Whether all uploads together leave no room for more, or did not a moment ago: it comes and goes as copies take pieces. */
-    boolean isShort(long nowNanos, Duration moment) {
+    /** Returns true if all uploads together have exhausted the shared budget. */
+    boolean isFull() {
+        return allUploads.available() <= 0;
+    }
+
+    /** Returns true if the shared budget was seen full within the window. A single sample fluctuates too much. */
+    boolean wasFullRecently(long nowNanos, Duration window) {
         if (isFull()) {
-            fullNanos = nowNanos;
+            lastFullNanos = nowNanos;
             wasFull = true;
         }
-        return wasFull && nowNanos - fullNanos < moment.toNanos();
-    }
-
-    /** Whether all uploads together leave no room for more. */
-    boolean isFull() {
-        return ofAll.get() >= room;
+        return wasFull && nowNanos - lastFullNanos < window.toNanos();
     }
 }

@@ -1,5 +1,7 @@
 package flare.object.write;
 
+import flare.memory.MemoryBudget;
+import flare.memory.MemoryBudget.Reservation;
 import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.BucketId;
@@ -43,22 +45,22 @@ public final class WritePath {
     private final ObjectEnvironment environment;
     private final ObjectMetrics metrics;
     private final Buckets buckets;
-    private final OutstandingBytes outstanding;
+    private final MemoryBudget copyBuffers;
     private final KeyRing keys;
-    private final TransferAdmission room;
+    private final TransferAdmission admission;
 
     public WritePath(
             ObjectEnvironment environment,
             ObjectMetrics metrics,
             Buckets buckets,
             KeyRing keys,
-            TransferAdmission room) {
-        this.room = room;
+            TransferAdmission admission) {
+        this.admission = admission;
         this.keys = keys;
         this.environment = environment;
         this.metrics = metrics;
         this.buckets = buckets;
-        this.outstanding = new OutstandingBytes(environment.settings().roomForUploads());
+        this.copyBuffers = new MemoryBudget(environment.settings().roomForUploads());
     }
 
     /**
@@ -201,11 +203,16 @@ public final class WritePath {
      */
     private <T> CompletionStage<T> bounded(
             UploadSpec body, Runnable discard, Function<Runnable, CompletionStage<T>> act) {
-        long share = TransferAdmission.shareOfUpload(body.length());
-        Optional<FlareException> refusal = refusal(body).or(() -> enter(share));
-        if (refusal.isPresent()) {
+        Reservation memory;
+        try {
+            Optional<FlareException> invalid = refusal(body);
+            if (invalid.isPresent()) {
+                throw invalid.get();
+            }
+            memory = admit(body);
+        } catch (FlareException e) {
             discard.run();
-            return CompletableFuture.failedFuture(refusal.get());
+            return CompletableFuture.failedFuture(e);
         }
         AtomicBoolean taken = new AtomicBoolean();
         return act.apply(() -> taken.set(true))
@@ -216,13 +223,13 @@ public final class WritePath {
                 })
                 .whenComplete((info, failure) -> {
                     metrics.uploads.decrementAndGet();
-                    room.giveBack(share);
+                    memory.close();
                 })
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.named(failure)));
     }
 
     /** Counts one more upload, unless it answers why not. */
-    private Optional<FlareException> enter(long share) {
+    private Reservation admit(UploadSpec spec) {
         int maxUploads = environment.settings().maxUploads();
         try {
             if (metrics.uploads.incrementAndGet() > maxUploads) {
@@ -232,17 +239,16 @@ public final class WritePath {
                                         + " uploads in flight already, the most that max-uploads allows")
                         .shownToClients();
             }
-            room.take(share);
-            return Optional.empty();
+            return admission.admitUpload(spec.length());
         } catch (FlareException refusal) {
             metrics.uploads.decrementAndGet();
-            return Optional.of(refusal);
+            throw refusal;
         }
     }
 
     /** Whether there are soon too many uploads. */
     public boolean isCrowded() {
-        return room.isCrowded()
+        return admission.isHeapUnderPressure()
                 || metrics.uploads.get()
                         > CROWDED_SHARE * environment.settings().maxUploads();
     }
@@ -296,7 +302,7 @@ public final class WritePath {
             UploadSpec body,
             Function<Upload, CompletionStage<Upload.Stored>> store,
             Function<Upload.Bytes, Command<T>> command) {
-        Upload upload = new Upload(environment, metrics, outstanding.another(), body);
+        Upload upload = new Upload(environment, metrics, new OutstandingBytes(copyBuffers), body);
         return store.apply(upload)
                 .thenCompose(stored -> upload.commit(stored, command).whenComplete((info, failure) -> {
                     if (failure == null) {

@@ -212,10 +212,10 @@ final class HttpServerTest {
         }
         await().until(() -> heap.reserved() == 0);
 
-        heap.take(heap.limit());
+        MemoryBudget.Reservation everything = heap.reserve(heap.limit());
         try (Socket waiting = connect(server, request)) {
             await().during(Duration.ofMillis(300)).until(() -> server.openConnections() == 0);
-            heap.giveBack(heap.limit());
+            everything.close();
             assertEquals("HTTP/1.1 200", status(waiting));
         }
         server.stop(LIMIT).toCompletableFuture().get(5, TimeUnit.SECONDS);

@@ -2,6 +2,7 @@ package flare.object.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.memory.MemoryBudget;
 import flare.model.ByteSize;
 import flare.model.NodeId;
 import java.time.Duration;
@@ -25,15 +26,15 @@ class AvoidedNodesTest {
 
     @Test
     void uploadsShareOneRoom() {
-        OutstandingBytes all = new OutstandingBytes(new ByteSize(100));
-        OutstandingBytes one = all.another();
-        OutstandingBytes other = all.another();
-        one.add(60);
+        MemoryBudget all = new MemoryBudget(new ByteSize(100));
+        OutstandingBytes one = new OutstandingBytes(all);
+        OutstandingBytes other = new OutstandingBytes(all);
+        MemoryBudget.Reservation held = one.reserve(60);
         assertThat(other.isFull()).isFalse();
-        other.add(40);
+        other.reserve(40);
         assertThat(one.isFull()).isTrue();
         assertThat(one.bytes()).isEqualTo(60);
-        one.add(-60);
+        held.close();
         assertThat(other.isFull()).isFalse();
     }
 }

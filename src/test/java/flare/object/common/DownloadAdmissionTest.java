@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.memory.MemoryBudget;
+import flare.memory.MemoryBudget.Reservation;
 import flare.model.ByteSize;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -11,14 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class DownloadBudgetTest {
+class DownloadAdmissionTest {
 
     private static final ByteSize OF_A_SMALL_HEAP = ByteSize.mebibytes(256);
     private static final long LARGE = 1L << 30;
     private static final long SMALL = 16 * 1024;
 
-    private final DownloadBudget room =
-            new DownloadBudget(OF_A_SMALL_HEAP, new TransferAdmission(MemoryBudget.unbounded()));
+    private final TransferAdmission admission = new TransferAdmission(MemoryBudget.unbounded(), OF_A_SMALL_HEAP);
 
     @Test
     void largeReadsThatFillTheirRoomLeaveSomeForManySmallOnes() {
@@ -28,31 +28,31 @@ class DownloadBudgetTest {
 
     @Test
     void isCrowdedWhenLargeReadsHaveMostOfTheirRoom() {
-        room.take(LARGE);
-        assertThat(room.isCrowded()).isFalse();
+        admission.admitDownload(LARGE, 0);
+        assertThat(admission.areDownloadsUnderPressure()).isFalse();
         fill(LARGE);
-        assertThat(room.isCrowded()).isTrue();
+        assertThat(admission.areDownloadsUnderPressure()).isTrue();
     }
 
     @Test
     void neverTakesMoreThanItHas() {
         fill(0);
         fill(LARGE);
-        assertThat(room.takenBytes()).isPositive().isLessThanOrEqualTo(OF_A_SMALL_HEAP.bytes());
+        assertThat(admission.downloadBytes()).isPositive().isLessThanOrEqualTo(OF_A_SMALL_HEAP.bytes());
     }
 
     @Test
     void whatIsGivenBackCanBeTakenAgain() {
-        List<Long> shares = fill(LARGE);
-        shares.forEach(room::giveBack);
-        assertThat(room.takenBytes()).isZero();
+        List<Reservation> shares = fill(LARGE);
+        shares.forEach(Reservation::close);
+        assertThat(admission.downloadBytes()).isZero();
         assertThat(fill(LARGE)).hasSameSizeAs(shares);
     }
 
     @Test
     void aRefusalNamesTheSetting() {
         fill(LARGE);
-        assertThatThrownBy(() -> room.take(LARGE))
+        assertThatThrownBy(() -> admission.admitDownload(LARGE, 0))
                 .isInstanceOfSatisfying(
                         FlareException.class,
                         refusal -> assertThat(refusal.fault()).isEqualTo(Fault.SLOW_DOWN))
@@ -60,11 +60,11 @@ class DownloadBudgetTest {
     }
 
     /** Takes until there is no room. */
-    private List<Long> fill(long wantedBytes) {
-        List<Long> shares = new ArrayList<>();
+    private List<Reservation> fill(long wantedBytes) {
+        List<Reservation> shares = new ArrayList<>();
         while (true) {
             try {
-                shares.add(room.take(wantedBytes));
+                shares.add(admission.admitDownload(wantedBytes, 0));
             } catch (FlareException full) {
                 return shares;
             }
