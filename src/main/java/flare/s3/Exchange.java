@@ -28,18 +28,18 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** One request and its answer, from the first byte to the last, for metrics and the access log. */
+/** Tracks one request and its response, from the first byte to the last, for metrics and the access log. */
 final class Exchange {
 
-    /** What a request is called that is no operation. */
+    /** The operation name of a request that matches no route. */
     static final String UNKNOWN = "Unknown";
 
     private static final String ID_HEADER = "x-amz-request-id";
     private static final String HOST_HEADER = "x-amz-id-2";
-    /** By which clients that signed for another region learn this one, where there is no document to read it from. */
+    /** Lets a client that signed for the wrong region learn the right one, even if the response has no body. */
     private static final String REGION_HEADER = "x-amz-bucket-region";
 
-    /** What nginx, and who reads its logs, calls a request whose client left before the answer. */
+    /** The status that nginx logs when a client disconnects before the response. */
     private static final int CLIENT_CLOSED_REQUEST = 499;
 
     private final RequestTelemetry telemetry;
@@ -87,24 +87,24 @@ final class Exchange {
         return body;
     }
 
-    /** @param in the region, which all answers about its buckets name */
+    /** Records the operation. Every response about a bucket or an object then has the region header. */
     void isA(Operation known, String in) {
         operation = known;
         region = known instanceof Operation.OfService ? List.of() : List.of(RawHeader.create(REGION_HEADER, in));
     }
 
-    /** What is known of the request so far. */
+    /** Returns the information about the request that is known so far. */
     RequestInfo asked() {
         return new RequestInfo(
                 id, telemetry.ids().host(), request.method().value(), target, headers, Optional.ofNullable(operation));
     }
 
-    /** The host is part of what was asked for. */
+    /** Records the host of a virtual-hosted-style request, so that the access log shows the bucket. */
     void isAt(String host) {
         authority = (origin.secure() ? "https://" : "http://") + host;
     }
 
-    /** Headers for whatever the answer will be. */
+    /** Sets headers to add to the response, whether the request succeeds or fails. */
     void adds(CompletionStage<List<HttpHeader>> headers) {
         added = headers;
     }
@@ -113,18 +113,17 @@ final class Exchange {
         return added.thenApply(response::addHeaders);
     }
 
-    /** Headers that every answer has. */
+    /** Returns the request id and host id headers, which every response has. */
     static List<HttpHeader> names(RequestInfo asked) {
         return List.of(RawHeader.create(ID_HEADER, asked.id()), RawHeader.create(HOST_HEADER, asked.host()));
     }
 
-    /** The answer with its request id; recorded once it has ended, however it ends. */
+    /** Adds the id headers to the response, and records the request when the response completes or fails. */
     HttpResponse finish(HttpResponse response) {
         HttpResponse identified = response.addHeaders(region).addHeaders(names(asked()));
         if (body.isAwaitedInVain()) {
-            // botocore takes an answer without a 100 before it for the end of the connection: on a kept one it reads
-            // the next
-            // answer wrongly, and waits a minute.
+            // If botocore expects "100 Continue" and gets the final response instead, it assumes that the connection
+            // closes. On a connection that stays open, it misreads the next response and hangs for a minute.
             identified = identified.addHeader(Connection.create("close"));
         }
         if (hasClientLeft()) {

@@ -40,7 +40,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 
-/** Who handles which route. The switches have no default: the compiler names a route that was forgotten. */
+/** Dispatches each operation to its handler. The switches have no default, so a missing route does not compile. */
 final class Handlers {
 
     private final ObjectHandlers objects;
@@ -99,7 +99,7 @@ final class Handlers {
         this.locks = new ObjectLockHandler(services.buckets(), buckets, objects, settings.http(), materializer);
     }
 
-    /** Whether slow bodies are in the way of others. */
+    /** Returns true if other uploads need the memory that slow uploads hold. */
     boolean isCrowded() {
         return service.isCrowded();
     }

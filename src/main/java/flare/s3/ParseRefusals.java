@@ -18,11 +18,11 @@ import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 import org.apache.pekko.io.Inet;
 
 /**
- * The answer to what Pekko's parser refuses before there is a request, as S3 clients know errors. Method, target and client
- * are not known here, but it is told to the telemetry like every answer.
+ * Renders an S3 error response for a request that Pekko's HTTP parser rejects. The method, target and client are
+ * unknown here, but the response is still counted in metrics and the access log.
  *
- * <p>Pekko makes this object by reflection and gives it nothing of ours but the port's settings. So these carry the port's
- * telemetry, as a socket option that does nothing to sockets.
+ * <p>Pekko creates this class by reflection and passes it only the server settings. The telemetry is therefore carried
+ * in those settings, as a socket option that has no effect on sockets.
  */
 public final class ParseRefusals extends ParsingErrorHandler {
 
@@ -69,7 +69,7 @@ public final class ParseRefusals extends ParsingErrorHandler {
                 return carrier.telemetry();
             }
         }
-        throw new IllegalStateException("the port's settings are not those of ObjectPortSettings");
+        throw new IllegalStateException("The server settings were not created by S3EndpointSettings");
     }
 
     private static String code(int status) {

@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Refuses what {@link RequestGuard} found wrong with a request before the parser smoothed it over. */
+/** Rejects requests with invalid HTTP framing, including the violations that {@link RequestGuard} has marked. */
 final class RequestFraming {
 
     private RequestFraming() {}
 
-    /** Whose body is what is stored: without a length it would be an empty object that nobody meant. */
+    /** Operations that store their body. Without a length, they would store an empty object by accident. */
     private static final Set<S3Route> STORING =
             Set.of(ObjectRoute.PUT_OBJECT, ObjectRoute.UPLOAD_PART, BucketRoute.POST_OBJECT);
 
@@ -41,17 +41,20 @@ final class RequestFraming {
         }
     }
 
-    /** Throws {@link FlareException} with MISSING_CONTENT_LENGTH. Elsewhere no length is an empty body (RFC 9112 6.3). */
+    /**
+     * Throws MISSING_CONTENT_LENGTH for an upload without a length. Other requests then have no body (RFC 9112 6.3).
+     */
     static void requireLength(Operation operation, Headers headers) {
         if (STORING.contains(operation.route()) && headers.has(GuardHeaders.NO_LENGTH)) {
             throw new FlareException(
-                    Fault.MISSING_CONTENT_LENGTH, operation.name() + " needs a Content-Length or chunked transfer");
+                    Fault.MISSING_CONTENT_LENGTH,
+                    operation.name() + " requires a Content-Length header or chunked transfer encoding");
         }
     }
 
     /**
-     * A Content-Range says that the body is a piece: stored as it is, the piece would take the place of the whole. Only one that
-     * spans the whole body is let pass, as {@code curl -C - -T} sends it. Throws {@link FlareException} with NOT_IMPLEMENTED.
+     * Throws NOT_IMPLEMENTED if Content-Range marks the body as partial, because storing it would replace the whole
+     * object. A range that covers the whole body, as {@code curl -C - -T} sends, is accepted.
      */
     static void requireWhole(Operation operation, Headers headers, Optional<Long> length) {
         Optional<String> range = headers.first("content-range");
@@ -67,9 +70,8 @@ final class RequestFraming {
         if (!isWhole) {
             throw new FlareException(
                             Fault.NOT_IMPLEMENTED,
-                            "header Content-Range: " + operation.name() + " stores whole bodies only, and '"
-                                    + range.get()
-                                    + "' is a part of one. To go on with an upload, use a multipart upload")
+                            operation.name() + " does not support partial content (Content-Range: " + range.get()
+                                    + "). Use a multipart upload for resumable uploads")
                     .with("Header", "Content-Range");
         }
     }

@@ -6,8 +6,8 @@ import java.time.Clock;
 import java.util.function.Consumer;
 
 /**
- * Where requests get their ids and leave their traces.
+ * The source of request ids and the sink for request metrics and the access log.
  *
- * @param finished told of each request once its answer has ended
+ * @param finished called for each request after its response has ended
  */
 public record RequestTelemetry(RequestIds ids, Clock clock, Consumer<FinishedRequest> finished) {}

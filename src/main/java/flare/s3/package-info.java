@@ -1,4 +1,4 @@
-/** The object port: takes a request from HTTP through the packages below, and records how it was answered. */
+/** The S3 endpoint: routes, authenticates, authorizes and handles each request, and records the result. */
 @NullMarked
 package flare.s3;
 

@@ -127,7 +127,7 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
         Path exported = Files.writeString(files.resolve("exported.json"), """
                 {"Rules":[{"Expiration":{"Days":30},"ID":"a","Status":"Enabled"}]}""");
         assertThat(bucket("set", "photos", "lifecycle", exported.toString())).isEqualTo(FlareCommand.REFUSED);
-        assertThat(err.toString()).contains("lifecycle rule 1 (ID 'a')", "add \"Filter\": {}");
+        assertThat(err.toString()).contains("Lifecycle rule 1 (ID 'a')", "add \"Filter\": {}");
     }
 
     @Test

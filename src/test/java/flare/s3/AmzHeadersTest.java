@@ -92,7 +92,7 @@ class AmzHeadersTest {
         for (String method : new String[] {"GET", "DELETE"}) {
             HttpResponse<String> response =
                     port.send(method, "/object/there", "", "x-amz-copy-source", "/object/there");
-            assertThat(response.body()).contains("header x-amz-copy-source of " + method);
+            assertThat(response.body()).contains("header x-amz-copy-source is not implemented for " + method);
         }
         String form = FormUploadTest.form("key", "formed", "x-amz-mp-object-size", "7");
         assertThat(port.send("POST", "/object", form, "Content-Type", FormUploadTest.FORM_TYPE)

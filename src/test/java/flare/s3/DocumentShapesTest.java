@@ -157,7 +157,7 @@ class DocumentShapesTest {
         String rules = rule.formatted("GET") + rule.formatted("PATCH");
         assertThat(send("PUT /object?cors", "<CORSConfiguration>" + rules + "</CORSConfiguration>")
                         .body())
-                .contains("CORS rule 2: unsupported method");
+                .contains("CORS rule 2: Unsupported AllowedMethod");
     }
 
     private static String acl(String grantee) {

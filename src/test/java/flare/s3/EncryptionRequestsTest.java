@@ -30,10 +30,10 @@ class EncryptionRequestsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "PUT, x-amz-server-side-encryption: aws:kms, 501, NotImplemented, ask for AES256",
-        "PUT, x-amz-server-side-encryption: AES192, 400, InvalidArgument, AES256 is",
-        "PUT, x-amz-server-side-encryption-aws-kms-key-id: k, 400, InvalidArgument, nothing else",
-        "GET, x-amz-server-side-encryption: AES256, 400, InvalidArgument, leave it out",
+        "PUT, x-amz-server-side-encryption: aws:kms, 501, NotImplemented, Use AES256",
+        "PUT, x-amz-server-side-encryption: AES192, 400, InvalidArgument, expected AES256",
+        "PUT, x-amz-server-side-encryption-aws-kms-key-id: k, 400, InvalidArgument, is valid only with",
+        "GET, x-amz-server-side-encryption: AES256, 400, InvalidArgument, Remove the header",
         "PUT, x-amz-server-side-encryption-customer-algorithm: AES256, 400, InvalidRequest, over HTTPS only",
         "GET, x-amz-server-side-encryption-customer-key: " + KEY + ", 400, InvalidRequest, over HTTPS only"
     })
@@ -65,7 +65,7 @@ class EncryptionRequestsTest {
 
     @Test
     void refusesARuleThatItCantKeep() throws IOException {
-        assertThat(refused(rule("aws:kms", "", ""), 501)).contains("NotImplemented", "ask for AES256");
+        assertThat(refused(rule("aws:kms", "", ""), 501)).contains("NotImplemented", "Use AES256");
         assertThat(refused(rule("AES256", "<KMSMasterKeyID>k</KMSMasterKeyID>", ""), 400))
                 .contains("InvalidArgument");
         assertThat(refused(rule("ROT13", "", ""), 400)).contains("MalformedXML");

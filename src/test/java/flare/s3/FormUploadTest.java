@@ -153,14 +153,14 @@ public class FormUploadTest {
             strings = {"x-amz-meta-\u030d\u030aset-cookie", "x-amz-meta-a b", "x-amz-meta-a:b", "x-amz-meta-\u00fc"})
     void refusesMetadataThatCanBeNoHeader(String field) throws IOException {
         HttpResponse<String> response = post(form("key", "split", field, "x"));
-        assertThat(response.body()).contains("<Code>InvalidArgument</Code>", "is no name of a header");
+        assertThat(response.body()).contains("<Code>InvalidArgument</Code>", "is not a valid header name");
         assertThat(port.objects.keys()).doesNotContain("split");
     }
 
     @Test
     void refusesMetadataOfAQueryThatCanBeNoHeader() throws IOException {
         HttpResponse<String> response = port.send("PUT", "/object/split?x-amz-meta-%CC%8D%CC%8Aset-cookie=x", "body");
-        assertThat(response.body()).contains("<Code>InvalidArgument</Code>", "is no name of a header");
+        assertThat(response.body()).contains("<Code>InvalidArgument</Code>", "is not a valid header name");
         assertThat(port.objects.keys()).doesNotContain("split");
     }
 
@@ -218,7 +218,7 @@ public class FormUploadTest {
                         "--edge--\r\n",
                         "--edge\r\nContent-Disposition: form-data; name=\"key\"\r\n\r\nlate-key\r\n--edge--\r\n");
         HttpResponse<String> response = post(late.replace("dir/x.zip", "late.zip"));
-        assertThat(response.body()).contains("<Code>MalformedPOSTRequest</Code>", "must stand before");
+        assertThat(response.body()).contains("<Code>MalformedPOSTRequest</Code>", "must come before");
         assertThat(port.objects.keys()).doesNotContain("late.zip", "late-key");
     }
 

@@ -40,7 +40,7 @@ import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 
-/** What a bucket says of who may: policy, ACL, ownership controls, public access block; and the ACLs of objects. */
+/** Handlers for access control: bucket policies, ownership controls, public access blocks and ACLs. */
 public final class AccessHandlers {
 
     private final Services services;
@@ -66,8 +66,8 @@ public final class AccessHandlers {
                 bucket -> CompletableFuture.completedFuture(bucket.document(DocumentKind.POLICY)
                         .map(json -> Responses.empty(200)
                                 .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, json)))
-                        .orElseThrow(() ->
-                                new FlareException(Fault.NO_SUCH_BUCKET_POLICY, "bucket " + name + " has no policy"))));
+                        .orElseThrow(() -> new FlareException(
+                                Fault.NO_SUCH_BUCKET_POLICY, "Bucket " + name + " has no bucket policy"))));
     }
 
     public CompletionStage<HttpResponse> putPolicy(BucketRef name, AuthorizedRequest request) {
@@ -80,7 +80,8 @@ public final class AccessHandlers {
                                     .policy()) {
                         throw new FlareException(
                                 Fault.ACCESS_DENIED,
-                                "the public access block of bucket " + name + " refuses public policies");
+                                "Access denied: the policy is public, and BlockPublicPolicy is enabled for bucket "
+                                        + name);
                     }
                     return grantees.known(policy).thenCompose(known -> set(bucket, DocumentKind.POLICY, json, 204));
                 }));
@@ -105,7 +106,7 @@ public final class AccessHandlers {
             Ownership ownership = BucketAccess.of(bucket)
                     .ownership()
                     .orElseThrow(() -> new FlareException(
-                            Fault.NO_OWNERSHIP_CONTROLS, "bucket " + name + " has no ownership controls"));
+                            Fault.NO_OWNERSHIP_CONTROLS, "Bucket " + name + " has no ownership controls"));
             return CompletableFuture.completedFuture(Responses.xml(200, XmlWriter.document(out -> {
                 out.root("OwnershipControls");
                 out.open("Rule");
@@ -125,7 +126,10 @@ public final class AccessHandlers {
                     .text()
                     .strip();
             Ownership ownership = Ownership.of(label)
-                    .orElseThrow(() -> XmlElement.malformed("ObjectOwnership '" + label + "' is not known", null));
+                    .orElseThrow(() -> XmlElement.malformed(
+                            "Invalid ObjectOwnership '" + label
+                                    + "'; expected BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter",
+                            null));
             return buckets.with(name, bucket -> {
                 requireNoGrants(BucketAccess.of(bucket, EnumSet.of(DocumentKind.ACL)), ownership);
                 return set(bucket, DocumentKind.OWNERSHIP_CONTROLS, bytes(ownership.label()), 200);
@@ -133,7 +137,7 @@ public final class AccessHandlers {
         });
     }
 
-    /** What ACLs let others do must be taken back in the open, not by a side door. */
+    /** Requires grants to be revoked explicitly before ACLs are disabled, so that nobody loses access by accident. */
     private static void requireNoGrants(BucketAccess bucket, Ownership wanted) {
         Grantee owner = new Grantee.User(bucket.owner());
         boolean granting = bucket.acl().grants(bucket.owner(), bucket.owner()).stream()
@@ -141,8 +145,8 @@ public final class AccessHandlers {
         if (!wanted.hasAcls() && granting) {
             throw new FlareException(
                     Fault.ACL_CONTRADICTS_OWNERSHIP,
-                    "the ACL of bucket " + bucket.name() + " grants something to others: make it private before "
-                            + wanted.label());
+                    "The ACL of bucket " + bucket.name()
+                            + " grants access to others. Make the ACL private before setting " + wanted.label());
         }
     }
 
@@ -155,7 +159,8 @@ public final class AccessHandlers {
             PublicAccessBlock block = BucketAccess.of(bucket)
                     .block()
                     .orElseThrow(() -> new FlareException(
-                            Fault.NO_PUBLIC_ACCESS_BLOCK, "bucket " + name + " has no public access block"));
+                            Fault.NO_PUBLIC_ACCESS_BLOCK,
+                            "Bucket " + name + " has no public access block configuration"));
             return CompletableFuture.completedFuture(Responses.xml(200, XmlWriter.document(out -> {
                 out.root("PublicAccessBlockConfiguration");
                 for (String part : PublicAccessBlock.NAMES) {
@@ -176,7 +181,7 @@ public final class AccessHandlers {
                 if (value.equalsIgnoreCase("true")) {
                     blocked.add(part);
                 } else if (!value.equalsIgnoreCase("false")) {
-                    throw XmlElement.malformed(part + " is true or false, not '" + value + "'", null);
+                    throw XmlElement.malformed(part + " must be true or false, but is '" + value + "'", null);
                 }
             }
             byte[] text = bytes(PublicAccessBlock.of(blocked).text());
@@ -234,7 +239,9 @@ public final class AccessHandlers {
         });
     }
 
-    /** Where there are no ACLs, one that asks for what is so anyway is kept: it counts should there be ACLs one day. */
+    /**
+     * If ACLs are disabled, only an ACL that changes nothing is allowed. It is stored in case they are enabled later.
+     */
     private static void requireAllowed(BucketAccess access, Acl acl) {
         if (!access.hasAcls()) {
             WrittenAcl.requireSoAnyway(access, acl);
@@ -242,18 +249,19 @@ public final class AccessHandlers {
         WrittenAcl.requireNotBlocked(access, acl);
     }
 
-    /** By headers or by a document. */
+    /** Parses the requested ACL from the headers or from the body. */
     private CompletionStage<Acl> asked(AuthorizedRequest request, String owner) {
         Optional<Acl> ofHeaders = AclHeaders.parse(request.head().headers());
         return document(request).thenCompose(document -> {
             if (ofHeaders.isEmpty() && document.length == 0) {
                 throw new FlareException(
-                                Fault.MISSING_SECURITY_HEADER, "an ACL is asked for by headers or by a document")
+                                Fault.MISSING_SECURITY_HEADER,
+                                "The request has no ACL. Specify it in headers or in the body")
                         .with("MissingHeaderName", AclHeaders.CANNED);
             }
             if (ofHeaders.isPresent() && document.length > 0) {
                 throw new FlareException(
-                        Fault.INVALID_REQUEST, "an ACL is asked for by headers or by a document, by one of them");
+                        Fault.INVALID_REQUEST, "Specify the ACL either in headers or in the body, not in both");
             }
             if (ofHeaders.isPresent()) {
                 return grantees.known(ofHeaders.get());
@@ -262,7 +270,7 @@ public final class AccessHandlers {
             String ownerId = owners.id(owner);
             if (!read.owner().isEmpty() && !read.owner().equals(ownerId)) {
                 throw new FlareException(
-                        Fault.ACCESS_DENIED, "the owner is " + ownerId + ", and an ACL does not make it another");
+                        Fault.ACCESS_DENIED, "Access denied: an ACL cannot change the owner, which is " + ownerId);
             }
             return grantees.known(read.acl());
         });

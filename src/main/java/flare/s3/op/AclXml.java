@@ -14,14 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code AccessControlPolicy} documents. */
+/** Parses and renders {@code AccessControlPolicy} documents. */
 final class AclXml {
 
     private static final int MAX_ELEMENTS = 8 * Acl.MAX_GRANTS + 16;
 
     private AclXml() {}
 
-    /** @param owner as the document says, empty if it does not */
+    /** @param owner the owner id in the document, or empty if it has none */
     record Read(String owner, Acl acl) {}
 
     /** Throws {@link FlareException} with MALFORMED_ACL, INVALID_ARGUMENT, UNRESOLVABLE_GRANTEE. */
@@ -39,7 +39,9 @@ final class AclXml {
                 grants.add(grant(grant.knowing("Grantee", "Permission")));
             }
             if (grants.size() > Acl.MAX_GRANTS) {
-                throw XmlElement.malformed("an ACL has at most " + Acl.MAX_GRANTS + " grants", null);
+                throw XmlElement.malformed(
+                        "An ACL can have at most " + Acl.MAX_GRANTS + " grants, but this one has " + grants.size(),
+                        null);
             }
             return new Read(owner, new Acl.Granted(grants));
         } catch (FlareException e) {
@@ -52,7 +54,9 @@ final class AclXml {
     private static Grant grant(XmlElement grant) {
         String name = grant.only("Permission").text().strip();
         Permission permission = Permission.of(name)
-                .orElseThrow(() -> XmlElement.malformed("Permission '" + name + "' is not known", null));
+                .orElseThrow(() -> XmlElement.malformed(
+                        "Invalid Permission '" + name + "'; expected READ, WRITE, READ_ACP, WRITE_ACP or FULL_CONTROL",
+                        null));
         // Type is not in S3's schema, but clients that were written for MinIO send it.
         XmlElement grantee = grant.only("Grantee").knowing("ID", "DisplayName", "URI", "EmailAddress", "Type");
         if (grantee.child("EmailAddress").isPresent()) {
@@ -61,7 +65,7 @@ final class AclXml {
         boolean namesUser =
                 grantee.child("ID").filter(id -> !id.text().isBlank()).isPresent();
         if (namesUser && grantee.child("URI").isPresent()) {
-            throw XmlElement.malformed("a Grantee has both a user's ID and a group's URI: remove one of them", null);
+            throw XmlElement.malformed("A Grantee has both a user ID and a group URI. Remove one of them", null);
         }
         return new Grant(
                 grantee.child("URI").isPresent()

@@ -23,7 +23,10 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_GetObjectAttributes.html">GetObjectAttributes</a>. */
+/**
+ * Handles <a
+ * href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_GetObjectAttributes.html">GetObjectAttributes</a>.
+ */
 public final class AttributesHandler {
 
     private final ObjectService objects;
@@ -34,7 +37,7 @@ public final class AttributesHandler {
         this.maxPage = maxPage;
     }
 
-    /** What may be asked for, as its header names it. */
+    /** The attributes that a client can request. */
     enum Attribute {
         ETAG("ETag"),
         CHECKSUM("Checksum"),
@@ -57,12 +60,12 @@ public final class AttributesHandler {
             throw FlareException.ofArgument(
                     HeaderList.ATTRIBUTES,
                     text,
-                    "'" + text + "' in " + HeaderList.ATTRIBUTES
-                            + " is no attribute: ETag, Checksum, ObjectParts, StorageClass and ObjectSize are");
+                    "Invalid attribute '" + text + "' in " + HeaderList.ATTRIBUTES
+                            + "; expected ETag, Checksum, ObjectParts, StorageClass or ObjectSize");
         }
     }
 
-    /** @param after number of the part to go on behind */
+    /** @param after the part number after which the page starts */
     record Page(int after, int limit) {}
 
     public CompletionStage<HttpResponse> get(VersionRef object, AuthorizedRequest request) {
@@ -95,7 +98,7 @@ public final class AttributesHandler {
         }
         if (asked.isEmpty()) {
             throw new FlareException(
-                    Fault.INVALID_REQUEST, "the header " + HeaderList.ATTRIBUTES + " names what is wanted");
+                    Fault.INVALID_REQUEST, "The header " + HeaderList.ATTRIBUTES + " must name at least one attribute");
         }
         return asked;
     }

@@ -11,7 +11,7 @@ import flare.s3.wire.XmlWriter;
 import java.util.List;
 import java.util.Set;
 
-/** What GetObjectAttributes answers: of all that may be asked for, what the object has. */
+/** Renders the response of GetObjectAttributes. Requested attributes that the object lacks are omitted. */
 final class AttributesXml {
 
     private AttributesXml() {}
@@ -45,7 +45,7 @@ final class AttributesXml {
         return new Checksum(checksum.algorithm(), checksum.value().replaceFirst("-[0-9]+$", ""), checksum.type());
     }
 
-    /** 0 for none, as S3 has it: a client that goes on until there is no marker ends there. */
+    /** Returns 0 for an empty page, as S3 does, so that clients that page until there is no marker stop. */
     private static int last(List<ObjectPart> parts) {
         return parts.isEmpty() ? 0 : parts.get(parts.size() - 1).number();
     }

@@ -20,12 +20,12 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 
 /**
- * Documents of a bucket's configuration that are kept and given back: tags, rules for other origins, who pays. Each is parsed
- * when it comes and kept as Flare writes it, so that what is kept is what was understood.
+ * Handlers for a bucket's tags and its CORS, encryption and request payment configurations. Each document is parsed and
+ * stored in Flare's own rendering, so that only validated content is stored.
  */
 public final class BucketConfigHandlers {
 
-    /** Of a bucket's tags, more than an object may have (S3's limit). */
+    /** S3's limit on the number of tags of a bucket. Objects have a lower limit. */
     static final int MAX_TAGS = 50;
 
     private final BucketService buckets;
@@ -87,7 +87,7 @@ public final class BucketConfigHandlers {
         return delete(bucket, DocumentKind.ENCRYPTION);
     }
 
-    /** The owner pays unless somebody said otherwise. */
+    /** Returns the request payment configuration. The bucket owner pays by default. */
     public CompletionStage<HttpResponse> requestPayment(BucketRef bucket) {
         return byName.with(
                 bucket,
@@ -99,7 +99,7 @@ public final class BucketConfigHandlers {
         return put(bucket, DocumentKind.REQUEST_PAYMENT, request, document -> paidBy(payer(document)), 200);
     }
 
-    /** As documents name them. */
+    /** The constants are spelled as in the XML document. */
     enum Payer {
         BucketOwner,
         Requester
@@ -123,7 +123,7 @@ public final class BucketConfigHandlers {
                 return payer;
             }
         }
-        throw XmlElement.malformed("Payer must be BucketOwner or Requester, here '" + text + "'", null);
+        throw XmlElement.malformed("Payer must be BucketOwner or Requester, but is '" + text + "'", null);
     }
 
     private CompletionStage<HttpResponse> get(BucketRef bucket, DocumentKind kind, Fault missing, String message) {
@@ -132,10 +132,10 @@ public final class BucketConfigHandlers {
                 found -> CompletableFuture.completedFuture(Responses.xml(
                         200,
                         found.document(kind)
-                                .orElseThrow(() -> new FlareException(missing, "bucket " + bucket + " " + message)))));
+                                .orElseThrow(() -> new FlareException(missing, "Bucket " + bucket + " " + message)))));
     }
 
-    /** @param written what is kept, of what came; throws to refuse */
+    /** @param written validates the request body and returns the document to store */
     private CompletionStage<HttpResponse> put(
             BucketRef bucket, DocumentKind kind, AuthorizedRequest request, UnaryOperator<byte[]> written, int status) {
         return DocumentBody.read(request, limits, materializer).thenCompose(document -> {

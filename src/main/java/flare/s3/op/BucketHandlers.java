@@ -33,14 +33,14 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.Materializer;
 
-/** Buckets themselves: which there are, making and removing them, versioning. */
+/** Handlers that list, create and delete buckets and configure versioning. */
 public final class BucketHandlers {
 
     private static final int MAX_BUCKETS = 10_000;
-    /** Where S3 answers 200 to who makes the own bucket again, as it did before there were regions. */
+    /** The only region in which S3 returns 200 if the owner creates an existing bucket again. */
     private static final String FIRST_REGION = "us-east-1";
 
-    /** What a body is refused as that is an object's. */
+    /** The errors that result from parsing an object's data as a CreateBucketConfiguration. */
     private static final Set<Fault> NO_CONFIGURATION = EnumSet.of(Fault.MALFORMED_XML, Fault.ENTITY_TOO_LARGE);
 
     private final BucketService buckets;
@@ -60,7 +60,7 @@ public final class BucketHandlers {
         this.materializer = materializer;
     }
 
-    /** Fails with NO_SUCH_BUCKET. */
+    /** Looks up the bucket and runs the action on it. Fails with NO_SUCH_BUCKET. */
     <T> CompletionStage<T> with(BucketRef name, Function<BucketInfo, CompletionStage<T>> act) {
         return name.authorized()
                 .map(act)
@@ -79,7 +79,7 @@ public final class BucketHandlers {
                 .map(token -> ContinuationToken.text(token, scope))
                 .orElse("");
         if (limit == 0) {
-            throw FlareException.ofArgument("max-buckets", "0", "max-buckets must be 1 to " + MAX_BUCKETS);
+            throw FlareException.ofArgument("max-buckets", "0", "max-buckets must be between 1 and " + MAX_BUCKETS);
         }
         String here = settings.s3().region();
         Optional<String> region = ServiceRoute.LIST_BUCKETS.rule().parameters().stream()
@@ -122,7 +122,10 @@ public final class BucketHandlers {
         });
     }
 
-    /** The tags to make it with. Where the host names another bucket, only a configuration shows that a bucket is meant. */
+    /**
+     * Reads the CreateBucketConfiguration and returns its tags. If the host name matches another bucket, the request
+     * may be a misrouted upload, so a valid configuration is then required.
+     */
     private CompletionStage<Map<String, String>> configuration(BucketRef name, AuthorizedRequest request) {
         return misread.otherBucket(name.name(), request.head())
                 .thenCompose(other -> CompletableFuture.completedFuture(other)
@@ -163,7 +166,7 @@ public final class BucketHandlers {
                 });
     }
 
-    /** Of a CreateBucketConfiguration, which must ask for a bucket as there are here. */
+    /** Parses a CreateBucketConfiguration, rejects unsupported options, and returns its tags. */
     private Map<String, String> tags(byte[] document) {
         XmlElement configuration = known(XmlElement.parse(document, "CreateBucketConfiguration"));
         requireRegion(configuration);
@@ -173,7 +176,7 @@ public final class BucketHandlers {
                 .orElse(Map.of());
     }
 
-    /** Each of the others would make a bucket of another kind. */
+    /** Rejects the elements that request a directory bucket, and unknown elements. */
     private static XmlElement known(XmlElement configuration) {
         for (String element : List.of("Location", "Bucket")) {
             if (configuration.child(element).isPresent()) {
@@ -190,7 +193,7 @@ public final class BucketHandlers {
         if (asked.isPresent() && !asked.get().equals(settings.s3().region())) {
             throw new FlareException(
                             Fault.INVALID_LOCATION,
-                            "the location constraint '" + asked.get() + "' is not valid: this is the region "
+                            "Invalid location constraint '" + asked.get() + "'; this server's region is "
                                     + settings.s3().region())
                     .with("LocationConstraint", asked.get());
         }

@@ -8,8 +8,9 @@ import java.util.Base64;
 import java.util.zip.CRC32C;
 
 /**
- * Opaque text for where a listing goes on: version, CRC32C over position and scope, position; base64url. The check finds
- * garbage and tokens of other listings; it is no secret, since a position gives nobody a right.
+ * Encodes the position of a listing as an opaque token: the base64url of a version byte, a CRC32C of position and
+ * scope, and the position. The checksum detects corrupt tokens and tokens from other listings. Tokens are not signed,
+ * because a position grants no access.
  */
 final class ContinuationToken {
 
@@ -35,7 +36,7 @@ final class ContinuationToken {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** Throws {@link FlareException} with INVALID_ARGUMENT for what {@link #encode} did not make for this scope. */
+    /** Throws INVALID_ARGUMENT unless {@link #encode} created the token for this scope. */
     static byte[] decode(String token, String scope) {
         byte[] bytes;
         try {
@@ -62,6 +63,6 @@ final class ContinuationToken {
 
     private static FlareException invalid(String token) {
         return FlareException.ofArgument(
-                "continuation-token", token, "the continuation token is not one of this listing");
+                "continuation-token", token, "The continuation token is invalid or belongs to a different listing");
     }
 }

@@ -43,8 +43,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_CopyObject.html">CopyObject</a>. The copy shares the source's bytes
- * (I2), unless it has to encrypt them with a new key.
+ * Handles <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_CopyObject.html">CopyObject</a>. The copy shares
+ * the source's data (I2), unless the data must be encrypted with a new key.
  */
 public final class CopyHandler {
 
@@ -105,7 +105,8 @@ public final class CopyHandler {
             if (ontoItself && !changes && EncryptionHeaders.orOf(to, encryption).isEmpty()) {
                 throw new FlareException(
                         Fault.INVALID_REQUEST,
-                        "a copy of an object onto itself must change its metadata or its encryption, or name its storage class");
+                        "Cannot copy an object onto itself without changing its metadata, storage class or "
+                                + "encryption");
             }
             return (source.bucket().equals(bucket.name())
                             ? copying.apply(to, to)
@@ -126,7 +127,7 @@ public final class CopyHandler {
         return source -> said;
     }
 
-    /** Of a null version S3 tells the id here, unlike with PutObject, if the bucket's versioning is suspended. */
+    /** Unlike PutObject, CopyObject returns the version id "null" if the bucket's versioning is suspended. */
     private static List<HttpHeader> version(ObjectInfo copy, BucketInfo to) {
         return ObjectHeaders.version(to.versioning() == BucketInfo.Versioning.SUSPENDED ? copy.withVisibleId() : copy);
     }
@@ -136,27 +137,27 @@ public final class CopyHandler {
         return new ObjectService.CopySource(bucket.id(), source.key(), source.version(), check, key);
     }
 
-    /** Which version was copied, where it has an id. */
+    /** Returns the header with the source's version id, unless the source is the null version. */
     static List<HttpHeader> sourceVersion(ObjectInfo source) {
         VersionId id = source.versionId();
         return id.isNull() ? List.of() : List.of(RawHeader.create("x-amz-copy-source-version-id", id.toString()));
     }
 
-    /** What rights and {@code x-amz-copy-source-if-*} demand of the source. */
+    /** Returns a check of the source against the caller's permissions and {@code x-amz-copy-source-if-*}. */
     static Consumer<ObjectInfo> sourceCheck(AuthorizedRequest request) {
         Conditions conditions = Conditions.exact(sourceConditions(request.head().headers()), Router.COPY_SOURCE + "-");
         Instant arrived = request.head().arrived();
         return request.rights().reading().andThen(info -> check(conditions, info, arrived));
     }
 
-    /** A condition that fails is 412 for a copy, also where a GET would say 304. */
+    /** Fails with 412 if a condition is not met, even where a GET would return 304. */
     private static void check(Conditions conditions, ObjectInfo info, Instant arrived) {
         try {
             conditions.checkRead(info.etag(), info.lastModified(), arrived);
         } catch (FlareException refusal) {
             throw new FlareException(
                             Fault.PRECONDITION_FAILED,
-                            "the condition on the source does not hold: " + refusal.getMessage())
+                            "A precondition on the copy source failed: " + refusal.getMessage())
                     .with(
                             Conditions.CONDITION,
                             Router.COPY_SOURCE + "-" + refusal.details().get(Conditions.CONDITION));

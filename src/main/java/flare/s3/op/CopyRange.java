@@ -7,7 +7,7 @@ import flare.model.FlareException;
 import flare.s3.route.HeaderList;
 import java.util.Optional;
 
-/** {@code x-amz-copy-source-range}: both ends must be there, and within the source. */
+/** The value of {@code x-amz-copy-source-range}. Both ends are required and must lie within the source. */
 record CopyRange(long first, long last) {
 
     static CopyRange parse(String text) {
@@ -16,25 +16,26 @@ record CopyRange(long first, long last) {
             throw FlareException.ofArgument(
                     HeaderList.COPY_RANGE,
                     text,
-                    HeaderList.COPY_RANGE + " must be bytes=first-last, here '" + text + "'");
+                    HeaderList.COPY_RANGE + " must have the form bytes=first-last, but is '" + text + "'");
         }
         return new CopyRange(range.get().first(), range.get().last());
     }
 
     /**
-     * Throws {@link FlareException} with INVALID_REQUEST for a range behind the source's end, and INVALID_ARGUMENT for one past it:
-     * a part is never shorter than asked.
+     * Throws INVALID_REQUEST if the range starts beyond the source, and INVALID_ARGUMENT if it ends beyond the source.
+     * The range is never shortened to fit.
      */
     ByteRange within(long size) {
         if (first >= size) {
             throw new FlareException(
-                    Fault.INVALID_REQUEST, "the source has " + size + " bytes: " + this + " is behind them");
+                    Fault.INVALID_REQUEST,
+                    "The range " + this + " starts beyond the source object, which has " + size + " bytes");
         }
         if (last >= size) {
             throw FlareException.ofArgument(
                     HeaderList.COPY_RANGE,
                     toString(),
-                    "the source has " + size + " bytes: " + this + " goes past them");
+                    "The range " + this + " ends beyond the source object, which has " + size + " bytes");
         }
         return new ByteRange(first, last - first + 1);
     }

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells browsers what pages of other origins may do, by the rules of the bucket. It guards nothing: a browser asks before
- * (preflight, which is never signed) and holds back answers; whoever is no browser may ask all the same.
+ * Applies a bucket's CORS rules: handles preflight requests, which are never signed, and adds CORS response headers.
+ * This is not access control, because only browsers enforce these headers.
  */
 public final class Cors {
 
@@ -41,7 +41,7 @@ public final class Cors {
         this.buckets = buckets;
     }
 
-    /** Answers what a browser asks before the request. Fails with NO_SUCH_BUCKET, BAD_PREFLIGHT, CORS_FORBIDDEN. */
+    /** Handles a preflight request. Fails with NO_SUCH_BUCKET, BAD_PREFLIGHT or CORS_FORBIDDEN. */
     public CompletionStage<HttpResponse> preflight(BucketName bucket, Headers headers) {
         String origin = headers.first(ORIGIN)
                 .orElseThrow(() -> new FlareException(
@@ -73,8 +73,8 @@ public final class Cors {
     }
 
     /**
-     * What to add to the answer of a request that a page makes, refusals included; nothing where no rule speaks of it. Asked
-     * when the request comes, beside the work for it.
+     * Returns the CORS headers for any response to the request, including errors, or none if no rule matches. The
+     * lookup runs concurrently with the operation.
      */
     public CompletionStage<List<HttpHeader>> headers(BucketName bucket, String method, Headers headers) {
         Optional<String> origin = headers.first(ORIGIN);
@@ -89,7 +89,10 @@ public final class Cors {
                         .map(rule -> allowing(rule, request))
                         .orElse(List.of()))
                 .exceptionally(failure -> {
-                    LOG.debug("No word on other origins with an answer of bucket {}", bucket, failure);
+                    LOG.debug(
+                            "Cannot read the CORS rules of bucket {}; responding without CORS headers",
+                            bucket,
+                            failure);
                     return List.of();
                 });
     }

@@ -10,9 +10,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What pages of other origins may do with a bucket: rules in order, the first that fits counts.
+ * The CORS rules of a bucket, in order. The first matching rule applies.
  *
- * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/ManageCorsUsing.html">Elements of a CORS configuration</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/ManageCorsUsing.html">Elements of a CORS
+ *     configuration</a>
  */
 record CorsRules(List<Rule> rules) {
 
@@ -21,16 +22,16 @@ record CorsRules(List<Rule> rules) {
     private static final int MAX_RULES = 100;
     private static final int MAX_ID = 255;
     static final List<String> METHODS = List.of("GET", "PUT", "POST", "DELETE", "HEAD");
-    /** Names of headers (RFC 9110 section 5.6.2), and the one wildcard: nothing in them ends a line. */
+    /** A header name (RFC 9110 section 5.6.2), which may contain a wildcard but no line break. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9!#$%&'*+.^_`|~-]+");
 
     private static final Pattern ORIGIN = Pattern.compile("[\\x21-\\x7E]+");
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}");
 
     /**
-     * @param origins each with one wildcard at most
-     * @param headers that a request may have, each with one wildcard at most, as they were written
-     * @param exposed headers of answers that a page may see
+     * @param origins the allowed origins, each with at most one wildcard
+     * @param headers the allowed request headers in their original case, each with at most one wildcard
+     * @param exposed the response headers that scripts may read
      */
     record Rule(
             Optional<String> id,
@@ -55,13 +56,13 @@ record CorsRules(List<Rule> rules) {
                                     .anyMatch(pattern -> matches(pattern.toLowerCase(Locale.ROOT), header)));
         }
 
-        /** Whether every origin may, so that none needs to be named. */
+        /** Returns true if the rule allows every origin. */
         boolean isForAll() {
             return origins.contains(ANY);
         }
     }
 
-    /** @param headers that it will have, in lower case */
+    /** @param headers the names of the request's headers, in lower case */
     record Request(String origin, String method, List<String> headers) {
         Request {
             headers = List.copyOf(headers);
@@ -86,14 +87,14 @@ record CorsRules(List<Rule> rules) {
         return text.length() >= before.length() + after.length() && text.startsWith(before) && text.endsWith(after);
     }
 
-    /** Throws {@link FlareException} with MALFORMED_XML, INVALID_REQUEST, or INVALID_ARGUMENT for what no header may hold. */
+    /** Parses a CORSConfiguration. Throws MALFORMED_XML, INVALID_REQUEST or INVALID_ARGUMENT. */
     static CorsRules parse(byte[] document) {
         List<XmlElement> listed = XmlElement.parse(document, "CORSConfiguration")
                 .knowing("CORSRule")
                 .all("CORSRule");
         if (listed.isEmpty() || listed.size() > MAX_RULES) {
             throw XmlElement.malformed(
-                    "a CORS configuration has 1 to " + MAX_RULES + " rules, here " + listed.size(), null);
+                    "A CORS configuration must have 1 to " + MAX_RULES + " rules, but has " + listed.size(), null);
         }
         return new CorsRules(RuleList.parse(listed, "CORS rule", CorsRules::rule));
     }
@@ -102,16 +103,17 @@ record CorsRules(List<Rule> rules) {
         rule.knowing("ID", "AllowedMethod", "AllowedOrigin", "AllowedHeader", "ExposeHeader", "MaxAgeSeconds");
         Optional<String> id = rule.child("ID").map(XmlElement::text);
         if (id.filter(text -> text.length() > MAX_ID).isPresent()) {
-            throw invalid("the ID of a CORS rule has at most " + MAX_ID + " characters");
+            throw invalid("The ID must be at most " + MAX_ID + " characters long");
         }
         List<String> methods = texts(rule, "AllowedMethod");
         List<String> origins = texts(rule, "AllowedOrigin");
         if (methods.isEmpty() || origins.isEmpty()) {
-            throw XmlElement.malformed("a CORS rule has an AllowedMethod and an AllowedOrigin", null);
+            throw XmlElement.malformed("The rule must have at least one AllowedMethod and one AllowedOrigin", null);
         }
         for (String method : methods) {
             if (!METHODS.contains(method)) {
-                throw invalid("unsupported method in a CORS rule: '" + method + "', allowed are " + METHODS);
+                throw invalid(
+                        "Unsupported AllowedMethod '" + method + "'; expected one of " + String.join(", ", METHODS));
             }
         }
         List<String> headers = texts(rule, "AllowedHeader");
@@ -120,7 +122,7 @@ record CorsRules(List<Rule> rules) {
         headers.forEach(header -> check("AllowedHeader", header, NAME));
         exposed.forEach(header -> check("ExposeHeader", header, NAME));
         if (exposed.stream().anyMatch(header -> header.contains(ANY))) {
-            throw invalid("ExposeHeader may hold no wildcard");
+            throw invalid("ExposeHeader must not contain a wildcard");
         }
         return new Rule(
                 id,
@@ -134,17 +136,17 @@ record CorsRules(List<Rule> rules) {
     private static void check(String element, String text, Pattern allowed) {
         if (!allowed.matcher(text).matches()) {
             throw FlareException.ofArgument(
-                    element, text, element + " holds what no header may: '" + text.strip() + "'");
+                    element, text, element + " '" + text.strip() + "' is empty or contains invalid characters");
         }
         if (text.indexOf(ANY) != text.lastIndexOf(ANY)) {
-            throw invalid(element + " '" + text + "' may have no more than one wildcard");
+            throw invalid(element + " '" + text + "' must not have more than one wildcard");
         }
     }
 
     private static int seconds(XmlElement element) {
         String text = element.text().strip();
         if (!SECONDS.matcher(text).matches()) {
-            throw XmlElement.malformed("MaxAgeSeconds = " + text + " is no number of seconds", null);
+            throw XmlElement.malformed("MaxAgeSeconds must be a non-negative integer, but is '" + text + "'", null);
         }
         return Integer.parseInt(text);
     }
@@ -157,7 +159,7 @@ record CorsRules(List<Rule> rules) {
         return new FlareException(Fault.INVALID_REQUEST, message);
     }
 
-    /** As it is kept and answered. */
+    /** Renders the rules as they are stored and returned to clients. */
     byte[] document() {
         return XmlWriter.document(out -> {
             out.root("CORSConfiguration");

@@ -25,8 +25,8 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_DeleteObjects.html">DeleteObjects</a>: each key has a
- * result of its own, so that one refusal leaves the others alone; deletes go beside each other and share log entries.
+ * Handles <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_DeleteObjects.html">DeleteObjects</a>. Each key
+ * succeeds or fails on its own. The deletes run concurrently, so that they can share Raft log entries.
  */
 public final class DeleteObjectsHandler {
 
@@ -42,16 +42,16 @@ public final class DeleteObjectsHandler {
         this.materializer = materializer;
     }
 
-    /** One key to delete, as it was asked. */
+    /** One Object element of the request. */
     record Asked(String key, Optional<String> version, Optional<String> etag) {}
 
-    /** Either what the delete did, or why it did not. */
+    /** The outcome for one key: either a deletion or an error. */
     record Result(Asked asked, Optional<Deletion> done, Optional<FlareException> error) {}
 
     public CompletionStage<HttpResponse> delete(BucketRef bucket, AuthorizedRequest request) {
         if (!DocumentBody.isVouchedFor(request)) {
             throw new FlareException(
-                    Fault.INVALID_REQUEST, "DeleteObjects needs a Content-MD5 or an x-amz-checksum header");
+                    Fault.INVALID_REQUEST, "DeleteObjects requires a Content-MD5 or x-amz-checksum-* header");
         }
         return DocumentBody.read(request, limits, materializer).thenCompose(document -> {
             XmlElement root = XmlElement.parse(document, "Delete").knowing("Object", "Quiet");
@@ -77,7 +77,8 @@ public final class DeleteObjectsHandler {
         int max = limits.maxDeletes();
         if (listed.isEmpty() || listed.size() > max) {
             throw XmlElement.malformed(
-                    "DeleteObjects names 1 to " + max + " objects (flare.http.max-deletes), here " + listed.size(),
+                    "DeleteObjects must list 1 to " + max + " objects (flare.http.max-deletes), but lists "
+                            + listed.size(),
                     null);
         }
         return listed.stream()
@@ -115,7 +116,7 @@ public final class DeleteObjectsHandler {
                     .exceptionally(failure -> {
                         FlareException refusal = S3Errors.of(failure);
                         if (refusal.fault() == Fault.NO_SUCH_BUCKET) {
-                            // True of all: who looks at the status only must see it.
+                            // This error applies to every key, and clients that check only the status must see it.
                             throw refusal;
                         }
                         return new Result(asked, Optional.empty(), Optional.of(refusal));
@@ -125,7 +126,7 @@ public final class DeleteObjectsHandler {
         }
     }
 
-    /** Nothing of what went well, when quiet. */
+    /** Renders the DeleteResult. In quiet mode it lists only the errors. */
     private static byte[] document(List<Result> results, boolean quiet) {
         return XmlWriter.document(out -> {
             out.root("DeleteResult");

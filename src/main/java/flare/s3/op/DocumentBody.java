@@ -18,12 +18,12 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 
-/** A body that is a document: read whole, within {@code flare.http.max-document}, and held to the digests declared of it. */
+/** Reads an XML or JSON request body into memory, up to {@code flare.http.max-document} bytes. */
 final class DocumentBody {
 
     private DocumentBody() {}
 
-    /** Fails with ENTITY_TOO_LARGE, BAD_DIGEST, INVALID_DIGEST. */
+    /** Reads the body and verifies its checksums. Fails with ENTITY_TOO_LARGE, BAD_DIGEST or INVALID_DIGEST. */
     static CompletionStage<byte[]> read(AuthorizedRequest request, HttpSettings limits, Materializer materializer) {
         Headers headers = request.head().headers();
         BodyChecks checks = ChecksumHeaders.of(headers, request.content(), Optional.empty());
@@ -32,7 +32,7 @@ final class DocumentBody {
             checks.verified(bytes);
             byte[] document = bytes.toArray();
             if (md5.isPresent() && !MessageDigest.isEqual(md5.get(), md5(document))) {
-                throw new FlareException(Fault.BAD_DIGEST, "Content-MD5 is not that of the document")
+                throw new FlareException(Fault.BAD_DIGEST, "The Content-MD5 header does not match the request body")
                         .with("ExpectedDigest", Base64.getEncoder().encodeToString(md5.get()))
                         .with("CalculatedDigest", Base64.getEncoder().encodeToString(md5(document)));
             }
@@ -40,7 +40,7 @@ final class DocumentBody {
         });
     }
 
-    /** Where digests in the headers speak of something else than the document. Fails with ENTITY_TOO_LARGE. */
+    /** Reads the body of a request whose checksum headers describe the object instead. Fails with ENTITY_TOO_LARGE. */
     static CompletionStage<byte[]> unchecked(
             AuthorizedRequest request, HttpSettings limits, Materializer materializer) {
         return whole(request, limits, materializer).thenApply(ByteString::toArray);
@@ -67,7 +67,7 @@ final class DocumentBody {
                 .runFold(ByteString.emptyByteString(), ByteString::concat, materializer);
     }
 
-    /** Whether a digest vouches for the body, as DeleteObjects wants. Throws {@link FlareException} for a malformed one. */
+    /** Returns true if the request declares a checksum of its body. Throws if the checksum is malformed. */
     static boolean isVouchedFor(AuthorizedRequest request) {
         Headers headers = request.head().headers();
         return ObjectHeaders.contentMd5(headers).isPresent() || ChecksumHeaders.isThere(headers, request.content());
@@ -77,7 +77,7 @@ final class DocumentBody {
         try {
             return MessageDigest.getInstance("MD5").digest(document);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has MD5", e);
+            throw new IllegalStateException("MD5 is not available in this JDK", e);
         }
     }
 }

@@ -42,12 +42,13 @@ public final class EncryptionRules {
         byDefault.knowing("SSEAlgorithm", "KMSMasterKeyID");
         String algorithm = byDefault.only("SSEAlgorithm").text().strip();
         if (!List.of(AES256, "aws:kms", "aws:kms:dsse").contains(algorithm)) {
-            throw XmlElement.malformed("SSEAlgorithm must be AES256, here '" + algorithm + "'", null);
+            throw XmlElement.malformed("SSEAlgorithm must be AES256, but is '" + algorithm + "'", null);
         }
         EncryptionHeaders.requireKnown(algorithm);
         if (byDefault.child("KMSMasterKeyID").isPresent()) {
             throw new FlareException(
-                    Fault.INVALID_ARGUMENT, "a KMSMasterKeyID goes with the algorithm aws:kms, and not with " + AES256);
+                    Fault.INVALID_ARGUMENT,
+                    "KMSMasterKeyID requires the algorithm aws:kms and cannot be used with " + AES256);
         }
     }
 

@@ -17,7 +17,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * What the sender of a form gets once its file is stored: a status, or another page.
+ * The response that a form requests for a successful upload: a status code or a redirect.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/sigv4-HTTPPOSTForms.html">HTML forms</a>
  */
@@ -25,7 +25,7 @@ record FormAnswer(int status, Optional<URI> redirect) {
 
     private static final int SEE_OTHER = 303;
 
-    /** S3 answers 204 to any status but these. Throws {@link FlareException} with INVALID_ARGUMENT for what is no address. */
+    /** As in S3, any status other than 200 or 201 means 204. Throws INVALID_ARGUMENT for an invalid redirect URL. */
     static FormAnswer of(Headers fields) {
         int status = switch (fields.first("success_action_status").orElse("")) {
             case "200" -> 200;
@@ -57,8 +57,7 @@ record FormAnswer(int status, Optional<URI> redirect) {
         return FlareException.ofArgument(
                 "success_action_redirect",
                 text,
-                "success_action_redirect = '" + text
-                        + "' is not the address of a page, such as https://example.com/done");
+                "success_action_redirect must be an absolute HTTP or HTTPS URL, but is '" + text + "'");
     }
 
     HttpResponse to(BucketName bucket, ObjectInfo stored, String location) {
@@ -82,7 +81,7 @@ record FormAnswer(int status, Optional<URI> redirect) {
         return ChecksumHeaders.addTo(told, stored.extras().checksum());
     }
 
-    /** The page is told what was stored, behind what it was called with. */
+    /** Appends the bucket, key and ETag to the query of the redirect URL. */
     private static String named(URI page, BucketName bucket, ObjectInfo stored) {
         String text = page.toASCIIString();
         int hash = text.indexOf('#');

@@ -42,10 +42,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/**
- * PostObject. Without a {@code key} field the key is the file's name, so that {@code curl -F file=@x.zip} does what it
- * seems to say.
- */
+/** Handles PostObject. The key defaults to the file name, so that {@code curl -F file=@x.zip} works. */
 public final class FormHandler {
 
     private static final String FILENAME = "${filename}";
@@ -86,7 +83,7 @@ public final class FormHandler {
                 }));
     }
 
-    /** What is to be stored, all of it checked but the bytes. */
+    /** A validated and authorized upload whose file has not been read yet. */
     private record Ready(PutRequest put, Source<ByteString, ?> bytes, FormAnswer answer) {}
 
     private CompletionStage<Ready> ready(BucketRef bucket, AuthorizedRequest request, FormUpload form) {
@@ -124,16 +121,18 @@ public final class FormHandler {
         return request.head().ofForm(FormHead.of(request.head().headers(), checked, fields, tags), signed.algorithm());
     }
 
-    /** With a policy there must be a key, as S3 wants it: what was signed speaks of one. */
+    /**
+     * Returns the object key. As in S3, a form with a policy needs a key field, because the policy constrains the key.
+     */
     private static String key(FormUpload form, Headers fields) {
         if (fields.has("policy") && !fields.has("key")) {
             throw FlareException.ofArgument(
-                    "key", "", "a form with a policy must have a field named 'key', and before the field 'file'");
+                    "key", "", "A form with a policy must have a field named 'key' before the field 'file'");
         }
         return fields.first("key").orElse(FILENAME).replace(FILENAME, baseName(form.filename()));
     }
 
-    /** The end is an element of its own, which a failing body never reaches. */
+    /** Enforces the policy's length range. An empty element marks the end, so a failed body skips the final check. */
     private static Source<ByteString, ?> within(AllowedLength allowed, Source<ByteString, ?> file) {
         if (allowed.equals(AllowedLength.ANY)) {
             return file;
@@ -172,14 +171,14 @@ public final class FormHandler {
                 Conditions.of(fields).forWrite());
     }
 
-    /** A document, where a header of a PutObject would be a query. */
+    /** Parses the tags. A form has them as an XML document, unlike the URL-encoded header of PutObject. */
     private static Map<String, String> tags(Headers fields) {
         return fields.first("tagging")
                 .map(document -> TagSet.ofDocument(document.getBytes(StandardCharsets.UTF_8)))
                 .orElse(Map.of());
     }
 
-    /** Some browsers send a path. */
+    /** Strips the directory, which some browsers include in the file name. */
     private static String baseName(String filename) {
         return filename.substring(Math.max(filename.lastIndexOf('/'), filename.lastIndexOf('\\')) + 1);
     }

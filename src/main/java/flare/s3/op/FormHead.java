@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a form asks for, as the headers of a PutObject would say it: that alone decides whether it may, so it must be what the
- * form's file is stored with. The form's fields replace the {@code x-amz-*} headers and the preconditions; other headers stay as sent.
+ * Converts a form to the headers of the equivalent PutObject request. Authorization sees only these headers, so they
+ * must match the settings that the file is stored with. The form's fields replace the {@code x-amz-*} headers and the
+ * preconditions. Other headers stay as sent.
  */
 final class FormHead {
 
@@ -21,10 +22,10 @@ final class FormHead {
     private FormHead() {}
 
     /**
-     * Throws {@link FlareException} with INVALID_ARGUMENT for fields that mean something in headers only, or contradict.
+     * Throws INVALID_ARGUMENT if fields conflict, or if a field is valid only as a header.
      *
-     * @param checked whether what the head says of the body is checked, as it is where the head is signed
-     * @param tags what the field {@code tagging} says
+     * @param checked true if the body is verified against {@code x-amz-content-sha256}, as it is for signed headers
+     * @param tags the parsed {@code tagging} field
      */
     static Headers of(Headers sent, boolean checked, Headers fields, Map<String, String> tags) {
         Headers all = sent.only(name -> !HeaderList.isHeader(name)
@@ -39,8 +40,8 @@ final class FormHead {
             throw FlareException.ofArgument(
                     TagSet.HEADER,
                     all.first(TagSet.HEADER).orElseThrow(),
-                    "the field " + TagSet.HEADER
-                            + " is a header's: a form's tags are a document in the field 'tagging'");
+                    TagSet.HEADER
+                            + " is not a valid form field. Put the tags as an XML document in the field 'tagging'");
         }
         Optional<String> acl = fields.first(ACL).filter(name -> !name.isBlank());
         Headers named = acl.isEmpty() ? all : with(all, AclHeaders.CANNED, acl.get());
@@ -49,7 +50,7 @@ final class FormHead {
 
     private static Headers with(Headers all, String name, String value) {
         if (all.first(name).filter(said -> !said.equals(value)).isPresent()) {
-            throw FlareException.ofArgument(name, value, "the form says " + name + " twice, and not the same");
+            throw FlareException.ofArgument(name, value, "The form specifies " + name + " twice with different values");
         }
         return all.with(name, value);
     }

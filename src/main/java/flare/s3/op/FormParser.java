@@ -104,7 +104,7 @@ final class FormParser {
     /** Checks, at the end of the body, that the form is complete. */
     void finish() {
         if (state != State.EPILOGUE) {
-            throw malformed("the form ends before its closing boundary '--" + boundary + "--'");
+            throw malformed("The form ends before its closing boundary '--" + boundary + "--'");
         }
     }
 
@@ -140,7 +140,7 @@ final class FormParser {
         int at = from;
         for (; at < to && state != State.BODY; at++) {
             if (++headerBytes > MAX_HEADER_BYTES) {
-                throw malformed("the form's preamble and part headers are longer than " + MAX_HEADER_BYTES
+                throw malformed("The form's preamble and part headers are longer than " + MAX_HEADER_BYTES
                         + " bytes. Check that the body uses the boundary '" + boundary + "' of its Content-Type");
             }
             if (state == State.PREAMBLE) {
@@ -182,12 +182,12 @@ final class FormParser {
             return false;
         }
         if (++partHeaderLines > MAX_HEADER_LINES) {
-            throw malformed("a part of the form has more than " + MAX_HEADER_LINES + " header lines");
+            throw malformed("A part of the form has more than " + MAX_HEADER_LINES + " header lines");
         }
         boolean folded = !headerLines.isEmpty() && (text.startsWith(" ") || text.startsWith("\t"));
         if (!folded && text.indexOf(':') < 0) {
-            throw malformed("a part of the form has a header line without a colon."
-                    + " Put an empty line between the headers and the content");
+            throw malformed("A part of the form has a header line without a colon. Put an empty line between the "
+                    + "headers and the content");
         }
         headerLines.add((folded ? headerLines.remove(headerLines.size() - 1) + " " : "") + text.strip());
         return true;
@@ -199,7 +199,7 @@ final class FormParser {
                 .orElse(Map.of());
         String name = disposition.get("name");
         if (name == null) {
-            throw malformed("each part of the form needs a valid Content-Disposition header with a name parameter");
+            throw malformed("Each part of the form needs a valid Content-Disposition header with a name parameter");
         }
         String contentType = header("Content-Type")
                 .flatMap(FormParser::validContentType)

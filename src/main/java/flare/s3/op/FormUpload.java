@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
- * A {@code multipart/form-data} upload: fields, then one part named {@code file} whose bytes stream through. What follows
- * the file is read and ignored, as S3 does, but for a key, which would have named the object; and {@link #file} ends only
- * with the whole form: a form cut short stores nothing.
+ * A {@code multipart/form-data} upload: fields, followed by one part named {@code file}, which is streamed. As in S3,
+ * fields after the file are ignored, but a late {@code key} is an error because the object would get the wrong name.
+ * The {@link #file} stream completes only when the whole form is read, so a truncated form stores nothing.
  *
- * @param fields by lower-case name
+ * @param fields the fields by lower-case name
  */
 record FormUpload(
         Map<String, String> fields, String filename, Optional<String> contentType, Source<ByteString, ?> file) {
@@ -44,11 +44,11 @@ record FormUpload(
     /** <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/RESTObjectPOST.html">POST Object</a> allows 20 KB. */
     private static final int MAX_FIELD_BYTES = 20 * 1024;
 
-    /** For the file to be asked for. Pekko's 5 s are over before the metadata has a new leader, who is asked first. */
+    /** The file is read after a metadata lookup, which can exceed Pekko's default of 5 s during a leader election. */
     private static final Attributes PATIENT = ActorAttributes.streamSubscriptionTimeout(
             Duration.ofMinutes(2), StreamSubscriptionTimeoutTerminationMode.cancel());
 
-    /** The file's start, with the fields before it, and then the file's bytes. */
+    /** A stream element: first the file's headers with the preceding fields, then the file's bytes. */
     private sealed interface Piece {
         record FileBegins(String filename, Optional<String> contentType, Map<String, String> fields) implements Piece {}
 
@@ -60,23 +60,25 @@ record FormUpload(
     }
 
     /**
-     * Throws {@link FlareException} with PRECONDITION_FAILED for another media type, MALFORMED_FORM for a boundary that is none. Fails with
-     * MALFORMED_FORM, at once or, in {@link #file}, when the form goes on badly.
+     * Parses the form up to the start of the file. Throws PRECONDITION_FAILED if the body has another media type. A
+     * malformed form causes MALFORMED_FORM, either here or later in the {@link #file} stream.
      */
     static CompletionStage<FormUpload> parse(RequestContent content, Materializer materializer) {
         String said = content.contentType().orElse("").toLowerCase(Locale.ROOT);
         if (!said.startsWith(MEDIA_TYPE)) {
-            throw new FlareException(Fault.PRECONDITION_FAILED, "a POST to a bucket is a " + MEDIA_TYPE + " form")
+            throw new FlareException(
+                            Fault.PRECONDITION_FAILED,
+                            "A POST request to a bucket must have the Content-Type " + MEDIA_TYPE)
                     .with("Condition", "Bucket POST must be of the enclosure-type " + MEDIA_TYPE);
         }
         ContentType type = content.parsedContentType();
         if (!type.mediaType().isMultipart()) {
-            throw malformed("the form's Content-Type can't be read: its boundary may need quotes", null);
+            throw malformed("Cannot parse the form's Content-Type. The boundary parameter may need quotes", null);
         }
         return parse(type, content.bytes(), materializer);
     }
 
-    /** The same of a body that is known to be a form. */
+    /** Parses a body whose media type has already been checked. */
     static CompletionStage<FormUpload> parse(ContentType type, Source<ByteString, ?> body, Materializer materializer) {
         String boundary = boundary(type);
         return body.map(Optional::of)
@@ -92,14 +94,14 @@ record FormUpload(
     private static String boundary(ContentType type) {
         Option<String> boundary = ((MediaType) type.mediaType()).params().get("boundary");
         if (boundary.isEmpty() || boundary.get().isEmpty()) {
-            throw malformed("the form's Content-Type has no boundary parameter", null);
+            throw malformed("The form's Content-Type has no boundary parameter", null);
         }
         return boundary.get();
     }
 
     private static FormUpload of(List<Piece> prefix, Source<Piece, NotUsed> rest) {
         if (prefix.isEmpty() || !(prefix.get(0) instanceof Piece.FileBegins file)) {
-            throw malformed("the form has no part named '" + FILE + "'", null);
+            throw malformed("The form has no part named '" + FILE + "'", null);
         }
         Source<ByteString, ?> bytes =
                 rest.map(FormUpload::bytesOf).mapError(RuntimeException.class, FormUpload::asRefusal);
@@ -110,7 +112,7 @@ record FormUpload(
         if (piece instanceof Piece.FileBytes file) {
             return file.bytes();
         }
-        throw malformed("the form has more than one part named '" + FILE + "'", null);
+        throw malformed("The form has more than one part named '" + FILE + "'", null);
     }
 
     /** Collects the fields before the file, passes the file's bytes on, and drops the fields after it. */
@@ -159,7 +161,7 @@ record FormUpload(
             }
             String field = name.toLowerCase(Locale.ROOT);
             if (fileBegun && field.equals(KEY) && !fields.containsKey(KEY)) {
-                throw malformed("the field '" + KEY + "' must stand before '" + FILE + "'", null);
+                throw malformed("The field '" + KEY + "' must come before the field '" + FILE + "'", null);
             }
             String text = value.toString(StandardCharsets.UTF_8);
             value.reset();
@@ -171,7 +173,8 @@ record FormUpload(
         private void requireWithinLimits(int bytes) {
             if (bytes > MAX_FIELD_BYTES || fields.size() > MAX_FIELDS) {
                 throw malformed(
-                        "the form's fields are longer than " + MAX_FIELD_BYTES + " bytes or more than " + MAX_FIELDS,
+                        "The form's fields exceed the limit of " + MAX_FIELD_BYTES + " bytes or " + MAX_FIELDS
+                                + " fields",
                         null);
             }
         }
@@ -180,7 +183,7 @@ record FormUpload(
     private static Throwable asRefusal(RuntimeException cause) {
         return cause instanceof FlareException
                 ? cause
-                : malformed("the form is malformed: " + cause.getMessage(), cause);
+                : malformed("The form is malformed: " + cause.getMessage(), cause);
     }
 
     private static FlareException malformed(String message, @Nullable Throwable cause) {

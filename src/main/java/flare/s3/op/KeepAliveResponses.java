@@ -23,10 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers of work that may take longer than a connection waits. Done in time, it has the status it deserves. Else 200 goes out
- * with the document's first line, then white space each so often, and its document once there is one: a refusal then stands
- * in the body, as <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_CompleteMultipartUpload.html">S3</a> has it.
- * Headers that only the end knows, such as a version's id, are missing from a late answer.
+ * Keeps the connection alive during slow operations. An operation that finishes in time gets its normal response.
+ * Otherwise the status 200 and the XML declaration are sent, followed by periodic white space and finally the document.
+ * An error is then reported in the body, as <a
+ * href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_CompleteMultipartUpload.html">S3</a> does, and headers that
+ * depend on the result, such as the version id, are omitted.
  */
 public final class KeepAliveResponses {
 
@@ -37,13 +38,13 @@ public final class KeepAliveResponses {
     private final Duration patience;
     private final Materializer materializer;
 
-    /** @param patience how long work may take before the answer begins, and then how long nothing is sent */
+    /** @param patience the delay before the response starts, and the interval between keep-alive bytes */
     public KeepAliveResponses(Duration patience, Materializer materializer) {
         this.patience = patience;
         this.materializer = materializer;
     }
 
-    /** @param work its answer is an XML document in memory */
+    /** @param work the operation; its response must have a strict XML entity */
     public CompletionStage<HttpResponse> answer(S3Request request, CompletionStage<HttpResponse> work) {
         return Timeouts.within(patience, work, () -> begun(request, work), materializer.system());
     }
@@ -57,7 +58,7 @@ public final class KeepAliveResponses {
             known.getAttribute(Responses.CODE).ifPresent(refused -> code.complete(refused.text()));
             return rest(known);
         });
-        // Only the rest is kept alive: white space before the declaration would make it none.
+        // Keep-alive bytes start after the declaration, because XML allows no white space before it.
         Source<ByteString, ?> bytes =
                 Source.single(declaration).concat(Source.completionStage(rest).keepAlive(patience, () -> SPACE));
         return Responses.empty(200)
@@ -73,9 +74,14 @@ public final class KeepAliveResponses {
 
     private static HttpResponse late(S3Request request, @Nullable Throwable failure) {
         FlareException refusal = S3Errors.of(
-                failure == null ? new IllegalStateException("work ended with neither answer nor failure") : failure);
+                failure == null
+                        ? new IllegalStateException("The operation completed with neither a response nor a failure")
+                        : failure);
         S3Errors.log(request.id(), refusal);
-        LOG.info("Request {} was refused in the body of a 200: {}", request.id(), refusal.getMessage());
+        LOG.info(
+                "Request {} failed after status 200 was sent; the error is in the response body: {}",
+                request.id(),
+                refusal.getMessage());
         return Responses.error(refusal, request.asked(), Optional.empty());
     }
 

@@ -27,7 +27,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.Materializer;
 
-/** A bucket's lifecycle rules, and what they say of an object that is written or read. */
+/** Handlers for a bucket's lifecycle configuration. Also adds lifecycle headers to other responses. */
 public final class LifecycleHandlers {
 
     private static final Set<String> MINIMUM_SIZES =
@@ -57,7 +57,7 @@ public final class LifecycleHandlers {
                 name,
                 bucket -> service.lifecycle(bucket.id()).thenApply(found -> {
                     LifecycleRules rules = found.orElseThrow(() -> new FlareException(
-                            Fault.NO_LIFECYCLE, "bucket " + name + " has no lifecycle configuration"));
+                            Fault.NO_LIFECYCLE, "Bucket " + name + " has no lifecycle configuration"));
                     return Responses.xml(200, LifecycleXml.write(rules)).addHeader(minimumSize(rules));
                 }));
     }
@@ -68,7 +68,7 @@ public final class LifecycleHandlers {
         if (!MINIMUM_SIZES.contains(minimumSize)) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
-                    HeaderList.TRANSITION_SIZE + " must be one of " + MINIMUM_SIZES + ", here '" + minimumSize + "'");
+                    HeaderList.TRANSITION_SIZE + " must be one of " + MINIMUM_SIZES + ", but is '" + minimumSize + "'");
         }
         return DocumentBody.read(request, limits, materializer).thenCompose(document -> {
             LifecycleRules rules = LifecycleXml.parse(document, minimumSize);
@@ -85,12 +85,12 @@ public final class LifecycleHandlers {
                 bucket -> service.setLifecycle(bucket.id(), Optional.empty()).thenApply(done -> Responses.empty(204)));
     }
 
-    /** Terraform waits for it. */
+    /** Terraform polls until this header has the value that it set. */
     private static HttpHeader minimumSize(LifecycleRules rules) {
         return RawHeader.create(HeaderList.TRANSITION_SIZE, rules.minimumSize());
     }
 
-    /** Adds when the object goes, if its bucket has a rule by which it does. What can't be told is left out. */
+    /** Adds {@code x-amz-expiration} if a rule expires the object. A failure to read the rules omits the header. */
     CompletionStage<HttpResponse> telling(HttpResponse response, BucketRef bucket, ObjectInfo object) {
         if (object.mark().rulesRevision() == 0 || !object.mark().latest()) {
             return CompletableFuture.completedFuture(response);

@@ -29,7 +29,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * The document of a bucket's lifecycle rules, both ways. Each mistake has S3's code.
+ * Parses and renders lifecycle configurations. Invalid documents get the same error codes as in S3.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutBucketLifecycleConfiguration.html">S3</a>
  */
@@ -37,27 +37,29 @@ final class LifecycleXml {
 
     private static final String ROOT = "LifecycleConfiguration";
 
-    /** 1,000 rules with all that one can have. */
+    /** Enough for 1,000 rules that each use every feature. */
     private static final int MAX_ELEMENTS = 64_000;
 
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}");
 
     private LifecycleXml() {}
 
-    /** Throws {@link FlareException} with MALFORMED_XML, INVALID_ARGUMENT, INVALID_REQUEST; NOT_IMPLEMENTED for transitions. */
+    /** Throws MALFORMED_XML, INVALID_ARGUMENT or INVALID_REQUEST, and NOT_IMPLEMENTED for transitions. */
     static LifecycleRules parse(byte[] document, String minimumSize) {
         XmlElement root = XmlElement.parse(document, ROOT, MAX_ELEMENTS).knowing("Rule");
         List<XmlElement> listed = root.all("Rule");
         if (listed.isEmpty() || listed.size() > LifecycleRules.MAX_RULES) {
             throw XmlElement.malformed(
-                    "a bucket has 1 to " + LifecycleRules.MAX_RULES + " lifecycle rules, here are " + listed.size(),
+                    "A lifecycle configuration must have 1 to " + LifecycleRules.MAX_RULES + " rules, but has "
+                            + listed.size(),
                     null);
         }
         Set<String> ids = new HashSet<>();
-        List<LifecycleRule> rules = RuleList.parse(listed, "lifecycle rule", LifecycleXml::rule);
+        List<LifecycleRule> rules = RuleList.parse(listed, "Lifecycle rule", LifecycleXml::rule);
         for (LifecycleRule rule : rules) {
             if (!ids.add(rule.id())) {
-                throw argument("ID", rule.id(), "two rules have the ID '" + rule.id() + "'");
+                throw argument(
+                        "ID", rule.id(), "Rule IDs must be unique, but two rules have the ID '" + rule.id() + "'");
             }
         }
         return new LifecycleRules(rules, minimumSize);
@@ -68,7 +70,8 @@ final class LifecycleXml {
                 || !rule.all("NoncurrentVersionTransition").isEmpty()) {
             throw new FlareException(
                     Fault.NOT_IMPLEMENTED,
-                    "transitions are not implemented: all objects are stored alike, whatever their storage class. Leave them out, and keep what expires");
+                    "Lifecycle transitions are not implemented, because all storage classes are stored the "
+                            + "same way. Remove the transitions from the rule");
         }
         MinioLifecycle.rejectExtensions(rule);
         rule.knowing(
@@ -86,7 +89,7 @@ final class LifecycleXml {
         Optional<Integer> abort = rule.child("AbortIncompleteMultipartUpload")
                 .map(action -> days(action.knowing("DaysAfterInitiation").only("DaysAfterInitiation")));
         if (expiration.isEmpty() && noncurrent.isEmpty() && abort.isEmpty()) {
-            throw XmlElement.malformed("a rule must say what expires", null);
+            throw XmlElement.malformed("The rule must have at least one expiration or abort action", null);
         }
         boolean picks = !filter.tags().isEmpty() || filter.isBySize();
         if (picks && abort.isPresent()) {
@@ -105,14 +108,13 @@ final class LifecycleXml {
     private static FlareException unfit(String action) {
         return new FlareException(
                 Fault.INVALID_REQUEST,
-                action
-                        + " can't stand in a rule with tags or sizes: what it is about has neither. Make it a rule of its own");
+                action + " cannot be used in a rule that filters by tags or object size. Move it to a separate rule");
     }
 
     private static String id(XmlElement rule) {
         String id = rule.child("ID").map(XmlElement::text).orElse("");
         if (id.length() > LifecycleRule.MAX_ID_LENGTH) {
-            throw argument("ID", id, "an ID has at most " + LifecycleRule.MAX_ID_LENGTH + " characters");
+            throw argument("ID", id, "The ID must be at most " + LifecycleRule.MAX_ID_LENGTH + " characters long");
         }
         return id.isEmpty() ? UUID.randomUUID().toString() : id;
     }
@@ -122,7 +124,7 @@ final class LifecycleXml {
         return switch (status) {
             case "Enabled" -> true;
             case "Disabled" -> false;
-            default -> throw XmlElement.malformed("Status must be Enabled or Disabled, here '" + status + "'", null);
+            default -> throw XmlElement.malformed("Status must be Enabled or Disabled, but is '" + status + "'", null);
         };
     }
 
@@ -131,11 +133,12 @@ final class LifecycleXml {
         Optional<XmlElement> prefix = rule.child("Prefix");
         if (filter.isEmpty() && prefix.isEmpty()) {
             throw XmlElement.malformed(
-                    "the rule has no Filter. To apply it to all objects, add \"Filter\": {} in JSON or <Filter/> in XML",
+                    "The rule has no Filter. To apply it to all objects, add \"Filter\": {} in JSON or "
+                            + "<Filter/> in XML",
                     null);
         }
         if (filter.isPresent() && prefix.isPresent()) {
-            throw XmlElement.malformed("the rule has both Filter and Prefix. Move the Prefix into the Filter", null);
+            throw XmlElement.malformed("The rule has both Filter and Prefix. Move the Prefix into the Filter", null);
         }
         if (prefix.isPresent()) {
             return new Filter(
@@ -144,10 +147,10 @@ final class LifecycleXml {
         XmlElement in = filter.get();
         Optional<XmlElement> and = in.child("And");
         if (in.children().size() > 1) {
-            throw XmlElement.malformed("several conditions of a Filter stand within And", null);
+            throw XmlElement.malformed("A Filter with more than one condition must wrap them in an And element", null);
         }
         if (and.isPresent() && and.get().children().isEmpty()) {
-            throw XmlElement.malformed("And is empty", null);
+            throw XmlElement.malformed("The And element must contain at least one condition", null);
         }
         return and.isPresent() ? conditions(Form.AND, and.get()) : conditions(Form.SINGLE, in);
     }
@@ -161,7 +164,9 @@ final class LifecycleXml {
                 || smaller.orElse(Long.MAX_VALUE) - 1 <= larger.orElse(-1L)) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
-                    "no object has more than " + larger.orElse(0L) + " and less than " + smaller.orElse(0L) + " bytes");
+                    "No object size matches the filter: ObjectSizeGreaterThan is "
+                            + larger.map(String::valueOf).orElse("not set") + " and ObjectSizeLessThan is "
+                            + smaller.map(String::valueOf).orElse("not set"));
         }
         return new Filter(form, in.child("Prefix").map(LifecycleXml::prefix), tags(in), larger, smaller);
     }
@@ -171,7 +176,7 @@ final class LifecycleXml {
         if (bytes > ObjectKey.MAX_BYTES) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
-                    "a prefix has at most " + ObjectKey.MAX_BYTES + " bytes, as keys do; here are " + bytes);
+                    "Prefix must be at most " + ObjectKey.MAX_BYTES + " bytes long, but has " + bytes + " bytes");
         }
         return element.text();
     }
@@ -185,16 +190,19 @@ final class LifecycleXml {
                     || key.length() > ObjectExtras.MAX_TAG_KEY
                     || value.length() > ObjectExtras.MAX_TAG_VALUE) {
                 throw new FlareException(
-                        Fault.INVALID_TAG, "no object can have the tag '" + key + "' = '" + value + "'");
+                        Fault.INVALID_TAG,
+                        "Invalid tag '" + key + "' = '" + value
+                                + "': the key is empty, or the key or value is too long");
             }
             if (tags.put(key, value) != null) {
-                throw new FlareException(Fault.INVALID_REQUEST, "the tag key '" + key + "' stands there twice");
+                throw new FlareException(
+                        Fault.INVALID_REQUEST, "The filter has more than one tag with the key '" + key + "'");
             }
         }
         return tags;
     }
 
-    /** Empty for one that only says that delete markers are not meant. */
+    /** Returns empty if the action only sets ExpiredObjectDeleteMarker to false. */
     private static Optional<Expiration> expiration(XmlElement action) {
         MinioLifecycle.rejectExtensions(action);
         action.knowing("Days", "Date", "ExpiredObjectDeleteMarker");
@@ -205,7 +213,8 @@ final class LifecycleXml {
                 .orElse(false);
         int said = (days.isPresent() ? 1 : 0) + (date.isPresent() ? 1 : 0) + (markers ? 1 : 0);
         if (said > 1 || action.children().isEmpty()) {
-            throw XmlElement.malformed("Expiration has one of Days, Date and ExpiredObjectDeleteMarker", null);
+            throw XmlElement.malformed(
+                    "Expiration must have exactly one of Days, Date and ExpiredObjectDeleteMarker", null);
         }
         return said == 0 ? Optional.empty() : Optional.of(new Expiration(days, date, markers));
     }
@@ -217,12 +226,16 @@ final class LifecycleXml {
         Optional<Integer> kept = action.child("NewerNoncurrentVersions").map(element -> {
             long number = number(element);
             if (number < 1 || number > Noncurrent.MAX_KEPT) {
-                throw argument(element.name(), element.text(), element.name() + " must be 1 to " + Noncurrent.MAX_KEPT);
+                throw argument(
+                        element.name(),
+                        element.text(),
+                        element.name() + " must be between 1 and " + Noncurrent.MAX_KEPT + ", but is " + number);
             }
             return (int) number;
         });
         if (days.isEmpty() && kept.isEmpty()) {
-            throw XmlElement.malformed("NoncurrentVersionExpiration is empty", null);
+            throw XmlElement.malformed(
+                    "NoncurrentVersionExpiration must have NoncurrentDays or NewerNoncurrentVersions", null);
         }
         return new Noncurrent(days, kept);
     }
@@ -238,7 +251,8 @@ final class LifecycleXml {
     private static int days(XmlElement element) {
         long days = number(element);
         if (days < 1 || days > Integer.MAX_VALUE) {
-            throw argument(element.name(), element.text(), element.name() + " must be a positive whole number");
+            throw argument(
+                    element.name(), element.text(), element.name() + " must be a positive integer, but is " + days);
         }
         return (int) days;
     }
@@ -246,7 +260,7 @@ final class LifecycleXml {
     private static long number(XmlElement element) {
         String text = element.text().strip();
         if (!NUMBER.matcher(text).matches()) {
-            throw XmlElement.malformed(element.name() + " must be a whole number, here '" + text + "'", null);
+            throw XmlElement.malformed(element.name() + " must be an integer, but is '" + text + "'", null);
         }
         return Long.parseLong(text);
     }
@@ -259,10 +273,11 @@ final class LifecycleXml {
                     ? OffsetDateTime.parse(text).toInstant()
                     : LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant();
         } catch (DateTimeException e) {
-            throw XmlElement.malformed("Date must be as 2027-01-31T00:00:00Z, here '" + text + "'", e);
+            throw XmlElement.malformed(
+                    "Date must be in ISO 8601 format, such as 2027-01-31T00:00:00Z, but is '" + text + "'", e);
         }
         if (date.getEpochSecond() % Duration.ofDays(1).toSeconds() != 0 || date.getNano() != 0) {
-            throw argument(element.name(), text, "Date must be at midnight, UTC");
+            throw argument(element.name(), text, "Date must be at midnight UTC, but is '" + text + "'");
         }
         return date;
     }

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The parameters of a listing.
+ * The parameters of ListObjects and ListObjectsV2.
  *
  * @param startAfter {@code start-after}, or {@code marker} in version 1; may be empty
  * @param token the continuation token as the client sent it
@@ -58,19 +58,19 @@ public record ListQuery(
         return new ListRequest(bucket, utf8(prefix), utf8(delimiter), after(), maxKeys);
     }
 
-    /** The token under which this listing goes on behind {@code next}. */
+    /** Returns the continuation token that resumes this listing after {@code next}. */
     String tokenFor(byte[] next) {
         return ContinuationToken.encode(next, scope());
     }
 
     private byte[] after() {
-        // An empty token is S3's for the beginning.
+        // As in S3, an empty token starts at the beginning.
         return token.filter(given -> !given.isEmpty())
                 .map(given -> ContinuationToken.decode(given, scope()))
                 .orElseGet(() -> utf8(startAfter));
     }
 
-    /** A token is good for the listing it came from. */
+    /** Binds a token to the bucket, prefix and delimiter of its listing. */
     private String scope() {
         return bucket + "\0" + prefix + "\0" + delimiter;
     }
@@ -79,7 +79,7 @@ public record ListQuery(
         String value = target.parameter(name).orElse("");
         if (utf8(value).length > ObjectKey.MAX_BYTES) {
             throw FlareException.ofArgument(
-                    name, value, name + " is longer than a key may be: " + ObjectKey.MAX_BYTES + " bytes");
+                    name, value, name + " must be at most " + ObjectKey.MAX_BYTES + " bytes long");
         }
         return value;
     }
@@ -88,7 +88,7 @@ public record ListQuery(
         Optional<String> type = target.parameter("encoding-type");
         if (type.isPresent() && !type.get().equals("url")) {
             throw FlareException.ofArgument(
-                    "encoding-type", type.get(), "encoding-type = " + type.get() + ": only url is allowed");
+                    "encoding-type", type.get(), "encoding-type must be url, but is '" + type.get() + "'");
         }
         return type.isPresent();
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
-/** Listings of keys and of versions. */
+/** Renders listings of objects and of versions. */
 final class ListXml {
 
     private ListXml() {}
@@ -50,7 +50,7 @@ final class ListXml {
         });
     }
 
-    /** Where this page begins and the next one goes on: the part in which the two versions of listing differ. */
+    /** Writes the pagination elements, which differ between ListObjects and ListObjectsV2. */
     private static void page(XmlWriter out, ListQuery query, Listing listing, UnaryOperator<String> coded) {
         if (query.version() == ListQuery.Version.V1) {
             out.element("Marker", coded.apply(query.startAfter()));

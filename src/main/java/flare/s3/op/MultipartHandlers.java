@@ -49,13 +49,13 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 
 /**
- * Uploads in parts.
+ * Handlers for multipart uploads.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/mpuoverview.html">Multipart upload</a>
  */
 public final class MultipartHandlers {
 
-    /** Of the longest Complete: each part has a number, an ETag and perhaps a checksum. */
+    /** The element limit for CompleteMultipartUpload. Each part has a number, an ETag and an optional checksum. */
     private static final int PARTS_ELEMENTS = 4 * PartInfo.MAX_NUMBER + 1;
 
     private final MultipartService uploads;
@@ -219,7 +219,7 @@ public final class MultipartHandlers {
         });
     }
 
-    /** Throws {@link FlareException} with INVALID_REQUEST for none, whether the list is empty or not there. */
+    /** Parses the list of parts. Throws INVALID_REQUEST if the list is empty or missing. */
     private static List<CompletedPart> parts(byte[] document) {
         if (document.length == 0) {
             throw noParts();
@@ -233,7 +233,8 @@ public final class MultipartHandlers {
         if (listed.size() > PartInfo.MAX_NUMBER) {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT,
-                    "an upload has at most " + PartInfo.MAX_NUMBER + " parts, here are " + listed.size());
+                    "An upload can have at most " + PartInfo.MAX_NUMBER + " parts, but the request lists "
+                            + listed.size());
         }
         return listed.stream()
                 .map(part -> new CompletedPart(
@@ -344,7 +345,9 @@ public final class MultipartHandlers {
         int number = digits ? Integer.parseInt(text) : 0;
         if (number < 1 || number > PartInfo.MAX_NUMBER) {
             throw FlareException.ofArgument(
-                    "partNumber", text, "part number '" + text + "' is not 1 to " + PartInfo.MAX_NUMBER);
+                    "partNumber",
+                    text,
+                    "Part number must be an integer between 1 and " + PartInfo.MAX_NUMBER + ", but is '" + text + "'");
         }
         return number;
     }
@@ -352,7 +355,9 @@ public final class MultipartHandlers {
     private static long size(String text) {
         if (text.isEmpty() || text.length() > 18 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
             throw FlareException.ofArgument(
-                    HeaderList.OBJECT_SIZE, text, HeaderList.OBJECT_SIZE + " = " + text + " is no length");
+                    HeaderList.OBJECT_SIZE,
+                    text,
+                    HeaderList.OBJECT_SIZE + " must be a non-negative integer, but is '" + text + "'");
         }
         return Long.parseLong(text);
     }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** What uploads in parts answer. */
+/** Renders the responses of multipart upload operations. */
 final class MultipartXml {
 
     private MultipartXml() {}
@@ -62,7 +62,7 @@ final class MultipartXml {
             out.owner(owner);
             out.element("StorageClass", StorageClass.of(page.upload().attributes()));
             out.element("PartNumberMarker", Integer.toString(after));
-            // Always there, as S3 has it. Who goes on until there is none ends at the 0 of an empty page.
+            // As in S3, this marker is always present. It is 0 on an empty page, which stops clients that loop on it.
             List<PartInfo> listed = page.parts();
             int last = listed.isEmpty() ? 0 : listed.get(listed.size() - 1).number();
             out.element("NextPartNumberMarker", Integer.toString(last));
@@ -91,7 +91,7 @@ final class MultipartXml {
         }
     }
 
-    /** What the last page ends with: behind it is nothing, and an empty page names nothing. */
+    /** Returns the markers for the last page: its last upload or common prefix, or empty markers if it is empty. */
     private static MultipartService.NextUpload end(MultipartService.UploadsPage page) {
         List<UploadInfo> uploads = page.uploads();
         List<byte[]> prefixes = page.commonPrefixes();

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What a bucket is made with: its ownership controls, its ACL and its tags. It is made with them, in one step. */
+/** Builds the initial configuration of a bucket, which is stored atomically with the bucket itself. */
 public final class NewBucketConfig {
 
     private static final String OWNERSHIP = "x-amz-object-ownership";
@@ -40,13 +40,18 @@ public final class NewBucketConfig {
         this.encrypts = settings.encryption().newBuckets();
     }
 
-    /** Throws or fails with {@link FlareException} for headers that are none, or contradict each other. */
+    /**
+     * Returns the bucket's documents. Throws or fails with {@link FlareException} for invalid or conflicting headers.
+     */
     CompletionStage<Map<DocumentKind, Document>> of(AuthorizedRequest request, Map<String, String> tags) {
         Headers headers = request.head().headers();
         Optional<Ownership> asked = headers.first(OWNERSHIP)
                 .map(label -> Ownership.of(label)
                         .orElseThrow(() -> FlareException.ofArgument(
-                                OWNERSHIP, label, OWNERSHIP + " '" + label + "' is not known")));
+                                OWNERSHIP,
+                                label,
+                                "Invalid " + OWNERSHIP + " '" + label
+                                        + "'; expected BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter")));
         Optional<Acl> given = AclHeaders.parse(headers);
         Ownership ownership = asked.orElseGet(() -> unasked(given));
         Map<DocumentKind, Document> documents = new EnumMap<>(DocumentKind.class);
@@ -66,8 +71,8 @@ public final class NewBucketConfig {
         if (!ownership.hasAcls() && !acl.get().equals(new Acl.Canned(CannedAcl.BUCKET_OWNER_FULL_CONTROL))) {
             throw new FlareException(
                     Fault.ACL_CONTRADICTS_OWNERSHIP,
-                    "a bucket with the object ownership " + ownership.label() + " has no ACL: ask for another with "
-                            + OWNERSHIP);
+                    "A bucket with the object ownership " + ownership.label()
+                            + " cannot have an ACL. Remove the ACL, or enable ACLs with " + OWNERSHIP);
         }
         return grantees.known(acl.get()).thenApply(known -> {
             documents.put(DocumentKind.ACL, document(known.text()));
@@ -76,8 +81,8 @@ public final class NewBucketConfig {
     }
 
     /**
-     * Whoever says {@code private} here speaks of ACLs with objects, too, as rclone does unless it is told otherwise: as with S3,
-     * such a bucket has them, and not only {@code private} is taken.
+     * Returns the ownership for a request that specifies none. A client that sends the ACL {@code private}, as rclone
+     * does by default, also sends ACLs with its objects, so its bucket gets ACLs enabled.
      */
     private Ownership unasked(Optional<Acl> given) {
         boolean isPrivate = given.filter(Acl.DEFAULT::equals).isPresent();
@@ -85,9 +90,8 @@ public final class NewBucketConfig {
     }
 
     /**
-     * Whether making the bucket that is there would change nothing. S3 resets the ACL; here what somebody made public or
-     * private is not turned round by a request that seems to do nothing. Throws {@link FlareException} with
-     * BUCKET_ALREADY_OWNED.
+     * Throws BUCKET_ALREADY_OWNED unless the existing bucket already has the requested settings. S3 would reset the ACL
+     * instead, but a request that looks harmless should not make a bucket public or private.
      */
     static void requireSame(BucketInfo bucket, Map<DocumentKind, Document> documents, Headers headers) {
         BucketAccess there = BucketAccess.of(bucket);
@@ -101,12 +105,13 @@ public final class NewBucketConfig {
         boolean sameLock = bucket.lock().isPresent() || !Authorization.enablesObjectLock(headers);
         if (!sameOwnership || !sameAcl || !sameTags || !sameLock) {
             String other = !sameLock
-                    ? "no object lock"
-                    : !sameOwnership ? "another object ownership" : !sameAcl ? "another ACL" : "other tags";
+                    ? "Object Lock disabled"
+                    : !sameOwnership ? "a different object ownership" : !sameAcl ? "a different ACL" : "different tags";
             throw new FlareException(
                     Fault.BUCKET_ALREADY_OWNED,
-                    "bucket " + bucket.name() + " is yours already, with " + other + " than this: "
-                            + "PutBucketOwnershipControls, PutBucketAcl and PutBucketTagging change them, CreateBucket does not");
+                    "You already own bucket " + bucket.name() + ", and it has " + other
+                            + ". CreateBucket does not change an existing bucket. Use PutBucketOwnershipControls, "
+                            + "PutBucketAcl, PutBucketTagging or PutObjectLockConfiguration");
         }
     }
 

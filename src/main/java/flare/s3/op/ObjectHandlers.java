@@ -44,10 +44,10 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** PutObject, GetObject, HeadObject, DeleteObject. */
+/** Handles PutObject, GetObject, HeadObject and DeleteObject. */
 public final class ObjectHandlers {
 
-    /** Refusals whose answer says something of the object. */
+    /** Errors whose response includes information about the object. */
     private static final Set<Fault> NAMING_THE_OBJECT = Set.of(Fault.NOT_MODIFIED, Fault.RANGE_NOT_SATISFIABLE);
 
     private final ObjectService objects;
@@ -125,7 +125,7 @@ public final class ObjectHandlers {
         return Responses.object(said, read.range(), read.bytes());
     }
 
-    /** Of a range no checksum is known, but for a part that was asked for by its number and a range that is all there is. */
+    /** Adds the part count and checksum. A range has a checksum only if it is a numbered part or the whole object. */
     private static HttpResponse said(
             HttpResponse plain,
             ObjectInfo info,
@@ -190,7 +190,7 @@ public final class ObjectHandlers {
         return request.rights().others().allow(action, info.key().text(), Optional.of(info));
     }
 
-    /** As far as who asks may know it. */
+    /** Returns the Object Lock headers that the caller has permission to see. */
     private static List<HttpHeader> lock(ObjectInfo info, AuthorizedRequest request) {
         VersionLock lock = info.extras().lock();
         if (lock.isNone()) {
@@ -203,12 +203,12 @@ public final class ObjectHandlers {
                 lock.legalHold().filter(any -> others.allow("s3:GetObjectLegalHold", key)));
     }
 
-    /** Throws {@link FlareException} with INVALID_ARGUMENT for no number of a part, INVALID_REQUEST with a range. */
+    /** Returns the requested part number. Throws INVALID_ARGUMENT if it is invalid, or INVALID_REQUEST with a Range. */
     private static Optional<Integer> part(AuthorizedRequest request) {
         Optional<Integer> part = request.head().target().parameter("partNumber").map(MultipartHandlers::number);
         if (part.isPresent() && request.head().headers().has("range")) {
             throw new FlareException(
-                    Fault.INVALID_REQUEST, "Range and partNumber can't be asked for in one request: leave out one");
+                    Fault.INVALID_REQUEST, "Cannot specify both the Range header and the partNumber parameter");
         }
         return part;
     }
@@ -226,18 +226,18 @@ public final class ObjectHandlers {
                 });
     }
 
-    /** The version that a request names. Throws {@link FlareException} with INVALID_ARGUMENT. */
+    /** Returns the version that the request addresses. Throws INVALID_ARGUMENT for an invalid version id. */
     public static VersionRef ref(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         return new VersionRef(
                 bucket, key, request.head().target().parameter("versionId").map(VersionId::parse));
     }
 
-    /** Pekko sends the length of a HEAD's entity and cancels its bytes. */
+    /** For a HEAD request, Pekko sends the entity's length and cancels its source. */
     private static HttpResponse head(ObjectInfo info, Optional<ByteRange> range) {
         return Responses.object(info, range, Source.empty());
     }
 
-    /** What a 304 repeats and a 416 tells, the port does not know. */
+    /** Renders 304 and 416 responses here, because they describe the object, which the endpoint does not know. */
     private static CompletionStage<HttpResponse> withObjectInRefusals(
             CompletionStage<HttpResponse> response, ReadDecision decision, AuthorizedRequest request) {
         return response.exceptionallyCompose(failure -> {

@@ -21,12 +21,13 @@ import flare.s3.wire.Responses;
 import flare.s3.wire.XmlElement;
 import flare.s3.wire.XmlWriter;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 
-/** Object lock: of a bucket, and of single versions their retention and legal hold. */
+/** Handlers for a bucket's Object Lock configuration and for the retention and legal hold of a version. */
 public final class ObjectLockHandler {
 
     private static final String BYPASS_RIGHT = "s3:BypassGovernanceRetention";
@@ -50,7 +51,7 @@ public final class ObjectLockHandler {
         this.materializer = materializer;
     }
 
-    /** Whether the request lifts governance: it asks to, and who sent it may. */
+    /** Returns true if the request asks to bypass governance retention and the caller has permission to do so. */
     static boolean bypasses(AuthorizedRequest request, String key) {
         return request.head()
                         .headers()
@@ -63,9 +64,9 @@ public final class ObjectLockHandler {
     public CompletionStage<HttpResponse> get(BucketRef name) {
         return buckets.with(name, bucket -> {
             BucketLock lock = bucket.lock()
-                    .orElseThrow(
-                            () -> new FlareException(Fault.NO_OBJECT_LOCK, "bucket " + name + " has no object lock"));
-            return completed(Responses.xml(200, XmlWriter.document(out -> {
+                    .orElseThrow(() -> new FlareException(
+                            Fault.NO_OBJECT_LOCK, "Bucket " + name + " has no Object Lock configuration"));
+            return CompletableFuture.completedFuture(Responses.xml(200, XmlWriter.document(out -> {
                 out.root("ObjectLockConfiguration");
                 out.element("ObjectLockEnabled", "Enabled");
                 lock.defaultRetention().ifPresent(retention -> write(out, retention));
@@ -91,7 +92,7 @@ public final class ObjectLockHandler {
             XmlElement root =
                     XmlElement.parse(document, "ObjectLockConfiguration").knowing("ObjectLockEnabled", "Rule");
             if (!root.only("ObjectLockEnabled").text().strip().equals("Enabled")) {
-                throw XmlElement.malformed("ObjectLockEnabled must be Enabled: object lock can't be taken back", null);
+                throw XmlElement.malformed("ObjectLockEnabled must be Enabled. Object Lock cannot be disabled", null);
             }
             BucketLock lock = new BucketLock(root.child("Rule").map(ObjectLockHandler::byDefault));
             return buckets.with(
@@ -106,7 +107,7 @@ public final class ObjectLockHandler {
         Optional<XmlElement> days = retention.child("Days");
         Optional<XmlElement> years = retention.child("Years");
         if (days.isPresent() == years.isPresent()) {
-            throw XmlElement.malformed("DefaultRetention has either Days or Years", null);
+            throw XmlElement.malformed("DefaultRetention must have exactly one of Days and Years", null);
         }
         return days.isPresent()
                 ? new DefaultRetention(mode, period("Days", days.get(), BucketLock.MAX_DAYS), 0)
@@ -119,7 +120,9 @@ public final class ObjectLockHandler {
         int number = isNumber ? Integer.parseInt(text) : 0;
         if (number < 1 || number > max) {
             throw FlareException.ofArgument(
-                    unit, text, "a default retention has 1 to " + max + " " + unit.toLowerCase(java.util.Locale.ROOT));
+                    unit,
+                    text,
+                    unit + " of the default retention must be between 1 and " + max + ", but is '" + text + "'");
         }
         return number;
     }
@@ -148,7 +151,10 @@ public final class ObjectLockHandler {
                     : Optional.of(new Retention(
                             mode(root),
                             LockHeaders.date(root.only("RetainUntilDate").text())
-                                    .orElseThrow(() -> XmlElement.malformed("RetainUntilDate must be a date", null))));
+                                    .orElseThrow(() -> XmlElement.malformed(
+                                            "RetainUntilDate must be in ISO 8601 format, such as "
+                                                    + "2030-12-31T00:00:00Z",
+                                            null))));
             boolean bypass = bypasses(request, object.key().text());
             return request.rights()
                     .locking()
@@ -187,12 +193,12 @@ public final class ObjectLockHandler {
         });
     }
 
-    /** @param document of what the version has; empty: it has none */
+    /** @param document renders the version's lock setting, or returns empty if the setting is absent */
     private CompletionStage<HttpResponse> told(VersionRef object, Function<VersionLock, Optional<byte[]>> document) {
         return buckets.with(object.bucket(), bucket -> {
             if (bucket.lock().isEmpty()) {
                 throw new FlareException(
-                        Fault.INVALID_REQUEST, "bucket " + bucket.name() + " has no object lock configuration");
+                        Fault.INVALID_REQUEST, "Bucket " + bucket.name() + " has no Object Lock configuration");
             }
             return objects.head(object.in(bucket))
                     .thenApply(info -> Responses.xml(
@@ -200,16 +206,12 @@ public final class ObjectLockHandler {
                                     document.apply(info.extras().lock())
                                             .orElseThrow(() -> new FlareException(
                                                     Fault.NO_VERSION_LOCK,
-                                                    object.key() + " has no object lock configuration")))
+                                                    "Object " + object.key() + " has no Object Lock configuration")))
                             .addHeaders(ObjectHeaders.version(info)));
         });
     }
 
     private static HttpResponse done(ObjectInfo info) {
         return Responses.empty(200).addHeaders(ObjectHeaders.version(info));
-    }
-
-    private static <T> CompletionStage<T> completed(T value) {
-        return java.util.concurrent.CompletableFuture.completedFuture(value);
     }
 }

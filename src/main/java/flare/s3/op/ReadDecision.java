@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Decides, once the object is known, whether it is sent and which part of it; remembers it for what a refusal says. */
+/** Checks a read against the object's metadata and selects the range. Remembers the object for error responses. */
 final class ReadDecision implements Function<ObjectInfo, Optional<ByteRange>> {
 
     private final Headers headers;
@@ -42,10 +42,10 @@ final class ReadDecision implements Function<ObjectInfo, Optional<ByteRange>> {
         return range.get().within(info.size());
     }
 
-    /** Whether it is sent at all. */
+    /** Throws unless the caller's permissions, the customer key and the preconditions allow the read. */
     void check(ObjectInfo info) {
         permitted.accept(info);
-        // Without the key nothing is told of the object, as its ETag would be.
+        // Check the key first, so that a caller without it learns nothing about the object, not even its ETag.
         CustomerKey.require(info.extras().encryption(), customerKey);
         seen = info;
         conditions.checkRead(info.etag(), info.lastModified(), arrived);
@@ -55,7 +55,7 @@ final class ReadDecision implements Function<ObjectInfo, Optional<ByteRange>> {
         return customerKey;
     }
 
-    /** Empty until the object is known, and who asks may read it. */
+    /** Returns the object, or empty if it has not been found or the caller may not read it. */
     Optional<ObjectInfo> seen() {
         return Optional.ofNullable(seen);
     }

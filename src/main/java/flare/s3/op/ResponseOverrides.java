@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The {@code response-*} parameters of a GET: what the answer says in place of the object's own headers. For signed requests
- * only, or anybody could have a public object served as a page of script
- * (<a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_GetObject.html">GetObject</a>).
+ * The {@code response-*} parameters of <a
+ * href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_GetObject.html">GetObject</a>, which override the object's
+ * stored headers. They require a signed request, because otherwise anyone could have a public object served as HTML.
  */
 final class ResponseOverrides {
 
@@ -29,7 +29,7 @@ final class ResponseOverrides {
 
     private ResponseOverrides() {}
 
-    /** Throws {@link FlareException} with INVALID_REQUEST if nobody signed, INVALID_ARGUMENT for what no header may hold. */
+    /** Throws INVALID_REQUEST for an anonymous request, and INVALID_ARGUMENT for an invalid header value. */
     static ResponseOverrides of(AuthorizedRequest request) {
         ResponseOverrides overrides = new ResponseOverrides();
         RawTarget target = request.head().target();
@@ -40,18 +40,18 @@ final class ResponseOverrides {
         }
         if (!overrides.values.isEmpty() && request.principal() instanceof Principal.Anonymous) {
             throw new FlareException(
-                    Fault.INVALID_REQUEST, "response-* parameters cannot be used in requests that nobody signed");
+                    Fault.INVALID_REQUEST, "response-* parameters cannot be used in anonymous requests");
         }
         return overrides;
     }
 
-    /** One that is misspelt would be ignored like any other parameter, and the object served as what it is not. */
+    /** Rejects a misspelled override. Ignoring it would silently serve the object with the wrong headers. */
     private static void requireKnown(String parameter) {
         if (parameter.startsWith(PREFIX) && !HEADERS.contains(parameter.substring(PREFIX.length()))) {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT,
-                    parameter + " overrides no header of the answer: " + PREFIX + String.join(", " + PREFIX, HEADERS)
-                            + " do");
+                    "Unknown parameter " + parameter + "; expected one of " + PREFIX
+                            + String.join(", " + PREFIX, HEADERS));
         }
     }
 

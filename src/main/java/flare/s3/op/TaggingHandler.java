@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 
-/** GetObjectTagging, PutObjectTagging, DeleteObjectTagging. */
+/** Handles GetObjectTagging, PutObjectTagging and DeleteObjectTagging. */
 public final class TaggingHandler {
 
     private final ObjectService objects;

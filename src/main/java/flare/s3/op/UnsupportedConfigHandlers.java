@@ -17,8 +17,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 
 /**
- * Settings that S3's buckets can have and Flare's can't. Many tools read all of them, remove some, and write empty ones: they are
- * answered as S3 answers for a bucket where nobody set anything, which is true here. What would set something is refused.
+ * Handlers for bucket configurations that S3 has and Flare does not support. Many tools read, delete or clear these
+ * configurations, so such requests get S3's response for an unconfigured bucket. Requests that would enable a feature
+ * are rejected.
  */
 public final class UnsupportedConfigHandlers {
 
@@ -28,7 +29,7 @@ public final class UnsupportedConfigHandlers {
             BucketRoute.GET_REPLICATION, new Missing(Fault.NO_REPLICATION, "replication configuration"),
             BucketRoute.GET_WEBSITE, new Missing(Fault.NO_WEBSITE, "website configuration"));
 
-    /** The root of the document, which is otherwise empty. */
+    /** The root element of each route's empty document. */
     private static final Map<BucketRoute, String> EMPTY = Map.of(
             BucketRoute.GET_LOGGING, "BucketLoggingStatus",
             BucketRoute.PUT_LOGGING, "BucketLoggingStatus",
@@ -36,7 +37,7 @@ public final class UnsupportedConfigHandlers {
             BucketRoute.PUT_NOTIFICATION, "NotificationConfiguration",
             BucketRoute.GET_ACCELERATE, "AccelerateConfiguration");
 
-    /** The root of the list of all, where one can be asked for by its id. */
+    /** The root element of the list, for configurations that can be listed or fetched by id. */
     private static final Map<BucketRoute, String> LISTS = Map.of(
             BucketRoute.GET_INVENTORY, "ListInventoryConfigurationsResult",
             BucketRoute.GET_ANALYTICS, "ListBucketAnalyticsConfigurationResult",
@@ -53,7 +54,7 @@ public final class UnsupportedConfigHandlers {
         this.materializer = materializer;
     }
 
-    /** Whether nothing can be set by the route. */
+    /** Returns true if the route reads or writes an unsupported configuration. */
     public static boolean answers(BucketRoute route) {
         return MISSING.containsKey(route) || EMPTY.containsKey(route) || LISTS.containsKey(route);
     }
@@ -68,12 +69,12 @@ public final class UnsupportedConfigHandlers {
     private static byte[] document(BucketRoute route, BucketRef bucket, Optional<String> id) {
         Missing missing = MISSING.get(route);
         if (missing != null) {
-            throw new FlareException(missing.fault(), "bucket " + bucket + " has no " + missing.what());
+            throw new FlareException(missing.fault(), "Bucket " + bucket + " has no " + missing.what());
         }
         String list = LISTS.get(route);
         if (list != null && id.isPresent()) {
             throw new FlareException(
-                    Fault.NO_SUCH_CONFIGURATION, "bucket " + bucket + " has no configuration with the id " + id.get());
+                    Fault.NO_SUCH_CONFIGURATION, "Bucket " + bucket + " has no configuration with the id " + id.get());
         }
         return XmlWriter.document(out -> {
             if (list == null) {
@@ -88,12 +89,12 @@ public final class UnsupportedConfigHandlers {
     private static String root(BucketRoute route) {
         String root = EMPTY.get(route);
         if (root == null) {
-            throw new IllegalStateException("there is no answer for " + route);
+            throw new IllegalStateException("No empty document is defined for " + route);
         }
         return root;
     }
 
-    /** One that says nothing changes nothing. */
+    /** Accepts only an empty configuration, which changes nothing. */
     public CompletionStage<HttpResponse> put(BucketRoute route, BucketRef bucket, AuthorizedRequest request) {
         return DocumentBody.read(request, limits, materializer)
                 .thenCompose(document -> buckets.with(bucket, found -> {
@@ -101,7 +102,8 @@ public final class UnsupportedConfigHandlers {
                     if (!root.children().isEmpty()) {
                         throw new FlareException(
                                 Fault.NOT_IMPLEMENTED,
-                                route.operation() + " is not implemented: only an empty " + root.name() + " is taken");
+                                route.operation() + " is not implemented. Only an empty " + root.name()
+                                        + " is accepted");
                     }
                     return CompletableFuture.completedFuture(Responses.empty(200));
                 }));

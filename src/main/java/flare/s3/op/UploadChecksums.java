@@ -11,12 +11,12 @@ import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** The checksums of multipart uploads: chosen when one is begun, said with each part and at the end. */
+/** Checksum options of multipart uploads. The algorithm and type are chosen when the upload is created. */
 final class UploadChecksums {
 
     private UploadChecksums() {}
 
-    /** The default is FULL_OBJECT where it can be told from the parts' (CRC64NVME), else COMPOSITE, as S3 has it. */
+    /** Returns the checksum type. As in S3, the default is FULL_OBJECT for CRC64NVME and COMPOSITE otherwise. */
     static Checksum.Type type(Headers headers, Optional<ChecksumAlgorithm> algorithm) {
         Optional<String> asked = headers.first(ChecksumHeaders.TYPE);
         boolean full = asked.map("FULL_OBJECT"::equals)
@@ -29,13 +29,15 @@ final class UploadChecksums {
         if (!known || !possible) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
-                    ChecksumHeaders.TYPE + " = " + asked.orElse("") + " does not go with " + ChecksumHeaders.ALGORITHM
-                            + " = " + algorithm.map(Enum::name).orElse("none"));
+                    "The checksum type '" + asked.orElse("") + "' in " + ChecksumHeaders.TYPE + " cannot be used "
+                            + algorithm
+                                    .map(name -> "with the algorithm " + name)
+                                    .orElse("without " + ChecksumHeaders.ALGORITHM));
         }
         return full ? Checksum.Type.FULL_OBJECT : Checksum.Type.COMPOSITE;
     }
 
-    /** Of one part in the list that completes an upload. */
+    /** Returns the checksum in a Part element of CompleteMultipartUpload. */
     static Optional<String> ofPart(XmlElement part) {
         Optional<String> found = Optional.empty();
         for (ChecksumAlgorithm algorithm : ChecksumAlgorithm.values()) {

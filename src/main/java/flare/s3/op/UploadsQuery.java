@@ -23,7 +23,7 @@ record UploadsQuery(
     /** Throws {@link FlareException} with INVALID_ARGUMENT. */
     static UploadsQuery parse(BucketRef bucket, RawTarget target, int maxListPage) {
         String keyMarker = ListQuery.bounded("key-marker", target);
-        // Without a key-marker S3 ignores it.
+        // S3 ignores upload-id-marker if there is no key-marker.
         Optional<UploadId> uploadMarker = keyMarker.isEmpty()
                 ? Optional.empty()
                 : target.parameter(MARKER).filter(text -> !text.isEmpty()).map(UploadsQuery::marker);
@@ -45,7 +45,7 @@ record UploadsQuery(
         try {
             return UploadId.parse(text);
         } catch (FlareException none) {
-            throw FlareException.ofArgument(MARKER, text, "'" + text + "' is no id of an upload");
+            throw FlareException.ofArgument(MARKER, text, MARKER + " '" + text + "' is not a valid upload id");
         }
     }
 

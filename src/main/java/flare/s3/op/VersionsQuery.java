@@ -29,7 +29,9 @@ record VersionsQuery(
                 ListQuery.urlEncoded(target));
         if (!query.versionMarker.isEmpty() && query.keyMarker.isEmpty()) {
             throw FlareException.ofArgument(
-                    "version-id-marker", query.versionMarker, "a version-id-marker goes with a key-marker");
+                    "version-id-marker",
+                    query.versionMarker,
+                    "version-id-marker cannot be specified without key-marker");
         }
         query.request();
         return query;

@@ -19,14 +19,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds requests in virtual-host style that came to a host without {@code flare.s3.domain}. Their path would be read as path style:
- * an upload of {@code report.txt} would make a bucket of that name, and be answered as if the object were stored.
+ * Detects virtual-hosted-style requests whose host is not under {@code flare.s3.domain}. Their path would be read as
+ * path style, so an upload of {@code report.txt} would create a bucket with that name and appear to succeed.
  *
- * <p>Such a request is refused, never served: whoever makes a bucket named like the server would get everybody's requests.
+ * <p>Such requests are rejected rather than served, because otherwise a user who creates a bucket named after the
+ * server would receive everyone's requests.
  */
 public final class VirtualHostCheck {
 
-    /** SDKs name the operation in it. */
+    /** The query parameter in which SDKs send the operation name. */
     private static final String OPERATION = "x-id";
 
     private static final Set<String> OF_OBJECTS =
@@ -40,15 +41,15 @@ public final class VirtualHostCheck {
         this.buckets = buckets;
     }
 
-    /** Throws {@link FlareException} with INVALID_REQUEST where the client names an operation on an object, and the path has no key. */
+    /** Throws INVALID_REQUEST if the client names an object operation but the path has no key. */
     public static void requireKey(Operation operation, S3Request head) {
         Optional<String> named = head.target().parameter(OPERATION).filter(OF_OBJECTS::contains);
         if (named.isPresent() && !(operation instanceof Operation.OfObject)) {
-            throw refusal("this is a " + named.get() + ", and its path names no object", head);
+            throw refusal("The request is a " + named.get() + ", but its path has no object key", head);
         }
     }
 
-    /** The bucket that the Host names beside the one that is to be made; empty where there is no such bucket. */
+    /** Returns an existing bucket that the Host header appears to name, other than the bucket being created. */
     CompletionStage<Optional<BucketName>> otherBucket(BucketName made, S3Request head) {
         List<BucketName> names = head.hostBucket().isPresent() ? List.of() : hosts.mistaken(head.headers());
         CompletionStage<Optional<BucketName>> found = CompletableFuture.completedFuture(Optional.empty());
@@ -63,13 +64,15 @@ public final class VirtualHostCheck {
     }
 
     static FlareException refusal(BucketName other, S3Request head) {
-        return refusal("the host names the bucket " + other + ", and the path would make another", head);
+        return refusal(
+                "The host name refers to bucket " + other + ", but the path would create a different bucket", head);
     }
 
     private static FlareException refusal(String why, S3Request head) {
         return new FlareException(
                 Fault.INVALID_REQUEST,
-                why + ": at " + head.headers().first(GuardHeaders.HOST).orElse("this host")
-                        + " buckets are named in the path. Use path-style addressing, or have the operator set flare.s3.domain");
+                why + ". Virtual-hosted-style requests are not enabled for "
+                        + head.headers().first(GuardHeaders.HOST).orElse("this host")
+                        + ". Use path-style addressing, or ask the administrator to set flare.s3.domain");
     }
 }

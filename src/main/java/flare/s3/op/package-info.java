@@ -1,4 +1,4 @@
-/** The operations: each checks what its request says, has it done by {@code flare.object}, and renders the answer. */
+/** The S3 operations. Each handler validates its request, calls {@code flare.object} and renders the response. */
 @NullMarked
 package flare.s3.op;
 

@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a request's {@code x-amz-*} headers and conditions, or a form's fields of such names, may be: those that something here
- * acts on, those that change nothing, those that the operator has named, and no other. One that is not known might ask for
- * what does not happen, so it is refused; as is one that is known, but not to the operation.
+ * Validates the {@code x-amz-*} and conditional headers of a request, or the form fields with such names. A header is
+ * accepted if Flare supports it, if it has no effect, or if the operator has chosen to ignore it. Unknown headers and
+ * headers of other operations are rejected, because the client may rely on an effect that would not happen.
  */
 public final class AmzHeaders {
 
@@ -21,7 +21,7 @@ public final class AmzHeaders {
     /** Asks MinIO to extract the uploaded tar file into objects. */
     private static final String AUTO_EXTRACT = HeaderList.META_PREFIX + "snowball-auto-extract";
 
-    /** These mean something to the operations whose rule says so, and nothing to others. */
+    /** Headers that are valid only for the operations whose rule lists them. */
     private static final Set<String> OF_SOME = Stream.of(
                     ServiceRoute.values(), BucketRoute.values(), ObjectRoute.values())
             .flatMap(Stream::<S3Route>of)
@@ -34,15 +34,15 @@ public final class AmzHeaders {
     private final Set<String> storageClasses;
 
     /**
-     * @param ignored names in lower case that are let pass without effect, by the operator's word
-     * @param storageClasses that objects may have beside STANDARD
+     * @param ignored lower-case names of headers that the operator has chosen to ignore
+     * @param storageClasses the storage classes that are allowed in addition to STANDARD
      */
     public AmzHeaders(Collection<String> ignored, Collection<String> storageClasses) {
         this.ignored = Set.copyOf(ignored);
         this.storageClasses = Set.copyOf(storageClasses);
     }
 
-    /** Names that were to be passed over and are acted on: Flare has learnt what they mean. */
+    /** Returns the headers that are configured as ignored although this version supports them. */
     public List<String> learnt() {
         return ignored.stream()
                 .filter(name -> HeaderList.isTaken(name, "") && !name.equals(AUTO_EXTRACT))
@@ -59,7 +59,7 @@ public final class AmzHeaders {
             if (isOfSome(name, route.rule()) && !route.rule().headers().contains(name)) {
                 throw new FlareException(
                                 Fault.NOT_IMPLEMENTED,
-                                "header " + name + " of " + route.operation() + " is not implemented")
+                                "The header " + name + " is not implemented for " + route.operation())
                         .with("Header", name);
             }
         }
@@ -71,7 +71,7 @@ public final class AmzHeaders {
                 .ifPresent(name -> {
                     throw new FlareException(
                                     Fault.INVALID_STORAGE_CLASS,
-                                    "the storage class '" + name + "' is not one of flare.s3.storage-classes")
+                                    "The storage class '" + name + "' is not enabled in flare.s3.storage-classes")
                             .with("StorageClassRequested", name);
                 });
     }
@@ -96,13 +96,14 @@ public final class AmzHeaders {
         if (name.equals(SECURITY_TOKEN) || name.equals(SESSION_TOKEN)) {
             throw new FlareException(
                     Fault.INVALID_TOKEN,
-                    name + " is of temporary credentials, which there are none of: use a key pair without a token");
+                    "Temporary credentials (" + name
+                            + ") are not supported. Use an access key and secret key without a session token");
         }
         if (!HeaderList.isTaken(name, value) && !ignored.contains(name)) {
             throw new FlareException(
                             Fault.NOT_IMPLEMENTED,
-                            "header " + name + " is not implemented: " + HeaderList.wayOut(name)
-                                    + ", or have the operator name it in flare.s3.ignored-headers")
+                            "The header " + name + " is not implemented. " + HeaderList.wayOut(name)
+                                    + ", or ask the administrator to add the header to flare.s3.ignored-headers")
                     .with("Header", name);
         }
     }

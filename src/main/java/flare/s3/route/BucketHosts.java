@@ -3,7 +3,6 @@ package flare.s3.route;
 import flare.http.GuardHeaders;
 import flare.http.Headers;
 import flare.model.BucketName;
-import flare.model.FlareException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -11,8 +10,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Virtual-host style: {@code bucket.domain} as Host names the bucket, and the path is the whole key. The domain itself, and
- * any host that is not below it, is path style.
+ * Extracts the bucket from the Host header of a virtual-hosted-style request ({@code bucket.domain}), whose whole path
+ * is the key. Requests to the domain itself or to any other host use path style.
  */
 public final class BucketHosts {
 
@@ -24,26 +23,26 @@ public final class BucketHosts {
     /** @param domains host names in lower case */
     public BucketHosts(List<String> domains) {
         this.domains = List.copyOf(domains);
-        // Of a domain below another one the longer is meant.
+        // If one domain is a subdomain of another, the longer one wins.
         this.suffixes = domains.stream()
                 .map(domain -> "." + domain)
                 .sorted((a, b) -> b.length() - a.length())
                 .toList();
     }
 
-    /** Whether the request's Host is below a domain, with whatever name. */
+    /** Returns true if the Host is a subdomain of a configured domain, even if it is not a valid bucket name. */
     public boolean isBelowDomain(Headers headers) {
         return label(headers).isPresent();
     }
 
-    /** Empty: path style. Throws {@link FlareException} with INVALID_BUCKET_NAME for a name that no bucket can have. */
+    /** Returns the bucket in the Host, or empty for path style. Throws INVALID_BUCKET_NAME. */
     public Optional<BucketName> bucket(Headers headers) {
         return label(headers).map(BucketName::new);
     }
 
     /**
-     * The buckets that a client in virtual-host style may mean by a Host that is of no domain here: of {@code a.b.example} they are
-     * {@code a} and {@code a.b}, as far as buckets can have such names. None for an address, and for a host of one word.
+     * Returns the valid bucket names that a virtual-hosted-style client could mean by a Host outside the configured
+     * domains. For {@code a.b.example} these are {@code a} and {@code a.b}. An IP address yields none.
      */
     public List<BucketName> mistaken(Headers headers) {
         String host = name(headers.first(GuardHeaders.HOST).orElse(""));
@@ -73,7 +72,7 @@ public final class BucketHosts {
                 .map(suffix -> host.substring(0, host.length() - suffix.length()));
     }
 
-    /** Without its port and the root's dot; host names have no case (RFC 9110 section 4.2.3). */
+    /** Removes the port and a trailing dot, and converts to lower case (RFC 9110 section 4.2.3). */
     private static String name(String host) {
         int colon = host.indexOf(':');
         String name = colon < 0 ? host : host.substring(0, colon);

@@ -1,7 +1,7 @@
 package flare.s3.route;
 
-/** What can be asked of a bucket. */
-@SuppressWarnings("ImmutableEnumChecker") // a Rule's set is a copy
+/** The operations on a bucket. */
+@SuppressWarnings("ImmutableEnumChecker") // Rule holds immutable copies of its sets
 public enum BucketRoute implements S3Route {
     CREATE_BUCKET(
             "CreateBucket",
@@ -93,7 +93,7 @@ public enum BucketRoute implements S3Route {
             Rule.by("lifecycle", "PUT", "s3:PutLifecycleConfiguration").taking(HeaderList.TRANSITION_SIZE)),
     DELETE_LIFECYCLE("DeleteBucketLifecycle", Rule.by("lifecycle", "DELETE", "s3:PutLifecycleConfiguration")),
 
-    // What no bucket has yet is told as S3 tells it of a bucket where nobody set it: UnsetSettings.
+    // Unsupported configurations. UnsupportedConfigHandlers responds as S3 does for an unconfigured bucket.
     GET_REPLICATION("GetBucketReplication", Rule.by("replication", "GET", "s3:GetReplicationConfiguration")),
     DELETE_REPLICATION("DeleteBucketReplication", Rule.by("replication", "DELETE", "s3:PutReplicationConfiguration")),
     GET_WEBSITE("GetBucketWebsite", Rule.by("website", "GET", "s3:GetBucketWebsite")),

@@ -8,13 +8,12 @@ import flare.model.PercentCode;
 import flare.model.VersionId;
 import java.util.Optional;
 
-/** What {@code x-amz-copy-source} names, and what else headers say of a copy: whether it has metadata and tags of its own. */
+/** The parsed {@code x-amz-copy-source} header. Also parses the metadata and tagging directives of a copy. */
 public record CopySource(BucketName bucket, ObjectKey key, Optional<VersionId> version) {
 
     /**
-     * {@code /bucket/key?versionId=id}, encoded like a query: a plus is a space, as S3 has it, and clients that mean a
-     * plus send {@code %2B}. SDKs that encode nothing send a space as it is, and S3 takes it. The first slash may be
-     * missing.
+     * Parses {@code /bucket/key?versionId=id}. The leading slash is optional. As in S3, the value is decoded like a
+     * query: {@code +} is a space and {@code %2B} is a plus sign. Unencoded spaces, which some SDKs send, are accepted.
      */
     public static CopySource parse(String header) {
         int mark = header.lastIndexOf("?versionId=");
@@ -24,7 +23,9 @@ public record CopySource(BucketName bucket, ObjectKey key, Optional<VersionId> v
         int slash = plain.indexOf('/');
         if (slash < 1 || slash == plain.length() - 1) {
             throw FlareException.ofArgument(
-                    Router.COPY_SOURCE, header, Router.COPY_SOURCE + " must be /bucket/key, percent-encoded");
+                    Router.COPY_SOURCE,
+                    header,
+                    Router.COPY_SOURCE + " must have the form /bucket/key and be URL-encoded");
         }
         return new CopySource(
                 new BucketName(plain.substring(0, slash)),
@@ -34,7 +35,7 @@ public record CopySource(BucketName bucket, ObjectKey key, Optional<VersionId> v
                         : Optional.of(VersionId.parse(header.substring(mark + "?versionId=".length()))));
     }
 
-    /** A header's fault is not that of the request's target. */
+    /** Reports a decoding error as an invalid header instead of an invalid URI. */
     private static String decoded(String path) {
         try {
             return PercentCode.decodeQuery(path);
@@ -43,12 +44,12 @@ public record CopySource(BucketName bucket, ObjectKey key, Optional<VersionId> v
         }
     }
 
-    /** Whether a copy has the metadata of the request, not of its source. Throws {@link FlareException}. */
+    /** Returns true if the copy takes its metadata from the request instead of the source. Throws INVALID_ARGUMENT. */
     public static boolean givesMetadata(Headers headers) {
         return isReplace(headers, "x-amz-metadata-directive");
     }
 
-    /** The same of its tags. */
+    /** Returns true if the copy takes its tags from the request instead of the source. Throws INVALID_ARGUMENT. */
     public static boolean givesTags(Headers headers) {
         return isReplace(headers, "x-amz-tagging-directive");
     }

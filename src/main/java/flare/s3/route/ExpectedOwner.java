@@ -7,9 +7,8 @@ import flare.model.FlareException;
 import java.util.Optional;
 
 /**
- * Holds a bucket to the owner that a request expects it to have, so that nothing goes to one that somebody else made under the
- * same name (<a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucket-owner-condition.html">bucket owner
- * condition</a>).
+ * Checks the <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucket-owner-condition.html">bucket owner
+ * condition</a>, which protects a client from using a bucket that someone else has created with the same name.
  */
 public final class ExpectedOwner {
 
@@ -19,16 +18,17 @@ public final class ExpectedOwner {
     private ExpectedOwner() {}
 
     /**
-     * Throws {@link FlareException} with ACCESS_DENIED.
+     * Throws ACCESS_DENIED if the header names a different owner.
      *
-     * @param rootId whose what is nobody's in particular is
+     * @param rootId the id of root, who owns the buckets that have no stored owner
      */
     public static void check(Headers headers, String header, BucketInfo bucket, String rootId) {
         Optional<String> expected = headers.first(header);
         String owner = bucket.owner().isEmpty() ? rootId : bucket.owner();
         if (expected.isPresent() && !expected.get().equals(owner)) {
             throw new FlareException(
-                    Fault.ACCESS_DENIED, "bucket " + bucket.name() + " has not the owner that " + header + " names");
+                    Fault.ACCESS_DENIED,
+                    "Access denied: the owner of bucket " + bucket.name() + " does not match " + header);
         }
     }
 }

@@ -7,40 +7,39 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What Flare makes of the {@code x-amz-*} headers that S3's API has, and of those that SDKs and proxies send beside them. Taken is
- * what something here acts on, what changes nothing, and what asks for what is so anyway. Every other header asks for something
- * that would not happen, or may do so.
+ * Classifies the {@code x-amz-*} headers of the S3 API, SDKs and proxies. A header is accepted if Flare supports it, if
+ * it has no effect, or if it requests the default behavior. Any other header may request a feature that Flare lacks.
  */
 public final class HeaderList {
 
     public static final String STORAGE_CLASS = "x-amz-storage-class";
-    /** Where a static website sends whoever asks for the object; kept and told, since Flare serves no websites. */
+    /** The redirect target for static websites. It is only stored and returned, because Flare serves no websites. */
     public static final String REDIRECT = "x-amz-website-redirect-location";
 
     public static final String OBJECT_LOCK = "x-amz-bucket-object-lock-enabled";
     public static final String LOCK_MODE = "x-amz-object-lock-mode";
     public static final String LOCK_UNTIL = "x-amz-object-lock-retain-until-date";
     public static final String LOCK_HOLD = "x-amz-object-lock-legal-hold";
-    /** Asks for a retention in governance mode to be passed over. */
+    /** Requests that retention in governance mode is bypassed. */
     public static final String BYPASS = "x-amz-bypass-governance-retention";
 
-    /** Of a bucket's lifecycle rules: from which size on objects change their storage class. */
+    /** The minimum object size for lifecycle transitions. */
     public static final String TRANSITION_SIZE = "x-amz-transition-default-minimum-object-size";
 
-    /** Asks for encryption with a key of the cluster's. */
+    /** Requests encryption with a key that the cluster manages (SSE-S3). */
     public static final String ENCRYPTION = "x-amz-server-side-encryption";
 
     public static final String KMS_KEY = "x-amz-server-side-encryption-aws-kms-key-id";
     public static final String KMS_CONTEXT = "x-amz-server-side-encryption-context";
-    /** Three headers that give a key of the client's: algorithm, key, key-md5. */
+    /** The prefix of the three SSE-C headers: algorithm, key and key-md5. */
     public static final String CUSTOMER_KEY_PREFIX = "x-amz-server-side-encryption-customer-";
 
     public static final String SOURCE_KEY_PREFIX = "x-amz-copy-source-server-side-encryption-customer-";
 
     public static final String COPY_RANGE = "x-amz-copy-source-range";
-    /** What a completed upload's length must be. */
+    /** The expected size of a completed multipart upload. */
     public static final String OBJECT_SIZE = "x-amz-mp-object-size";
-    /** Which attributes are asked for, and of its parts how many, behind which. */
+    /** The attributes that GetObjectAttributes returns. The next two headers select the page of parts. */
     public static final String ATTRIBUTES = "x-amz-object-attributes";
 
     public static final String MAX_PARTS = "x-amz-max-parts";
@@ -51,11 +50,11 @@ public final class HeaderList {
 
     private static final String PREFIX = "x-amz-";
 
-    /** Signed into the URL of an upload, {@code If-None-Match} lets it be used once. */
+    /** Conditional headers, which can be signed into a URL. {@code If-None-Match} makes an upload URL single-use. */
     private static final Set<String> CONDITIONS =
             Set.of("if-match", "if-none-match", "if-modified-since", "if-unmodified-since");
 
-    /** Acted on by the signature, the body, or the operations that have them. */
+    /** Headers that authentication, body decoding or an operation implements. */
     private static final Set<String> ACTED_ON = Set.of(
             "x-amz-acl",
             "x-amz-algorithm",
@@ -100,9 +99,9 @@ public final class HeaderList {
             List.of(META_PREFIX, CHECKSUM_PREFIX, "x-amz-grant-", CUSTOMER_KEY_PREFIX, SOURCE_KEY_PREFIX);
 
     /**
-     * Change nothing, whatever they say: leave to pass over MFA where there is none, to pay where nobody is billed, or to
-     * be told what no object has; and what agents and proxies say of themselves. {@code x-amz-te} offers to take an MD5 behind the
-     * bytes of a GET, as the AWS SDK for Java does with every one; an answer without x-amz-transfer-encoding has none.
+     * Headers that have no effect with any value. They concern MFA, billing and object attributes that Flare lacks, or
+     * identify a client or proxy. With {@code x-amz-te} the AWS SDK for Java offers to accept an MD5 after the body of
+     * a GET, which the server is free to omit.
      */
     private static final Set<String> HARMLESS = Set.of(
             "x-amz-cf-id",
@@ -113,7 +112,7 @@ public final class HeaderList {
             "x-amz-te",
             "x-amz-user-agent");
 
-    /** Told by answers. s3cmd sends back all that a HEAD told when it changes an object's metadata. */
+    /** Response headers. When s3cmd modifies metadata, it sends back every header of the HEAD response. */
     private static final Set<String> TOLD = Set.of(
             "x-amz-access-point-alias",
             "x-amz-bucket-arn",
@@ -130,11 +129,11 @@ public final class HeaderList {
             "x-amz-tagging-count",
             "x-amz-version-id");
 
-    /** Ask for what is so anyway with these values, in lower case, and for something else with any other. */
+    /** Headers that are accepted only with these lower-case values, which request the default behavior. */
     private static final Map<String, Set<String>> SO_ANYWAY = Map.of(
-            // AWS's SDK for C++ names the only version there is with every request.
+            // The AWS SDK for C++ sends the only API version with every request.
             "x-amz-api-version", Set.of("2006-03-01"),
-            // No object has annotations; AWS CLI 2 asks with each copy to leave them out, minio-go by the second name.
+            // Objects have no annotations. AWS CLI 2 excludes them on every copy; minio-go uses the second name.
             "x-amz-object-annotation-directive", Set.of("copy", "exclude"),
             "x-amz-annotation-directive", Set.of("copy", "exclude"),
             "x-amz-bucket-namespace", Set.of("global"),
@@ -142,7 +141,10 @@ public final class HeaderList {
             // Bucket keys concern only KMS keys, which are rejected.
             "x-amz-server-side-encryption-bucket-key-enabled", Set.of("false", "true"));
 
-    /** Without a value they say nothing: programs set them from a setting that is empty. Conditions and checksums are not among them. */
+    /**
+     * Headers that are ignored if blank, because clients fill them from unset options. Conditions and checksums are
+     * not.
+     */
     private static final Set<String> NOTHING_IF_BLANK = Set.of(
             "x-amz-acl",
             "x-amz-grant-full-control",
@@ -165,14 +167,14 @@ public final class HeaderList {
             "x-amz-tagging-directive",
             REDIRECT);
 
-    /** What to do about headers that ask for what Flare does not do, by how their names begin. */
+    /** Advice for the error message about an unsupported header, by header prefix. */
     private static final Map<String, String> WAYS_OUT = Map.of(
             ENCRYPTION,
-            "keys of a KMS are not there. Ask for AES256 alone",
+            "KMS keys are not supported. Use only AES256",
             "x-amz-object-lock-event",
-            "locks have no event holds. Use a legal hold",
+            "Event holds are not supported. Use a legal hold",
             "x-amz-write-offset",
-            "nothing is appended to objects. Use a multipart upload with UploadPartCopy");
+            "Appending to objects is not supported. Use a multipart upload with UploadPartCopy");
 
     private HeaderList() {}
 
@@ -180,20 +182,17 @@ public final class HeaderList {
         return name.toLowerCase(Locale.ROOT).startsWith(PREFIX);
     }
 
-    /** Of an object or of a copy's target. */
+    /** Returns true for a precondition on the target object, as opposed to the source of a copy. */
     public static boolean isCondition(String name) {
         return CONDITIONS.contains(name.toLowerCase(Locale.ROOT));
     }
 
-    /**
-     * Whether a query parameter is what could also be a header: those of the signature, and what SDKs sign into the query
-     * so that whoever has a URL need not send it.
-     */
+    /** Returns true if a query parameter stands for a header, as in presigned URLs. */
     public static boolean isHeader(String parameter) {
         return isOfAmazon(parameter) || isCondition(parameter);
     }
 
-    /** @param name in lower case */
+    /** @param name the header name in lower case */
     static boolean isTaken(String name, String value) {
         return ACTED_ON.contains(name)
                 || HARMLESS.contains(name)
@@ -207,10 +206,10 @@ public final class HeaderList {
                 .filter(entry -> name.startsWith(entry.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst()
-                .orElse("leave it out");
+                .orElse("Remove it");
     }
 
-    /** The headers without those that say nothing. */
+    /** Returns the headers without the blank ones that count as absent. */
     public static Headers saying(Headers headers) {
         boolean all = true;
         for (String name : headers.names()) {

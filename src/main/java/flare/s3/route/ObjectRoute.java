@@ -1,7 +1,7 @@
 package flare.s3.route;
 
-/** What can be asked of an object. */
-@SuppressWarnings("ImmutableEnumChecker") // a Rule's set is a copy
+/** The operations on an object. */
+@SuppressWarnings("ImmutableEnumChecker") // Rule holds immutable copies of its sets
 public enum ObjectRoute implements S3Route {
     PUT_OBJECT("PutObject", Rule.plain("PUT", "s3:PutObject").conditional().encrypting()),
     COPY_OBJECT(

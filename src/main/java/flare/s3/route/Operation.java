@@ -4,17 +4,17 @@ import flare.model.BucketName;
 import flare.model.ObjectKey;
 import java.util.Optional;
 
-/** What a request asks for, typed: its row in the route table and what it is about. */
+/** A routed request: its entry in the route table, and the bucket and key that it addresses. */
 public sealed interface Operation {
 
     S3Route route();
 
-    /** How metrics and the access log call it. */
+    /** Returns the operation name for metrics and the access log. */
     default String name() {
         return route().operation();
     }
 
-    /** The bucket it is in, or about. */
+    /** Returns the bucket that the operation addresses, if any. */
     default Optional<BucketName> inBucket() {
         if (this instanceof OfBucket of) {
             return Optional.of(of.bucket());
@@ -26,7 +26,7 @@ public sealed interface Operation {
 
     record OfBucket(BucketRoute route, BucketName bucket) implements Operation {}
 
-    /** Asked by a browser, without a signature. */
+    /** A CORS preflight request, which is never signed. */
     record OfPreflight(PreflightRoute route, BucketName bucket) implements Operation {}
 
     record OfObject(ObjectRoute route, BucketName bucket, ObjectKey key) implements Operation {}

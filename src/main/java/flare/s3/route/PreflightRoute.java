@@ -1,8 +1,8 @@
 package flare.s3.route;
 
 /**
- * What browsers ask before a request of a page of another origin. Apart from the other rows, since it is asked without a
- * signature and answered from the bucket's configuration alone, whatever query stands there.
+ * CORS preflight requests. They are separate from the other routes because they are unsigned, their query is ignored,
+ * and their response depends only on the bucket's CORS configuration.
  */
 public enum PreflightRoute implements S3Route {
     OF_BUCKET("PreflightBucket"),
@@ -10,7 +10,7 @@ public enum PreflightRoute implements S3Route {
 
     static final String METHOD = "OPTIONS";
 
-    /** The header that names the method of the request to come. */
+    /** The header that carries the method of the actual request. */
     public static final String METHOD_TO_COME = "access-control-request-method";
 
     private final String operation;
@@ -19,7 +19,7 @@ public enum PreflightRoute implements S3Route {
         this.operation = operation;
     }
 
-    /** Asks for no permission. */
+    /** Returns a rule that requires no permission. */
     @Override
     public Rule rule() {
         return Rule.plain(METHOD, "");

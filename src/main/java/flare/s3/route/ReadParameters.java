@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Query parameters that no route knows. Links to objects carry versions of files and campaigns, clients add hints to listings: S3
- * takes no notice of them, nor does Flare. What asks for another answer than that of the plain read is not among them.
+ * Decides which unknown query parameters a read ignores. Links often carry cache busters or tracking parameters, and
+ * clients add hints to listings. Flare ignores them as S3 does, unless they select a different operation or result.
  */
 final class ReadParameters {
 
@@ -17,7 +17,7 @@ final class ReadParameters {
             BucketRoute.LIST_VERSIONS,
             BucketRoute.LIST_UPLOADS);
 
-    /** Sub-resources of S3 that Flare has not; and {@code events}, by which MinIO's clients wait for news of a bucket. */
+    /** S3 subresources that a plain read must not ignore, and MinIO's {@code events} for bucket notifications. */
     private static final Set<String> LACKING = Set.of(
             "abac",
             "accelerate",
@@ -45,7 +45,7 @@ final class ReadParameters {
 
     private ReadParameters() {}
 
-    /** Whether the route answers as if the parameter, which it does not know, were not there. */
+    /** Returns true if the route ignores this parameter, which its rule does not list. */
     static boolean isIgnored(S3Route route, String parameter) {
         return READS.contains(route)
                 && !LACKING.contains(parameter)
@@ -54,7 +54,9 @@ final class ReadParameters {
                         .noneMatch(other -> isMeant(parameter, other, route));
     }
 
-    /** A listing that ignored the marker of another kind would begin anew with each page. */
+    /**
+     * Returns true if the parameter belongs to the other route. A listing that ignored such a marker would never end.
+     */
     private static boolean isMeant(String parameter, S3Route other, S3Route route) {
         boolean sameLevel = other.getClass() == route.getClass();
         return other.rule().selector().filter(parameter::equals).isPresent()

@@ -3,16 +3,16 @@ package flare.s3.route;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What requests are made of, as S3's error documents call it, and by which methods. */
+/** The resource types that S3 error documents name, each with the HTTP methods that it allows. */
 public enum Resource {
     SERVICE(ServiceRoute.values()),
     BUCKET(BucketRoute.values(), PreflightRoute.OF_BUCKET),
     OBJECT(ObjectRoute.values(), PreflightRoute.OF_OBJECT);
 
-    /** The element of an error document that names one. */
+    /** The element of an error document that holds the resource type. */
     public static final String TYPE = "ResourceType";
 
-    /** An object that is a delete marker: it can be deleted, and nothing else. */
+    /** The resource type of a delete marker, which allows only DELETE. */
     public static final String DELETE_MARKER = "DeleteMarker";
 
     private final String methods;
@@ -34,7 +34,7 @@ public enum Resource {
         return route instanceof ObjectRoute || route == PreflightRoute.OF_OBJECT ? OBJECT : BUCKET;
     }
 
-    /** For the header Allow (RFC 9110 section 10.2.1), by what an error document calls the resource. */
+    /** Returns the value of the Allow header (RFC 9110 section 10.2.1) for a resource type. */
     public static String allowed(String type) {
         return type.equals(DELETE_MARKER) ? "DELETE" : valueOf(type).methods;
     }

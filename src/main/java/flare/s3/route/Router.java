@@ -13,28 +13,31 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From a request's line and headers to an {@link Operation}. Every query parameter must be one the route knows, or one that
- * changes nothing ({@link ReadParameters}): an unknown sub-resource is NOT_IMPLEMENTED, never the operation without it.
+ * Maps a request's method, target and headers to an {@link Operation}. Each query parameter must be known to the route
+ * or safe to ignore ({@link ReadParameters}). An unknown subresource causes NOT_IMPLEMENTED, so that the request is
+ * never mistaken for the plain operation.
  */
 public final class Router {
 
     public static final String COPY_SOURCE = "x-amz-copy-source";
 
     /**
-     * With {@code x-amz-} what could be a header, else the client's own: SDKs name the operation in {@code x-id}, others write
-     * into the access log (S3's user guide, "Customizing access log information").
+     * Parameters with this prefix are always allowed. They stand for headers ({@code x-amz-}), name the operation
+     * ({@code x-id}), or add custom information to the access log, as described in the S3 user guide.
      */
     private static final String EXTENSION_PREFIX = "x-";
 
     public static final String OLD_ACCESS_KEY = "AWSAccessKeyId";
 
-    /** What signs a query in the manner of version 2; the two headers are repeated there, and count where they stand. */
+    /**
+     * The parameters of a Signature Version 2 URL. Clients also repeat two headers there, but only the headers apply.
+     */
     private static final Set<String> OLD_SIGNATURE =
             Set.of(OLD_ACCESS_KEY, "Signature", "Expires", "content-type", "content-md5");
 
     private Router() {}
 
-    /** @param hostBucket the bucket whose whole path is a key; empty: the path begins with the bucket */
+    /** @param hostBucket the bucket from the Host header; if empty, the path starts with the bucket */
     public static Operation route(String method, RawTarget target, Headers headers, Optional<BucketName> hostBucket) {
         String path = target.rawPath();
         int slash = hostBucket.isPresent() ? 0 : path.indexOf('/', 1);
@@ -54,12 +57,12 @@ public final class Router {
                 : new Operation.OfObject(chosen(ObjectRoute.values(), method, target, copies), name, ObjectKey.of(key));
     }
 
-    /** What SDKs sign into the query is a header, in whatever case they write it. */
+    /** Returns true if a presigned URL has the header as a query parameter. The comparison ignores case. */
     private static boolean isInQuery(String header, RawTarget target) {
         return target.query().stream().anyMatch(parameter -> parameter.name().equalsIgnoreCase(header));
     }
 
-    /** The route with a selector goes before the plain one. */
+    /** Selects the route. A route whose selector matches takes precedence over the plain route of the method. */
     private static <R extends S3Route> R chosen(R[] routes, String method, RawTarget target, boolean copies) {
         @Nullable R plain = null;
         for (R route : routes) {
@@ -76,13 +79,15 @@ public final class Router {
         if (plain == null && copies) {
             throw new FlareException(
                             Fault.NOT_IMPLEMENTED,
-                            "header " + COPY_SOURCE + " of " + method + " here is not implemented")
+                            "The header " + COPY_SOURCE + " is not implemented for " + method + " on this resource")
                     .with("Header", COPY_SOURCE);
         } else if (plain == null) {
             throw target.query().isEmpty() || isMethodUnknown(routes, method)
-                    ? new FlareException(Fault.METHOD_NOT_ALLOWED, "method " + method + " is not allowed here")
+                    ? new FlareException(
+                                    Fault.METHOD_NOT_ALLOWED,
+                                    "The method " + method + " is not allowed on this resource")
                             .with(Resource.TYPE, Resource.of(routes[0]))
-                    : unknown(target.query().get(0).name(), method + " here");
+                    : unknown(target.query().get(0).name(), method + " on this resource");
         }
         return knowing(plain, target);
     }
@@ -113,6 +118,6 @@ public final class Router {
 
     private static FlareException unknown(String parameter, String operation) {
         return new FlareException(
-                Fault.NOT_IMPLEMENTED, "parameter '" + parameter + "' of " + operation + " is not implemented");
+                Fault.NOT_IMPLEMENTED, "The parameter '" + parameter + "' is not implemented for " + operation);
     }
 }

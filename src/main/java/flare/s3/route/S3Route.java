@@ -5,26 +5,24 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A row of the route table: {@link ServiceRoute}, {@link BucketRoute} and {@link ObjectRoute} are all that the object port
- * does, beside {@link PreflightRoute}. Which row a request is follows from its method, its target's depth, and one query
- * parameter or header.
+ * An entry in the S3 route table. The four implementing enums list every operation of the S3 endpoint. A request is
+ * matched by its method, the depth of its path, and one query parameter or header.
  */
 public sealed interface S3Route permits ServiceRoute, BucketRoute, ObjectRoute, PreflightRoute {
 
     Rule rule();
 
-    /** As S3's documentation calls it; metrics and the access log do, too. */
+    /** Returns the operation's name in the S3 API reference. Metrics and the access log use the same name. */
     String operation();
 
     /**
-     * What sets a route apart.
+     * The criteria that match a request to a route.
      *
-     * @param selector the query parameter that must be there; without one the route is its method's plain one
-     * @param copies whether the header {@code x-amz-copy-source} must be there, or must not
-     * @param parameters query parameters the operation knows, the selector included; any other is refused
-     * @param headers of those that mean something to some operations only ({@link AmzHeaders}), what this one acts on; any
-     *     other of them is refused
-     * @param action the permission asked for, as policies name it
+     * @param selector the required query parameter; empty for the method's plain route
+     * @param copies true if {@code x-amz-copy-source} is required, false if it is forbidden
+     * @param parameters the accepted query parameters, including the selector
+     * @param headers the accepted operation-specific headers (see {@link AmzHeaders})
+     * @param action the required permission, as named in policies
      */
     record Rule(
             String method,
@@ -34,7 +32,7 @@ public sealed interface S3Route permits ServiceRoute, BucketRoute, ObjectRoute, 
             Set<String> headers,
             String action) {
 
-        /** Of writes; what has no conditional GET may answer every one. If-Modified-Since is of reads only (RFC 9110 13.1.3). */
+        /** Write preconditions. Reads may ignore them. If-Modified-Since applies only to reads (RFC 9110 13.1.3). */
         static final Set<String> CONDITIONS = Set.of("if-match", "if-none-match", "if-unmodified-since");
 
         private static final Set<String> OF_SOURCE = Set.of(
@@ -70,7 +68,7 @@ public sealed interface S3Route permits ServiceRoute, BucketRoute, ObjectRoute, 
             return new Rule(method, Optional.of(selector), false, known, Set.of(), action);
         }
 
-        /** Reads configurations that have names: one by its id, or all. */
+        /** Returns the rule for a GET that fetches one configuration by id or lists all of them. */
         static Rule listed(String selector, String action) {
             return by(selector, "GET", action, "id", "continuation-token");
         }
@@ -83,7 +81,7 @@ public sealed interface S3Route permits ServiceRoute, BucketRoute, ObjectRoute, 
             return and(CONDITIONS);
         }
 
-        /** Touches bytes that may be encrypted. */
+        /** Returns a rule that also accepts the encryption headers. */
         Rule encrypting() {
             return and(OF_ENCRYPTION);
         }

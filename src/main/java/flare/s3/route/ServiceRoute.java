@@ -1,7 +1,7 @@
 package flare.s3.route;
 
-/** What can be asked of the service itself. */
-@SuppressWarnings("ImmutableEnumChecker") // a Rule's set is a copy
+/** The operations that address no bucket. */
+@SuppressWarnings("ImmutableEnumChecker") // Rule holds immutable copies of its sets
 public enum ServiceRoute implements S3Route {
     LIST_BUCKETS(
             "ListBuckets",

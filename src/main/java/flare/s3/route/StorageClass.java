@@ -2,10 +2,10 @@ package flare.s3.route;
 
 import flare.model.ObjectAttributes;
 
-/** The name of a class that a client gave an object. It is kept among the object's headers, and changes nothing. */
+/** The storage class of an object. It is stored with the object's headers and has no effect on how data is stored. */
 public final class StorageClass {
 
-    /** Of objects that were given none. It is never kept, and no header tells it. */
+    /** The default class. It is neither stored nor returned in a header. */
     public static final String STANDARD = "STANDARD";
 
     private StorageClass() {}

@@ -1,4 +1,4 @@
-/** The route table: which operation a request is, and which headers and parameters may go with it. */
+/** The S3 route table: maps requests to operations, and defines the headers and parameters that each one accepts. */
 @NullMarked
 package flare.s3.route;
 

@@ -23,9 +23,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Checksums as headers, form fields and trailers carry them: what a client says of its bytes, and what it is told of them.
+ * Parses checksums from headers, form fields and trailers, and adds them to responses.
  *
- * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/checking-object-integrity.html">Checking integrity</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/checking-object-integrity.html">Checking
+ *     integrity</a>
  */
 public final class ChecksumHeaders {
 
@@ -40,44 +41,44 @@ public final class ChecksumHeaders {
 
     private ChecksumHeaders() {}
 
-    /** Of an object that is put whole: what is said of its bytes must hold, and is kept. */
+    /** Returns the checks for a PutObject body. A declared checksum is verified and stored with the object. */
     public static BodyChecks ofObject(Headers headers, RequestContent content) {
         Said said = Said.of(headers, content);
         Optional<ChecksumAlgorithm> named = algorithm(headers);
         if (named.isPresent() && said.algorithm().filter(named.get()::equals).isEmpty() && !said.isNone()) {
-            throw invalid(ALGORITHM + " is " + named.get() + ", the checksum is of "
-                    + said.algorithm().orElseThrow());
+            throw invalid(ALGORITHM + " is " + named.get() + ", but the request has a "
+                    + said.algorithm().orElseThrow() + " checksum");
         }
         if (headers.first(TYPE)
                 .filter(type -> !type.equals(Checksum.Type.FULL_OBJECT.name()))
                 .isPresent()) {
-            throw invalid(TYPE + " of an object that is put whole is FULL_OBJECT");
+            throw invalid(TYPE + " must be FULL_OBJECT for PutObject");
         }
         return said.checks(said.algorithm().or(() -> named), content.trailers());
     }
 
-    /** Of a form's file. */
+    /** Returns the checks for the file of a POST form. */
     public static BodyChecks ofForm(Headers fields) {
         Said said = Said.of(declared(fields), List.of());
         return said.checks(said.algorithm().or(() -> algorithm(fields)), Map::of);
     }
 
-    /** Of a part or a document. Throws {@link FlareException} with INVALID_REQUEST, BAD_DIGEST for what is no checksum. */
+    /** Returns the checks for a part or a document. Throws INVALID_REQUEST, or BAD_DIGEST for a malformed checksum. */
     public static BodyChecks of(Headers headers, RequestContent content, Optional<ChecksumAlgorithm> kept) {
         return Said.of(headers, content).checks(kept, content.trailers());
     }
 
-    /** Whether a checksum vouches for the body. */
+    /** Returns true if the request declares a checksum of its body. */
     public static boolean isThere(Headers headers, RequestContent content) {
         return !Said.of(headers, content).isNone();
     }
 
-    /** The one that is asked for by its name. Throws {@link FlareException} with INVALID_REQUEST. */
+    /** Returns the algorithm in {@code x-amz-checksum-algorithm}. Throws INVALID_REQUEST if it is unknown. */
     public static Optional<ChecksumAlgorithm> algorithm(Headers headers) {
         return named(headers, ALGORITHM);
     }
 
-    /** Of a finished object, as its client has it. */
+    /** Returns the checksum that the client expects the completed object to have. */
     public static Optional<String> expected(Headers headers) {
         List<BodyChecks.Expected> declared = declaredAsSent(headers);
         if (declared.size() > 1) {
@@ -86,7 +87,7 @@ public final class ChecksumHeaders {
         return declared.stream().map(BodyChecks.Expected::value).findFirst();
     }
 
-    /** Of what kind it is to be. Throws {@link FlareException} with INVALID_REQUEST for none there is. */
+    /** Returns the requested checksum type. Throws INVALID_REQUEST if it is unknown. */
     public static Optional<Checksum.Type> type(Headers headers) {
         return headers.first(TYPE).map(text -> {
             for (Checksum.Type type : Checksum.Type.values()) {
@@ -94,25 +95,25 @@ public final class ChecksumHeaders {
                     return type;
                 }
             }
-            throw invalid(TYPE + " must be FULL_OBJECT or COMPOSITE, here '" + text + "'");
+            throw invalid(TYPE + " must be FULL_OBJECT or COMPOSITE, but is '" + text + "'");
         });
     }
 
-    /** Whether checksums are to be answered. Throws {@link FlareException} with INVALID_ARGUMENT. */
+    /** Returns true if the response should include checksums. Throws INVALID_ARGUMENT for an invalid mode. */
     public static boolean wanted(Headers headers) {
         Optional<String> mode = headers.first(MODE);
         if (mode.isPresent() && !mode.get().equalsIgnoreCase("ENABLED")) {
-            throw FlareException.ofArgument(MODE, mode.get(), MODE + " must be ENABLED, here '" + mode.get() + "'");
+            throw FlareException.ofArgument(MODE, mode.get(), MODE + " must be ENABLED, but is '" + mode.get() + "'");
         }
         return mode.isPresent();
     }
 
-    /** Whether it names a checksum of the body, or the algorithm of one. */
+    /** Returns true if the header carries a checksum of the body or the algorithm of such a checksum. */
     static boolean isOfBody(String header) {
         return header.equalsIgnoreCase(SDK_ALGORITHM) || valued(header).isPresent();
     }
 
-    /** Whether it is the checksum of no bytes. */
+    /** Returns true if the header carries the checksum of an empty body. */
     static boolean isOfNothing(String header, String value) {
         return valued(header)
                 .filter(a -> Base64.getEncoder()
@@ -132,7 +133,7 @@ public final class ChecksumHeaders {
                 : addTo(response, checksum, checksum.get().type());
     }
 
-    /** @param type of the object's checksum, which that of its part is answered with */
+    /** @param type the type of the object's checksum, which is also returned with the checksum of a part */
     public static HttpResponse addTo(HttpResponse response, Optional<Checksum> checksum, Checksum.Type type) {
         return checksum.isEmpty()
                 ? response
@@ -142,7 +143,7 @@ public final class ChecksumHeaders {
                         .addHeader(RawHeader.create(TYPE, type.name()));
     }
 
-    /** What a client says of a body before it sends it: a value, or in which trailer one will come. */
+    /** The checksums that a client declares before the body: values in headers, or the algorithms of trailers. */
     private record Said(List<BodyChecks.Expected> declared, List<ChecksumAlgorithm> trailing) {
 
         static Said of(Headers headers, RequestContent content) {
@@ -150,7 +151,7 @@ public final class ChecksumHeaders {
             if (!trailing.isEmpty() && !content.hasTrailers()) {
                 throw new FlareException(
                         Fault.MALFORMED_TRAILER,
-                        TRAILER + " announces a checksum, but x-amz-content-sha256 is of a body without trailers");
+                        TRAILER + " announces a checksum, but x-amz-content-sha256 specifies a body without trailers");
             }
             Said said = of(ChecksumHeaders.declared(headers), trailing);
             said.requireWhatSdkNames(headers);
@@ -191,20 +192,22 @@ public final class ChecksumHeaders {
             return expected;
         }
 
-        /** <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutObject.html">PutObject</a>: 400 and BadDigest. */
+        /**
+         * Requires a checksum with the algorithm that the SDK header names. S3 returns BadDigest for a different one.
+         */
         private void requireWhatSdkNames(Headers headers) {
             Optional<ChecksumAlgorithm> named = ChecksumHeaders.named(headers, SDK_ALGORITHM);
             if (named.isEmpty() || algorithm().equals(named)) {
                 return;
             }
             if (isNone()) {
-                throw invalid(SDK_ALGORITHM + " is there, but no " + header(named.get())
-                        + ", neither as a header nor in " + TRAILER);
+                throw invalid(SDK_ALGORITHM + " is set, but " + header(named.get())
+                        + " is neither a header nor listed in " + TRAILER);
             }
             throw new FlareException(
                     Fault.BAD_DIGEST,
-                    SDK_ALGORITHM + " is " + named.get() + ", the checksum is of "
-                            + algorithm().orElseThrow());
+                    SDK_ALGORITHM + " is " + named.get() + ", but the request has a "
+                            + algorithm().orElseThrow() + " checksum");
         }
     }
 
@@ -214,8 +217,8 @@ public final class ChecksumHeaders {
             if (ObjectHeaders.base64(one.value()).length != one.algorithm().bytes()) {
                 throw new FlareException(
                         Fault.BAD_DIGEST,
-                        header(one.algorithm()) + " = '" + one.value() + "' is not the base64 of "
-                                + one.algorithm().bytes() + " bytes");
+                        header(one.algorithm()) + " must be " + one.algorithm().bytes() + " bytes in base64, but is '"
+                                + one.value() + "'");
             }
         }
         return declared;
@@ -246,17 +249,16 @@ public final class ChecksumHeaders {
     private static ChecksumAlgorithm byHeader(String name) {
         return named(name.substring(PREFIX.length()))
                 .orElseThrow(() -> invalid(name
-                        + " is of no algorithm that is known: "
+                        + " names an unknown checksum algorithm; expected one of "
                         + Stream.of(ChecksumAlgorithm.values())
                                 .map(algorithm -> algorithm.name().toLowerCase(Locale.ROOT))
-                                .collect(Collectors.joining(", "))
-                        + " are"));
+                                .collect(Collectors.joining(", "))));
     }
 
     private static Optional<ChecksumAlgorithm> named(Headers headers, String header) {
         return headers.first(header)
                 .map(name -> named(name.strip())
-                        .orElseThrow(() -> invalid(header + " = '" + name + "' is no algorithm that is known")));
+                        .orElseThrow(() -> invalid("Unknown checksum algorithm '" + name + "' in " + header)));
     }
 
     private static Optional<ChecksumAlgorithm> named(String text) {
@@ -273,7 +275,7 @@ public final class ChecksumHeaders {
     }
 
     private static FlareException several() {
-        return invalid("a body or an object has one checksum at most");
+        return invalid("Only one x-amz-checksum-* header or trailer is allowed");
     }
 
     private static FlareException invalid(String message) {

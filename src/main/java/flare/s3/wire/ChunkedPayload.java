@@ -11,16 +11,15 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The object within an aws-chunked body.
+ * Decodes an aws-chunked body and verifies its signatures.
  *
  * <pre>
  *   body ──aws-chunked──► ChunkedBody ──object──► digests, chunker, …      trailers(), once it has ended
  *                          signatures
  * </pre>
  *
- * Bytes go on before their chunk's signature can be known to hold, since a chunk may be larger than memory. That harms
- * nothing: the stream ends well only if all of them held, and nothing is committed before it has. To be
- * run once.
+ * Bytes are emitted before their chunk's signature is verified, because a chunk may not fit in memory. This is safe:
+ * the stream completes only if every signature is valid, and nothing is committed before that. It can run only once.
  */
 final class ChunkedPayload {
 
@@ -33,23 +32,24 @@ final class ChunkedPayload {
         this.decoder = decoder;
     }
 
-    /** Of the object, as announced; {@link #bytes} fails if there are more or less. */
+    /** Returns the declared length of the decoded data. {@link #bytes} fails if the actual length differs. */
     long length() {
         return decoder.decodedBytes();
     }
 
-    /** Fails with {@link flare.model.FlareException} as {@link SignatureRefusals} has it. */
+    /** Returns the decoded data. Decoding errors are translated by {@link SignatureRefusals}. */
     Source<ByteString, ?> bytes() {
-        // The end is an element of its own, which a failing body never reaches.
+        // An empty element marks the end, so that the final check is skipped if the body fails.
         return body.map(Optional::of).concat(Source.single(Optional.empty())).mapConcat(this::step);
     }
 
-    /** By lower-case name. Known to stages behind {@link #bytes} when these see its end. */
+    /** Returns the trailers by lower-case name. They are available once {@link #bytes} has completed. */
     Map<String, String> trailers() {
-        return trailers.orElseThrow(() -> new IllegalStateException("the body has not come to its end"));
+        return trailers.orElseThrow(
+                () -> new IllegalStateException("The trailers are not available before the body has ended"));
     }
 
-    /** The same of a body in memory; throws what {@link #bytes} fails with. */
+    /** Decodes a body that is already in memory. Throws the same errors as {@link #bytes}. */
     ByteString decodedAtOnce(ByteString whole) {
         ByteString decoded = ByteString.emptyByteString();
         for (ByteString part : step(Optional.of(whole))) {

@@ -4,12 +4,11 @@ import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.headers.ModeledCustomHeader;
 
 /**
- * A stored Content-Type as it was given: Pekko's own would be parsed and written anew. Goes with NO_CONTENT_TYPE
- * entities.
+ * Sends a stored Content-Type verbatim, which Pekko's own header would normalize. Use with NO_CONTENT_TYPE entities.
  */
 final class ContentTypeHeader extends ModeledCustomHeader {
 
-    /** What S3 says of objects stored without one. */
+    /** The content type that S3 returns for objects stored without one. */
     private static final String DEFAULT = "binary/octet-stream";
 
     ContentTypeHeader(Optional<String> value) {

@@ -14,15 +14,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * User metadata as S3 answers it: in ASCII, which every HTTP client reads alike. What is not ASCII goes out as words of RFC 2047,
- * such as {@code =?UTF-8?Q?Jos=C3=A9?=}; what came in such words is read first, so that one text has one form however it was sent.
- * What is kept stays as it was sent, so that objects of any age answer the same.
+ * Encodes user metadata for responses as S3 does: in ASCII, which all HTTP clients read the same way. Non-ASCII text is
+ * sent as RFC 2047 encoded words, such as {@code =?UTF-8?Q?Jos=C3=A9?=}. Encoded words in the stored value are decoded
+ * first, so the result does not depend on how the client sent the text. Stored values are never changed, so old and new
+ * objects behave the same.
  *
- * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/UsingMetadata.html#UserMetadata">User-defined metadata</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/UsingMetadata.html#UserMetadata">User-defined
+ *     metadata</a>
  */
 final class EncodedWords {
 
-    /** Of a word's text: with charset and marks a word has 75 characters at most (RFC 2047 section 2). */
+    /** An encoded word has at most 75 characters, including its charset and delimiters (RFC 2047 section 2). */
     private static final int MAX_TEXT = 63;
 
     private static final Pattern WORD = Pattern.compile(
@@ -35,20 +37,20 @@ final class EncodedWords {
 
     private EncodedWords() {}
 
-    /** @param kept as a client sent it, without control characters */
+    /** @param kept the stored value as the client sent it, without control characters */
     static String answer(String kept) {
         String text = read(kept);
         return isAscii(text) ? text : written(text, isMostlyAscii(text));
     }
 
-    /** The text with its words read; as it came if one of them can't be, or holds what no header may. */
+    /** Decodes the encoded words. Returns the value unchanged if a word is invalid or contains control characters. */
     private static String read(String kept) {
         Matcher words = WORD.matcher(kept);
         StringBuilder text = new StringBuilder();
         int end = 0;
         while (words.find()) {
             String between = kept.substring(end, words.start());
-            // Space between two words only parts them (RFC 2047 section 6.2).
+            // White space between two encoded words is only a separator (RFC 2047 section 6.2).
             if (end == 0 || !between.isBlank()) {
                 text.append(between);
             }
@@ -78,13 +80,13 @@ final class EncodedWords {
         }
     }
 
-    /** Throws {@link IllegalArgumentException}. */
+    /** Decodes the "Q" encoding. Throws {@link IllegalArgumentException} for an invalid escape. */
     private static byte[] quoted(String text) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c == '=' && i + 2 >= text.length()) {
-                throw new IllegalArgumentException("a quoted byte ends early");
+                throw new IllegalArgumentException("Truncated escape sequence");
             } else if (c == '=') {
                 bytes.write(HexFormat.fromHexDigits(text, i + 1, i + 3));
                 i += 2;
@@ -95,7 +97,7 @@ final class EncodedWords {
         return bytes.toByteArray();
     }
 
-    /** One word, or two of halves where it would be too long: S3 cuts so. */
+    /** Encodes the text as one word. Like S3, splits it in halves recursively if the word would be too long. */
     private static String written(String text, boolean quoted) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         String coded = quoted ? quoted(bytes) : Base64.getEncoder().encodeToString(bytes);
@@ -125,7 +127,7 @@ final class EncodedWords {
         return text.chars().allMatch(c -> c < 0x80);
     }
 
-    /** Then S3 quotes what is not; else it writes base64. */
+    /** S3 uses the "Q" encoding for text that is mostly ASCII, and base64 otherwise. */
     private static boolean isMostlyAscii(String text) {
         return text.chars().filter(c -> c < 0x80).count() * 2 > text.length();
     }

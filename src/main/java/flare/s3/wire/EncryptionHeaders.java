@@ -20,10 +20,7 @@ import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/**
- * How requests say that bytes are or are to be encrypted, and how answers do. A client's key is never part of a message: refusals name
- * the header alone.
- */
+/** Parses and renders the server-side encryption headers. Error messages never include a customer key. */
 public final class EncryptionHeaders {
 
     private static final String AES256 = "AES256";
@@ -36,8 +33,8 @@ public final class EncryptionHeaders {
     private EncryptionHeaders() {}
 
     /**
-     * What is asked for new bytes; empty: nothing. Throws {@link FlareException} with INVALID_ARGUMENT, INVALID_REQUEST,
-     * INVALID_ENCRYPTION_ALGORITHM; NOT_IMPLEMENTED for keys of a KMS.
+     * Returns the encryption that a write requests, if any. Throws INVALID_ARGUMENT, INVALID_REQUEST or
+     * INVALID_ENCRYPTION_ALGORITHM for invalid headers, and NOT_IMPLEMENTED for SSE-KMS.
      */
     public static Optional<Encryption> of(Headers headers, Origin origin) {
         Optional<String> mode = headers.first(HeaderList.ENCRYPTION).map(String::strip);
@@ -49,26 +46,25 @@ public final class EncryptionHeaders {
         if (key.isPresent()) {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT,
-                    "the request asks for encryption with a key of the cluster's and with one of the client's: leave"
-                            + " out one");
+                    "The request specifies both SSE-S3 and a customer key (SSE-C). Use only one of them");
         }
         requireKnown(mode.get());
         requireNoKmsKey(headers);
         return Optional.of(Encryption.BY_CLUSTER);
     }
 
-    /** Throws for any algorithm but the one there is. */
+    /** Throws unless the algorithm is AES256. */
     public static void requireKnown(String mode) {
         if (mode.toLowerCase(Locale.ROOT).startsWith(KMS)) {
             throw new FlareException(
                             Fault.NOT_IMPLEMENTED,
-                            "encryption with keys of a KMS (" + mode
-                                    + ") is not implemented: ask for AES256, which needs no set-up")
+                            "Encryption with KMS keys (" + mode
+                                    + ") is not implemented. Use AES256 (SSE-S3), which needs no setup")
                     .with("Header", HeaderList.ENCRYPTION);
         }
         if (!mode.equals(AES256)) {
             throw FlareException.ofArgument(
-                    HeaderList.ENCRYPTION, mode, "the encryption method '" + mode + "' is not known: AES256 is");
+                    HeaderList.ENCRYPTION, mode, "Invalid encryption method '" + mode + "'; expected AES256");
         }
     }
 
@@ -76,8 +72,7 @@ public final class EncryptionHeaders {
         for (String name : OF_KMS) {
             if (headers.has(name)) {
                 throw new FlareException(
-                        Fault.INVALID_ARGUMENT,
-                        name + " goes with " + HeaderList.ENCRYPTION + ": " + KMS + ", and with nothing else");
+                        Fault.INVALID_ARGUMENT, name + " is valid only with " + HeaderList.ENCRYPTION + ": " + KMS);
             }
         }
     }
@@ -88,8 +83,7 @@ public final class EncryptionHeaders {
             throw FlareException.ofArgument(
                     HeaderList.ENCRYPTION,
                     headers.first(HeaderList.ENCRYPTION).orElse(""),
-                    HeaderList.ENCRYPTION
-                            + " is said when an object or an upload is begun, and not here: leave it out");
+                    HeaderList.ENCRYPTION + " is not valid in a read request. Remove the header");
         }
         requireNoKmsKey(headers);
         return customerKey(headers, origin);
@@ -99,7 +93,7 @@ public final class EncryptionHeaders {
         return key(headers, HeaderList.CUSTOMER_KEY_PREFIX, origin);
     }
 
-    /** That the source of a copy is encrypted with. */
+    /** Returns the customer key of the source of a copy. */
     public static Optional<CustomerKey> ofSource(Headers headers, Origin origin) {
         return key(headers, HeaderList.SOURCE_KEY_PREFIX, origin);
     }
@@ -114,30 +108,29 @@ public final class EncryptionHeaders {
         if (!origin.secure()) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
-                    "a customer key (SSE-C) is accepted over HTTPS only. " + proxyAdvice(headers));
+                    "A customer key (SSE-C) is accepted over HTTPS only. " + proxyAdvice(headers));
         }
         if (algorithm.isPresent() && !algorithm.get().strip().equals(AES256)) {
             throw new FlareException(
                     Fault.INVALID_ENCRYPTION_ALGORITHM,
-                    prefix + ALGORITHM + " is AES256, not '" + algorithm.get() + "'");
+                    prefix + ALGORITHM + " must be AES256, but is '" + algorithm.get() + "'");
         }
         for (String part : List.of(ALGORITHM, KEY, KEY_MD5)) {
             if (headers.first(prefix + part).isEmpty()) {
                 throw new FlareException(
                         Fault.INVALID_ARGUMENT,
-                        prefix + part + " is missing: algorithm, key and the key's MD5 go together");
+                        prefix + part + " is missing. SSE-C requires the algorithm, the key and the key's MD5");
             }
         }
         byte[] bytes = ObjectHeaders.base64(key.orElseThrow());
         if (bytes.length != CustomerKey.BYTES) {
             throw new FlareException(
-                    Fault.INVALID_ARGUMENT, prefix + KEY + " is not the base64 of " + CustomerKey.BYTES + " bytes");
+                    Fault.INVALID_ARGUMENT, prefix + KEY + " must be " + CustomerKey.BYTES + " bytes in base64");
         }
         CustomerKey known = CustomerKey.of(bytes);
         byte[] said = ObjectHeaders.base64(md5.orElseThrow());
         if (!MessageDigest.isEqual(said, ObjectHeaders.base64(known.md5()))) {
-            throw new FlareException(
-                    Fault.INVALID_ARGUMENT, prefix + KEY_MD5 + " is not that of the key: one of them was changed");
+            throw new FlareException(Fault.INVALID_ARGUMENT, prefix + KEY_MD5 + " does not match the key");
         }
         return Optional.of(known);
     }
@@ -169,20 +162,20 @@ public final class EncryptionHeaders {
             throw FlareException.ofArgument(
                     HeaderList.ENCRYPTION,
                     AES256,
-                    "the request has " + HeaderList.ENCRYPTION + ": " + AES256 + ", but the upload "
+                    "The request has " + HeaderList.ENCRYPTION + ": " + AES256 + ", but the upload "
                             + (needsCustomerKey(upload) ? "uses a customer key" : "is not encrypted")
                             + ". Choose the encryption in CreateMultipartUpload");
         }
     }
 
-    /** What the request asks for, or else the bucket. */
+    /** Returns the requested encryption, or the bucket's default if none was requested. */
     public static Optional<Encryption> orOf(BucketInfo bucket, Optional<Encryption> asked) {
         return asked.isPresent() || bucket.document(DocumentKind.ENCRYPTION).isEmpty()
                 ? asked
                 : Optional.of(Encryption.BY_CLUSTER);
     }
 
-    /** The key of a client is told by its MD5. */
+    /** Returns the encryption headers of a response. A customer key is identified by its MD5. */
     public static List<HttpHeader> told(ObjectInfo info, Optional<CustomerKey> key) {
         return told(info.extras().encryption().map(WrappedKey::mode), key);
     }

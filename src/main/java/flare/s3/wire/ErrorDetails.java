@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The elements of an error document beside its code and message, which SDKs show and some act on: what the refusal was made with
- * ({@link FlareException#with}), and what {@link ErrorMapping} has repeated of the request. The first goes before: it knows
- * better which of two buckets is meant.
+ * Collects the elements of an error document other than the code and message. SDKs display them and act on some. They
+ * come from the exception ({@link FlareException#with}) and from the parts of the request that {@link ErrorMapping}
+ * lists. The exception takes precedence, because it knows which of a copy's two buckets is meant.
  */
 final class ErrorDetails {
 
@@ -34,7 +34,7 @@ final class ErrorDetails {
         this.details = new LinkedHashMap<>(given);
     }
 
-    /** @param object that was refused to a reader */
+    /** @param object the object that a failed read addressed, if known */
     static Map<String, String> of(FlareException refusal, RequestInfo asked, Optional<ObjectInfo> object) {
         ErrorMapping.S3Error mapped = ErrorMapping.of(refusal.fault());
         if (mapped.status() == 500) {
@@ -70,7 +70,7 @@ final class ErrorDetails {
         return asked.operation().flatMap(Operation::inBucket).map(BucketName::value);
     }
 
-    /** Of a copy the source: a target need not be there. */
+    /** Returns the key that was not found. For a copy this is the source, because the target need not exist. */
     private Optional<String> key() {
         return source().map(source -> source.key().text())
                 .or(() -> asked.operation()
@@ -101,7 +101,7 @@ final class ErrorDetails {
         add(Resource.TYPE, route.map(of -> (preflight ? Resource.BUCKET : Resource.of(of)).name()));
     }
 
-    /** The log, which decides on writes, does not say which. */
+    /** Infers the failed precondition of a write from the request, because the state machine does not report it. */
     private Optional<String> condition() {
         List<String> conditions = WRITE_CONDITIONS.stream()
                 .filter(name -> header(name.toLowerCase(Locale.ROOT)).isPresent())
@@ -109,13 +109,13 @@ final class ErrorDetails {
         return conditions.size() == 1 ? Optional.of(conditions.get(0)) : Optional.empty();
     }
 
-    /** By the size clients of the AWS CRT, which begin with a range, know an empty object. */
+    /** AWS CRT clients always start with a range request, and recognize an empty object by this size. */
     private void range(ObjectInfo object) {
         add("RangeRequested", asked.headers().first("range"));
         add("ActualObjectSize", Long.toString(object.size()));
     }
 
-    /** SDKs sign headers into the query, too. */
+    /** Looks up a header. SDKs put headers into the query of a presigned URL, so the query is searched too. */
     private Optional<String> header(String name) {
         return asked.headers()
                 .first(name)
@@ -129,7 +129,7 @@ final class ErrorDetails {
         return query().parameter(name);
     }
 
-    /** Parsed before, if the operation is known. */
+    /** Returns the parsed target. It is known to be valid only if the request was routed. */
     private RawTarget query() {
         return RawTarget.parse(asked.operation().isPresent() ? asked.target() : "/");
     }

@@ -3,10 +3,10 @@ package flare.s3.wire;
 import flare.model.Fault;
 import java.util.List;
 
-/** The one translation of {@link Fault} to HTTP status and S3 error code. */
+/** Maps each {@link Fault} to an HTTP status and an S3 error code. */
 public final class ErrorMapping {
 
-    /** @param repeats what of the request stands in the error document, too */
+    /** @param repeats the parts of the request that the error document includes */
     public record S3Error(int status, String code, List<Repeated> repeats) {
 
         public S3Error {
@@ -18,13 +18,13 @@ public final class ErrorMapping {
         }
     }
 
-    /** Parts of a request that {@link ErrorDetails} can name. */
+    /** Parts of a request that {@link ErrorDetails} can include. */
     enum Repeated {
         BUCKET,
         KEY,
         VERSION,
         UPLOAD,
-        /** And what it was used on. */
+        /** The method and the resource type. */
         METHOD,
         CONDITION,
         RANGE

@@ -17,38 +17,42 @@ import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** Locks as headers and documents spell them. */
+/** Parses and renders Object Lock values in headers and XML documents. */
 public final class LockHeaders {
 
     private LockHeaders() {}
 
-    /** What a new version is to be locked with. Throws {@link FlareException} with INVALID_ARGUMENT. */
+    /** Returns the lock that the headers request for a new version. Throws INVALID_ARGUMENT. */
     public static VersionLock of(Headers headers) {
         Optional<String> mode = headers.first(HeaderList.LOCK_MODE);
         Optional<String> until = headers.first(HeaderList.LOCK_UNTIL);
         if (mode.isPresent() != until.isPresent()) {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT,
-                    HeaderList.LOCK_MODE + " and " + HeaderList.LOCK_UNTIL + " go together: give both or none");
+                    HeaderList.LOCK_MODE + " and " + HeaderList.LOCK_UNTIL + " must be specified together");
         }
         Optional<Retention> retention = mode.map(name -> new Retention(
                 mode(name)
                         .orElseThrow(() -> FlareException.ofArgument(
-                                HeaderList.LOCK_MODE, name, "the mode of a lock is GOVERNANCE or COMPLIANCE")),
+                                HeaderList.LOCK_MODE,
+                                name,
+                                HeaderList.LOCK_MODE + " must be GOVERNANCE or COMPLIANCE")),
                 date(until.orElseThrow())
                         .orElseThrow(() -> FlareException.ofArgument(
                                 HeaderList.LOCK_UNTIL,
                                 until.get(),
-                                "a version is retained until a date such as 2030-12-31T00:00:00Z"))));
+                                HeaderList.LOCK_UNTIL + " must be in ISO 8601 format, such as 2030-12-31T00:00:00Z"))));
         return new VersionLock(retention, headers.first(HeaderList.LOCK_HOLD).flatMap(LockHeaders::hold));
     }
 
-    /** Off is what is so anyway: many programs say it wherever they write. */
+    /** Treats OFF like a missing header, because many clients send it with every write. */
     private static Optional<Boolean> hold(String text) {
         return switch (text.strip().toUpperCase(Locale.ROOT)) {
             case "ON" -> Optional.of(true);
             case "OFF" -> Optional.empty();
-            default -> throw FlareException.ofArgument(HeaderList.LOCK_HOLD, text, "a legal hold is ON or OFF");
+            default ->
+                throw FlareException.ofArgument(
+                        HeaderList.LOCK_HOLD, text, HeaderList.LOCK_HOLD + " must be ON or OFF");
         };
     }
 
@@ -61,7 +65,7 @@ public final class LockHeaders {
         return Optional.empty();
     }
 
-    /** By ISO 8601, with or without fractions of a second. */
+    /** Parses an ISO 8601 timestamp, with or without fractional seconds. */
     public static Optional<Instant> date(String text) {
         try {
             return Optional.of(OffsetDateTime.parse(text.strip()).toInstant());
@@ -70,12 +74,11 @@ public final class LockHeaders {
         }
     }
 
-    /** To the end, with fractions of a second: who waits until then and deletes is not refused. */
+    /** Keeps fractional seconds, so that a client that waits until the returned time can then delete the version. */
     public static String text(Instant until) {
         return until.toString();
     }
 
-    /** As answers tell it. */
     public static List<HttpHeader> told(Optional<Retention> retention, Optional<Boolean> legalHold) {
         List<HttpHeader> headers = new ArrayList<>();
         retention.ifPresent(lock -> {

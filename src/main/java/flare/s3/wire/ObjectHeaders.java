@@ -26,13 +26,13 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.jspecify.annotations.Nullable;
 
-/** Between an object's attributes and the header fields (or form fields) that carry them. */
+/** Converts between an object's attributes and the headers or form fields that carry them. */
 public final class ObjectHeaders {
 
-    /** How many entries can't be said in headers, as S3 has it. */
+    /** As in S3, the number of metadata entries that cannot be returned as headers. */
     private static final String MISSING_META = "x-amz-missing-meta";
 
-    /** RFC 9110 section 5.6.2. */
+    /** A valid header name (RFC 9110 section 5.6.2). */
     private static final Pattern TOKEN = Pattern.compile("[-!#$%&'*+.^_`|~0-9A-Za-z]+");
 
     private static final int MD5_BYTES = 16;
@@ -44,18 +44,18 @@ public final class ObjectHeaders {
             "expires",
             HeaderList.REDIRECT,
             HeaderList.STORAGE_CLASS);
-    /** Copies have these only if the copy's request says so, whatever its metadata are. */
+    /** Headers that a copy never inherits from its source, regardless of the metadata directive. */
     private static final List<String> NOT_COPIED = List.of(HeaderList.REDIRECT, HeaderList.STORAGE_CLASS);
 
     private static final List<String> REDIRECTS = List.of("/", "http://", "https://");
-    /** What may be said in several lines, which are one (RFC 9110 section 5.3). */
+    /** Headers whose repeated lines are joined into one list (RFC 9110 section 5.3). */
     private static final Set<String> LISTS = Set.of("cache-control", "content-encoding", "content-language");
 
     private ObjectHeaders() {}
 
     /**
-     * Throws {@link FlareException} with METADATA_TOO_LARGE, and INVALID_ARGUMENT for names and values that no header may
-     * have: a form's field and a parameter of a query can be called anything.
+     * Parses the attributes of a new object. Throws METADATA_TOO_LARGE, or INVALID_ARGUMENT if a name or value is not
+     * valid in a header. Form fields and query parameters can contain any character.
      */
     public static ObjectAttributes attributes(Headers fields, Optional<String> contentType, ByteSize maxUserMetadata) {
         Map<String, String> stored = new HashMap<>();
@@ -79,13 +79,13 @@ public final class ObjectHeaders {
         if (bytes > maxUserMetadata.bytes()) {
             throw new FlareException(
                     Fault.METADATA_TOO_LARGE,
-                    "the user metadata has " + bytes + " bytes, at most " + maxUserMetadata + " are allowed");
+                    "The user metadata has " + bytes + " bytes, which exceeds the limit of " + maxUserMetadata);
         }
         contentType.ifPresent(value -> checked("content-type", value));
         return new ObjectAttributes(contentType, stored, metadata);
     }
 
-    /** What a copy has that keeps its source's metadata. Throws as {@link #attributes}. */
+    /** Returns a function from the source's attributes to those of a copy that keeps the source's metadata. */
     public static UnaryOperator<ObjectAttributes> keeping(Headers fields) {
         Map<String, String> said = attributes(fields.only(NOT_COPIED::contains), Optional.empty(), new ByteSize(0))
                 .headers();
@@ -101,7 +101,7 @@ public final class ObjectHeaders {
         if (REDIRECTS.stream().noneMatch(location::startsWith)) {
             throw new FlareException(
                     Fault.INVALID_REDIRECT,
-                    HeaderList.REDIRECT + " must begin with /, http:// or https://, here '" + location + "'");
+                    HeaderList.REDIRECT + " must begin with /, http:// or https://, but is '" + location + "'");
         }
     }
 
@@ -113,13 +113,13 @@ public final class ObjectHeaders {
         }
         byte[] digest = base64(value.get());
         if (digest.length != MD5_BYTES) {
-            throw new FlareException(Fault.INVALID_DIGEST, "Content-MD5 is not the base64 of 16 bytes")
+            throw new FlareException(Fault.INVALID_DIGEST, "Content-MD5 must be 16 bytes in base64")
                     .with("Content-MD5", value.get());
         }
         return Optional.of(digest);
     }
 
-    /** Empty for what is no base64. */
+    /** Decodes base64. Returns an empty array if the text is invalid. */
     public static byte[] base64(String text) {
         try {
             return Base64.getDecoder().decode(text.strip());
@@ -137,7 +137,9 @@ public final class ObjectHeaders {
         return headers;
     }
 
-    /** What was stored before its name was looked at is counted, not said: it could end the header it stands in. */
+    /**
+     * Older versions stored entries that are invalid in a header. Those are only counted, to prevent header injection.
+     */
     private static List<HttpHeader> metadata(Map<String, String> entries) {
         List<HttpHeader> headers = new ArrayList<>();
         entries.forEach((name, value) -> {
@@ -152,7 +154,7 @@ public final class ObjectHeaders {
         return headers;
     }
 
-    /** The version's id, where it is told. */
+    /** Returns the version id header, if the response should have one. */
     public static List<HttpHeader> version(ObjectInfo info) {
         return version(Optional.of(info.versionId()).filter(id -> info.mark().idVisible()));
     }
@@ -162,7 +164,7 @@ public final class ObjectHeaders {
                 .orElse(List.of());
     }
 
-    /** What a 304 repeats (RFC 9110 section 15.4.5) and so a 200 has, too. */
+    /** Returns the headers that a 304 response shares with a 200 response (RFC 9110 section 15.4.5). */
     static List<HttpHeader> validators(ObjectInfo info) {
         List<HttpHeader> headers = new ArrayList<>();
         headers.add(etag(info.etag()));
@@ -175,7 +177,7 @@ public final class ObjectHeaders {
         return RawHeader.create("ETag", '"' + etag + '"');
     }
 
-    /** Pekko renders each char as one byte: UTF-8 bytes in the guise of Latin-1 leave as they came. */
+    /** Maps each UTF-8 byte to one char. Pekko renders each char as one byte, so the client gets the original bytes. */
     public static String asLatin1(String value) {
         return new String(value.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
@@ -184,7 +186,7 @@ public final class ObjectHeaders {
         return RawHeader.create(name, asLatin1(value));
     }
 
-    /** Null for none: aws-chunked is how the body came, not what the object is. */
+    /** Removes aws-chunked, which describes the transfer and not the object. Returns null if nothing remains. */
     private static @Nullable String withoutFraming(String encodings) {
         String left = Stream.of(encodings.split(",", -1))
                 .map(String::strip)
@@ -193,10 +195,10 @@ public final class ObjectHeaders {
         return left.isEmpty() ? null : left;
     }
 
-    /** Throws {@link FlareException} with INVALID_ARGUMENT for a value that no header may hold. */
+    /** Returns the value. Throws INVALID_ARGUMENT if it contains a control character. */
     public static String checked(String name, String value) {
         if (holdsControls(value)) {
-            throw FlareException.ofArgument(name, value, name + " holds a control character");
+            throw FlareException.ofArgument(name, value, name + " must not contain control characters");
         }
         return value;
     }
@@ -209,7 +211,7 @@ public final class ObjectHeaders {
         if (!isToken(name)) {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT,
-                    "'" + name + "' is no name of a header: letters, digits and !#$%&'*+-.^_`|~ may stand in one");
+                    "'" + name + "' is not a valid header name; only letters, digits and !#$%&'*+-.^_`|~ are allowed");
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Owners as clients see them. What is nobody's in particular is root's. */
+/** Resolves stored owner ids to the ids and display names that clients see. An empty owner id means root. */
 public final class Owners {
 
     private final UserService users;
@@ -22,10 +22,10 @@ public final class Owners {
         this.root = new Owner(settings.rootId(), Optional.of(settings.rootDisplayName()));
     }
 
-    /** @param displayName empty for a user that is there no more */
+    /** @param displayName empty if the user has been deleted */
     public record Owner(String id, Optional<String> displayName) {}
 
-    /** Says of an owner, as buckets and objects keep it, who that is. */
+    /** Resolves an owner id as it is stored on a bucket or object. */
     @FunctionalInterface
     public interface Named {
         Owner of(Optional<String> kept);
@@ -39,7 +39,7 @@ public final class Owners {
                 : root;
     }
 
-    /** Looks names up where these are users', once for all of them. */
+    /** Looks up the display names of all given owners in one query. */
     public CompletionStage<Named> named(Stream<Optional<String>> kept) {
         Set<CanonicalId> ids = kept.flatMap(Optional::stream)
                 .distinct()
@@ -57,7 +57,7 @@ public final class Owners {
         });
     }
 
-    /** @param kept as buckets and objects keep it: empty for root */
+    /** @param kept the stored owner id, which is empty for root */
     public String id(String kept) {
         return unnamed(Optional.of(kept)).id();
     }

@@ -19,12 +19,12 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** A request's body: its length, and its bytes once, behind the {@link UploadGuard}. Read or settled on every path. */
+/** A request body, readable once through the {@link UploadGuard}. Every code path must read or settle it. */
 public final class RequestBody {
 
     /**
-     * That the frames of the smallest object may have: more than comes of a connection at once, so that whoever reads them says first
-     * what is wrong with them.
+     * The minimum allowance for aws-chunked framing. It exceeds the size of one socket read, so that a framing error is
+     * reported by the decoder and not as an oversized body.
      */
     private static final long FRAMING_BYTES = 512 * 1024;
 
@@ -37,7 +37,7 @@ public final class RequestBody {
     private final AtomicBoolean opened = new AtomicBoolean();
     private final CompletableFuture<Done> settled = new CompletableFuture<>();
 
-    /** @param crowded whether slow bodies are in the way of others */
+    /** @param crowded returns true if other uploads need the memory that slow uploads hold */
     public RequestBody(
             HttpEntity entity, Headers headers, HttpSettings limits, long maxBytes, BooleanSupplier crowded) {
         this.entity = entity;
@@ -50,17 +50,17 @@ public final class RequestBody {
     public static FlareException tooLarge(long bytes, long maxBytes) {
         return new FlareException(
                         Fault.ENTITY_TOO_LARGE,
-                        "the body has " + bytes + " bytes, at most " + maxBytes + " are allowed")
+                        "The request body has " + bytes + " bytes, which exceeds the limit of " + maxBytes + " bytes")
                 .with("ProposedSize", bytes)
                 .with("MaxSizeAllowed", maxBytes);
     }
 
-    /** As announced; empty for chunked transfer. Throws {@link FlareException} with ENTITY_TOO_LARGE past the limit. */
+    /** Returns the Content-Length, or empty for chunked transfer. Throws ENTITY_TOO_LARGE if it exceeds the limit. */
     Optional<Long> length() {
         return announced().map(this::allowed);
     }
 
-    /** Throws {@link FlareException} with ENTITY_TOO_LARGE for a length past the limit. */
+    /** Returns the length. Throws ENTITY_TOO_LARGE if it exceeds the limit. */
     long allowed(long length) {
         if (length > maxBytes) {
             throw tooLarge(length, maxBytes);
@@ -68,27 +68,27 @@ public final class RequestBody {
         return length;
     }
 
-    /** The type as Pekko understood it, for forms. */
+    /** Returns the content type as Pekko parsed it. Only forms need it. */
     ContentType parsedContentType() {
         return entity.getContentType();
     }
 
-    /** The type as it was sent. Pekko's own default for a body without one is not asked: it would count as signed. */
+    /** Returns the Content-Type as sent. Pekko's default for a missing header would break signature verification. */
     public Optional<String> contentType() {
         return headers.first(GuardHeaders.CONTENT_TYPE).or(() -> headers.first("content-type"));
     }
 
-    /** Whether its client waits to be told to go on, but nothing would come. */
+    /** Returns true if the client expects "100 Continue" for an empty body. */
     public boolean isAwaitedInVain() {
         return headers.has("expect") && entity.isKnownEmpty();
     }
 
-    /** Of the body, so far. */
+    /** Returns the number of body bytes received so far. */
     public long received() {
         return received.get();
     }
 
-    /** All of it, where it came together with the head. */
+    /** Returns the whole body if it arrived together with the headers. */
     Optional<ByteString> atHand() {
         if (entity instanceof HttpEntity.Strict strict) {
             received.set(strict.getData().size());
@@ -98,8 +98,8 @@ public final class RequestBody {
     }
 
     /**
-     * The same of an object that comes in frames: its length is what is limited ({@link #allowed}), and the frames' own bytes
-     * may be as many as its and some more, which chunks of 128 bytes with signatures stay below.
+     * Returns an aws-chunked body. The size limit applies to the decoded length ({@link #allowed}). The framing may add
+     * as many bytes again, which is enough for signed chunks of 128 bytes.
      */
     Source<ByteString, ?> framed(long decodedBytes) {
         return bytes(decodedBytes + Math.max(decodedBytes, FRAMING_BYTES));
@@ -114,11 +114,11 @@ public final class RequestBody {
         if (whole.isPresent()) {
             return whole.get().isEmpty() ? Source.empty() : Source.single(whole.get());
         }
-        // Who runs it first has it: a consumer may begin just as the answer is settled.
+        // The first materialization gets the body. A consumer can race with {@link #settle}.
         return Source.fromMaterializer((materializer, attributes) -> {
             if (!opened.compareAndSet(false, true)) {
-                return Source.<ByteString>failed(
-                                new FlareException(Fault.INCOMPLETE_BODY, "the body is read, or given up, already"))
+                return Source.<ByteString>failed(new FlareException(
+                                Fault.INCOMPLETE_BODY, "The request body has already been read or discarded"))
                         .mapMaterializedValue(none -> (Object) none);
             }
             return guarded(limit);
@@ -130,7 +130,7 @@ public final class RequestBody {
         return entity.withoutSizeLimit().getDataBytes().via(new UploadGuard(limits, crowded, body, received, settled));
     }
 
-    /** Completes when the answer may be sent; what nobody has opened is opened and given up here. */
+    /** Discards the body if nobody has opened it. Completes when the response may be sent. */
     public CompletionStage<Done> settle(Materializer materializer) {
         if (entity.isStrict()) {
             return CompletableFuture.completedFuture(Done.getInstance());
@@ -141,7 +141,7 @@ public final class RequestBody {
         return settled;
     }
 
-    /** Without judging it; empty for chunked transfer. */
+    /** Returns the Content-Length without checking the limit, or empty for chunked transfer. */
     public Optional<Long> announced() {
         return entity.getContentLengthOption().isPresent()
                 ? Optional.of(entity.getContentLengthOption().getAsLong())

@@ -15,8 +15,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A request's body as its handler may read it: freed of aws-chunked, and failing before its end unless it is what was
- * signed. Whoever reads it must commit nothing before that end. Read once.
+ * The payload of a request, with aws-chunked framing removed. It can be read once. The stream fails instead of
+ * completing if the payload does not match the signature, so a handler must commit nothing before it completes.
  */
 public final class RequestContent {
 
@@ -25,10 +25,9 @@ public final class RequestContent {
     private final RequestBody body;
     private final Binding binding;
 
-    /** How the bytes are bound to the request. */
+    /** The way in which the signature covers the payload. */
     private sealed interface Binding {
 
-        /** Not at all. */
         record None() implements Binding {}
 
         record Hash(byte[] sha256) implements Binding {}
@@ -45,21 +44,22 @@ public final class RequestContent {
         return new RequestContent(body, new Binding.None());
     }
 
-    /** Fails with PAYLOAD_HASH_MISMATCH unless the bytes have this SHA-256. */
+    /** Returns content that fails with PAYLOAD_HASH_MISMATCH unless it has this SHA-256. */
     public static RequestContent hashed(RequestBody body, byte[] sha256) {
         if (sha256.length != SHA256_BYTES) {
-            throw new IllegalArgumentException("a SHA-256 has " + SHA256_BYTES + " bytes, not " + sha256.length);
+            throw new IllegalArgumentException(
+                    "A SHA-256 hash must have " + SHA256_BYTES + " bytes, but has " + sha256.length);
         }
         return new RequestContent(body, new Binding.Hash(sha256));
     }
 
-    /** Fails as {@link SignatureRefusals} has it for what the decoder refuses. */
+    /** Returns the content of an aws-chunked body. Decoding errors are translated by {@link SignatureRefusals}. */
     public static RequestContent chunked(RequestBody body, ChunkedBody decoder) {
         return new RequestContent(
                 body, new Binding.Chunks(new ChunkedPayload(body.framed(decoder.decodedBytes()), decoder)));
     }
 
-    /** Of the content; empty where only its end tells. Throws {@link FlareException} with ENTITY_TOO_LARGE. */
+    /** Returns the payload length, or empty if it is not known in advance. Throws ENTITY_TOO_LARGE. */
     public Optional<Long> length() {
         if (binding instanceof Binding.Chunks chunks) {
             return Optional.of(body.allowed(chunks.payload().length()));
@@ -75,17 +75,17 @@ public final class RequestContent {
         return body.contentType();
     }
 
-    /** Whether there may be any behind the content. */
+    /** Returns true if trailers can follow the payload. */
     boolean hasTrailers() {
         return binding instanceof Binding.Chunks;
     }
 
-    /** Trailers by lower-case name, to be asked at the content's end. */
+    /** Returns the trailers by lower-case name. Call the supplier only after the payload has ended. */
     Supplier<Map<String, String>> trailers() {
         return binding instanceof Binding.Chunks chunks ? chunks.payload()::trailers : Map::of;
     }
 
-    /** All of it, where it came together with the head; throws as the stream would fail. */
+    /** Returns the whole payload if it arrived together with the headers. Throws the same errors as the stream. */
     public Optional<ByteString> atHand() {
         Optional<ByteString> whole = body.atHand();
         if (whole.isPresent() && binding instanceof Binding.Hash hash) {
@@ -100,7 +100,7 @@ public final class RequestContent {
 
     public Source<ByteString, ?> bytes() {
         if (binding instanceof Binding.Hash hash) {
-            // The end is an element of its own, which a failing body never reaches.
+            // An empty element marks the end, so that the final check is skipped if the body fails.
             return body.bytes()
                     .map(Optional::of)
                     .concat(Source.single(Optional.<ByteString>empty()))
@@ -114,7 +114,8 @@ public final class RequestContent {
     private static void require(Binding.Hash hash, byte[] sha256) {
         if (!MessageDigest.isEqual(sha256, hash.sha256())) {
             throw new FlareException(
-                    Fault.PAYLOAD_HASH_MISMATCH, "x-amz-content-sha256 is not that of the bytes received");
+                    Fault.PAYLOAD_HASH_MISMATCH,
+                    "The x-amz-content-sha256 header does not match the SHA-256 of the request body");
         }
     }
 

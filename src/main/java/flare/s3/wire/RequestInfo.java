@@ -5,12 +5,12 @@ import flare.s3.route.Operation;
 import java.util.Optional;
 
 /**
- * A request as its error document repeats it.
+ * The information about a request that its error document can include.
  *
- * @param id of the request
- * @param host of the process that answers
- * @param target as it was sent
- * @param operation empty where it was refused before that was known
+ * @param id the request id
+ * @param host the host id of this process
+ * @param target the raw request target
+ * @param operation empty if the request was rejected before routing
  */
 public record RequestInfo(
         String id, String host, String method, String target, Headers headers, Optional<Operation> operation) {

@@ -7,23 +7,23 @@ import flare.telemetry.LogMarkers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What becomes of a failure: what its client may know of it, and what the log does. */
+/** Converts failures to S3 errors, chooses the message that the client sees, and logs them. */
 public final class S3Errors {
 
     private static final Logger LOG = LoggerFactory.getLogger(S3Errors.class);
 
     private S3Errors() {}
 
-    /** The refusal within what stages put around it; INTERNAL for what nobody foresaw. */
+    /** Unwraps the {@link FlareException} of a failed stage. Any other exception becomes INTERNAL. */
     public static FlareException of(Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
         return cause instanceof FlareException refusal
                 ? refusal
-                : new FlareException(Fault.INTERNAL, "unforeseen: " + cause, cause);
+                : new FlareException(Fault.INTERNAL, "Unexpected error: " + cause, cause);
     }
 
     public static FlareException noSuchBucket(BucketName name) {
-        return new FlareException(Fault.NO_SUCH_BUCKET, "there is no bucket " + name).with("BucketName", name);
+        return new FlareException(Fault.NO_SUCH_BUCKET, "Bucket " + name + " does not exist").with("BucketName", name);
     }
 
     /** Returns the message of an error response. A missing bucket is reported in S3's words, which clients compare. */
@@ -37,16 +37,15 @@ public final class S3Errors {
     public static void log(String requestId, FlareException refusal) {
         switch (refusal.fault()) {
             case INTERNAL, DATA_DAMAGED, NO_SUCH_NODE -> LOG.error("Request {} failed", requestId, refusal);
-            // Who sent it may see no more than a client's "403". The id is last: what differs in its beginning is no
-            // repetition.
+            // The client may show only "403". The request id comes last, because repeats are detected by prefix.
             case SIGNATURE_MISMATCH ->
                 LOG.warn(LogMarkers.REPEATING, "Wrong signature: {} (request {})", refusal.getMessage(), requestId);
-            case UNAVAILABLE -> LOG.warn("Request {}: {}", requestId, withCause(refusal));
+            case UNAVAILABLE -> LOG.warn("Request {} failed: {}", requestId, withCause(refusal));
             default -> {
                 if (refusal.isHiddenFromClients()) {
                     LOG.warn(LogMarkers.REPEATING, "Request rejected: {} (request {})", withCause(refusal), requestId);
                 } else {
-                    LOG.debug("Request {} refused: {}", requestId, refusal.getMessage());
+                    LOG.debug("Request {} rejected: {}", requestId, refusal.getMessage());
                 }
             }
         }

@@ -13,12 +13,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A request's head: all that authentication and handlers need beside the body.
+ * The head of a request: everything except the body that authentication and the handlers need.
  *
- * @param asked for refusals: the same as it was sent
- * @param arrived when it came, by this process's clock
- * @param hostBucket the bucket that the Host names, in virtual-host style
- * @param formSignature by what a form was signed in its fields; empty for all that is signed in its head, or not at all
+ * @param asked the request as it was sent, for error responses
+ * @param arrived the arrival time, by this process's clock
+ * @param hostBucket the bucket in the Host header of a virtual-hosted-style request
+ * @param formSignature the signature algorithm of a signed POST form; empty for all other requests
  */
 public record S3Request(
         RequestInfo asked,
@@ -46,9 +46,11 @@ public record S3Request(
     }
 
     /**
-     * The head with those parameters as headers that could be some, where no header says otherwise. A checksum of no bytes
-     * says nothing: aws-sdk-js signs it into each URL of a PUT, for it does not know yet what will be sent; S3 takes none from
-     * a query. Headers without a value that say nothing so ({@link HeaderList#saying}) are left out.
+     * Returns a copy in which header-like query parameters are headers, unless the request already has that header.
+     * Blank headers that mean nothing ({@link HeaderList#saying}) are removed.
+     *
+     * <p>The checksum of an empty body is ignored, as in S3, because aws-sdk-js adds it to every presigned PUT URL
+     * before the body is known.
      */
     public S3Request withSignedParameters() {
         boolean bodyUnknown = target.query().stream().anyMatch(p -> ChecksumHeaders.isOfNothing(p.name(), p.value()));
@@ -56,7 +58,7 @@ public record S3Request(
         for (RawTarget.Parameter parameter : target.query()) {
             String name = parameter.name().toLowerCase(Locale.ROOT);
             boolean tells = !bodyUnknown || !ChecksumHeaders.isOfBody(name);
-            // Whoever was given a URL with a condition could send another one, which nobody signed.
+            // A condition in the URL overrides the header, or the URL's holder could replace the signed condition.
             boolean open = HeaderList.isCondition(name) || !all.has(name);
             if (tells && HeaderList.isHeader(name) && open) {
                 all = all.with(name, parameter.value());
@@ -68,12 +70,12 @@ public record S3Request(
                 : new S3Request(asked, origin, arrived, method, target, saying, hostBucket, formSignature);
     }
 
-    /** The head that a form says in its fields. */
+    /** Returns a copy with the headers and the signature algorithm that were taken from a form's fields. */
     public S3Request ofForm(Headers said, Optional<String> signature) {
         return new S3Request(asked, origin, arrived, method, target, said, hostBucket, signature);
     }
 
-    /** An object's address in the style and at the host that this client used. */
+    /** Returns an object's URL, with the host and addressing style that this request used. */
     public String url(BucketName bucket, ObjectKey key) {
         String host = headers.first(GuardHeaders.HOST).orElse("");
         String path = (hostBucket.isPresent() ? "/" : "/" + bucket + "/") + PercentCode.encodePath(key.text());

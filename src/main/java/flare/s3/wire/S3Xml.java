@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What buckets and objects answer, and refusals. */
+/** Renders the XML responses of bucket and object operations, and error documents. */
 public final class S3Xml {
 
     private S3Xml() {}
 
-    /** @param details what clients read of this code, by the element's name */
+    /** @param details additional elements of the error document, by name */
     public static byte[] error(String code, String message, Map<String, String> details, RequestInfo asked) {
         return XmlWriter.document(out -> {
             out.open("Error");
@@ -28,7 +28,7 @@ public final class S3Xml {
         });
     }
 
-    /** Empty for us-east-1, as S3 has it. */
+    /** Renders a LocationConstraint. As in S3, it is empty for us-east-1. */
     public static byte[] location(String region) {
         return XmlWriter.document(out -> {
             out.root("LocationConstraint");
@@ -39,10 +39,10 @@ public final class S3Xml {
     }
 
     /**
-     * Of ListBuckets.
+     * One page of ListBuckets.
      *
-     * @param region which is told with each bucket; empty where no parameter was there, as S3 has it
-     * @param token for the next page
+     * @param region returned with each bucket; as in S3, empty if the request had no parameters
+     * @param token the continuation token for the next page
      */
     public record BucketPage(
             List<BucketInfo> buckets, Optional<String> region, String prefix, Optional<String> token) {}

@@ -5,5 +5,5 @@ import flare.object.MultipartService;
 import flare.object.ObjectService;
 import flare.object.UserService;
 
-/** What the object port stands on. */
+/** The services that the S3 endpoint calls. */
 public record Services(ObjectService objects, BucketService buckets, MultipartService uploads, UserService users) {}

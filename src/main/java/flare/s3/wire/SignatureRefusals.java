@@ -5,7 +5,7 @@ import flare.model.FlareException;
 import flare.sigv4.SignatureFault;
 import flare.sigv4.SignatureRefusedException;
 
-/** The one translation of what {@code flare.sigv4} refuses to what the object port answers. */
+/** Translates the errors of {@code flare.sigv4} to the faults that the S3 endpoint returns. */
 public final class SignatureRefusals {
 
     private SignatureRefusals() {}

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The tags of an object, as a header and as a document have them.
+ * Parses tags from a header or an XML document.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/object-tagging.html">Object tagging</a>
  */
@@ -22,7 +22,7 @@ public final class TagSet {
 
     private TagSet() {}
 
-    /** {@code key=value&…}, encoded as a query; none without the header. Throws {@link FlareException} with INVALID_TAG, TOO_MANY_TAGS. */
+    /** Parses the URL-encoded {@code key=value} pairs of the header, if any. Throws INVALID_TAG or TOO_MANY_TAGS. */
     public static Map<String, String> ofHeader(Headers headers) {
         Map<String, String> tags = new TreeMap<>();
         for (String pair : headers.first(HEADER).orElse("").split("&", -1)) {
@@ -41,7 +41,7 @@ public final class TagSet {
         return bounded(tags, ObjectExtras.MAX_TAGS);
     }
 
-    /** As {@link #ofHeader} reads it. */
+    /** Formats tags as a value of the header {@code x-amz-tagging}. */
     public static String header(Map<String, String> tags) {
         StringBuilder header = new StringBuilder();
         tags.forEach((key, value) -> header.append(header.isEmpty() ? "" : "&")
@@ -51,12 +51,12 @@ public final class TagSet {
         return header.toString();
     }
 
-    /** A {@code Tagging} document. Throws {@link FlareException} with MALFORMED_XML or INVALID_TAG. */
+    /** Parses the {@code Tagging} document of an object. Throws MALFORMED_XML, INVALID_TAG or TOO_MANY_TAGS. */
     public static Map<String, String> ofDocument(byte[] document) {
         return ofDocument(document, ObjectExtras.MAX_TAGS);
     }
 
-    /** The same of what may have more tags than an object. */
+    /** Parses a {@code Tagging} document with a different limit, such as that of a bucket. */
     public static Map<String, String> ofDocument(byte[] document, int maxTags) {
         return of(XmlElement.parse(document, "Tagging").knowing("TagSet").only("TagSet"), maxTags);
     }
@@ -78,23 +78,24 @@ public final class TagSet {
                 || (key + value).chars().anyMatch(Character::isISOControl)) {
             throw new FlareException(
                             Fault.INVALID_TAG,
-                            "a tag has a key of 1 to " + ObjectExtras.MAX_TAG_KEY
-                                    + " characters and a value of at most " + ObjectExtras.MAX_TAG_VALUE)
+                            "A tag key must have 1 to " + ObjectExtras.MAX_TAG_KEY
+                                    + " characters and a tag value at most " + ObjectExtras.MAX_TAG_VALUE
+                                    + ", without control characters")
                     .with("TagKey", key)
                     .with("TagValue", value);
         }
         if (tags.put(key, value) != null) {
-            throw new FlareException(Fault.INVALID_TAG, "there is more than one tag with the key '" + key + "'")
+            throw new FlareException(Fault.INVALID_TAG, "There is more than one tag with the key '" + key + "'")
                     .with("TagKey", key);
         }
     }
 
     private static Map<String, String> bounded(Map<String, String> tags, int maxTags) {
         if (tags.size() > maxTags) {
-            // Of a bucket's tags S3's code for too many is not known.
+            // We do not know which code S3 returns for too many bucket tags.
             throw new FlareException(
                     maxTags == ObjectExtras.MAX_TAGS ? Fault.TOO_MANY_TAGS : Fault.INVALID_TAG,
-                    "there may be " + maxTags + " tags at most, here are " + tags.size());
+                    "At most " + maxTags + " tags are allowed, but the request has " + tags.size());
         }
         return tags;
     }

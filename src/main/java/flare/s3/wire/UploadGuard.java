@@ -22,22 +22,21 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Stands between the connection and whoever consumes a body.
+ * Enforces the size and rate limits of a request body, and shields the connection from a consumer that cancels.
  *
  * <pre>
  *   connection ──bytes──► UploadGuard ──bytes──► digests, chunker, …
  *       ◄── never cancelled ──┘  ◄──── cancel ──────┘
  * </pre>
  *
- * A stage of its own, since no composition keeps upstream open when downstream goes: Pekko drops the whole connection,
- * with the answer still to come, as soon as a body is cancelled. So a consumer that gives up is let go; what is left of a
- * small body is read away, so that the connection can be used again; of a large one nothing more is read, and Pekko closes
- * after the answer. It also measures the client: only the time in which bytes were asked for counts, so a slow disk is never
- * taken for a slow client.
+ * This is a custom stage because no built-in operator keeps upstream open after downstream cancels, and Pekko closes
+ * the connection without a response when a body is canceled. If the consumer cancels, a small remainder is drained so
+ * that the connection can be reused. A large remainder stays unread, and Pekko closes the connection after the response.
+ * The rate is measured only while the consumer waits for data, so a slow disk is never mistaken for a slow client.
  */
 final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
 
-    /** A refused body is read to its end if no more than this is left of it. */
+    /** The body of a rejected request is drained if at most this many bytes remain. */
     static final int DISCARD_BYTES = 256 * 1024;
 
     private static final int CHECKS_PER_STALL = 4;
@@ -52,12 +51,12 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final AtomicLong received;
     private final CompletableFuture<Done> settled;
 
-    /** @param length as announced; -1 if only the end tells */
+    /** @param length the Content-Length, or -1 if it is unknown */
     record Body(long length, boolean waitsForContinue, long maxBytes) {}
 
     /**
-     * @param crowded whether slow bodies are in the way of others: then they are given a quarter of the time
-     * @param settled completes when the answer may be sent: nothing more will be read
+     * @param crowded returns true under memory pressure, when slow uploads get only a quarter of the timeout
+     * @param settled completed when nothing more will be read, so that the response may be sent
      */
     UploadGuard(
             HttpSettings limits,
@@ -126,7 +125,7 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
             boolean isLate = now - checkedAt > check.toNanos() * 5 / 4;
             checkedAt = now;
             if (isLate) {
-                // This process stood still, and has not read what came meanwhile.
+                // This process was paused and read nothing meanwhile, so the delay is not the client's fault.
                 askedAt = now;
                 silentSince = now;
                 waitedNanos = 0;
@@ -138,7 +137,8 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
                 askedAt = now;
                 if (now - silentSince >= timeout.toNanos()) {
                     giveUp(new FlareException(
-                            Fault.REQUEST_TIMEOUT, "no byte of the body came for " + Durations.format(timeout)));
+                            Fault.REQUEST_TIMEOUT,
+                            "The upload timed out: no data was received for " + Durations.format(timeout)));
                     return;
                 }
             }
@@ -149,8 +149,8 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
             if (rate < limits.minRate().bytes()) {
                 giveUp(new FlareException(
                         Fault.REQUEST_TIMEOUT,
-                        "the body came at " + Math.round(rate) + " bytes a second, at least "
-                                + limits.minRate().bytes() + " are wanted"));
+                        "The upload is too slow: " + Math.round(rate) + " bytes per second, but at least "
+                                + limits.minRate().bytes() + " are required"));
             }
             waitedNanos = 0;
             windowBytes = 0;
@@ -228,15 +228,16 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
         }
     }
 
-    /** Pekko tells a body that ended early from a malformed one by its words only. */
+    /** Pekko distinguishes a truncated body from a malformed one only in the exception's message. */
     private static FlareException asRefusal(Throwable cause) {
         if (cause instanceof EntityStreamException malformed
                 && !malformed.info().summary().contains("truncation")) {
             return new FlareException(
                     Fault.INVALID_REQUEST,
-                    "the body is malformed: " + malformed.info().summary(),
+                    "The request body is malformed: " + malformed.info().summary(),
                     cause);
         }
-        return new FlareException(Fault.INCOMPLETE_BODY, "the body ended before its announced end", cause);
+        return new FlareException(
+                Fault.INCOMPLETE_BODY, "The request body ended before all of its bytes were received", cause);
     }
 }

@@ -24,7 +24,7 @@ import javax.xml.stream.XMLStreamReader;
  */
 public final class XmlElement {
 
-    /** A named limit of 32 levels and 12,000 elements: DeleteObjects of 1,000 keys needs some 4,000. */
+    /** Limits on nesting and element count. A DeleteObjects request with 1,000 keys has about 4,000 elements. */
     public static final int MAX_DEPTH = 32;
 
     static final int MAX_ELEMENTS = 12_000;
@@ -53,14 +53,13 @@ public final class XmlElement {
     }
 
     /**
-     * Throws {@link FlareException} with MALFORMED_XML for what is not UTF-8, not well-formed, has a DTD, is past a limit, or
-     * has another root.
+     * Throws MALFORMED_XML unless the document is well-formed UTF-8, has this root and no DTD, and is within limits.
      */
     public static XmlElement parse(byte[] document, String root) {
         return parse(document, root, MAX_ELEMENTS);
     }
 
-    /** The same of a document that rightly has more elements, or must have fewer. */
+    /** Parses a document with a different limit on the number of elements. */
     public static XmlElement parse(byte[] document, String root, int maxElements) {
         requireUtf8(document);
         try {
@@ -71,12 +70,12 @@ public final class XmlElement {
                 reader.close();
             }
         } catch (XMLStreamException e) {
-            throw malformed("the document is not well-formed XML: " + firstLine(e.getMessage()), e);
+            throw malformed("The document is not well-formed XML: " + firstLine(e.getMessage()), e);
         } catch (FlareException refusal) {
             throw refusal;
         } catch (RuntimeException e) {
-            // The JDK's reader has no text for some faults of a DTD, and says that instead: MissingResourceException.
-            throw malformed("the document is not well-formed XML", e);
+            // For some DTD errors the JDK parser lacks a message and throws MissingResourceException instead.
+            throw malformed("The document is not well-formed XML", e);
         }
     }
 
@@ -93,7 +92,7 @@ public final class XmlElement {
     public String text() {
         if (hasChildren()) {
             throw malformed(
-                    "the element " + name + " must contain text, but contains the element " + children.get(0).name,
+                    "The element " + name + " must contain text, but contains the element " + children.get(0).name,
                     null);
         }
         return text;
@@ -105,32 +104,32 @@ public final class XmlElement {
         return children;
     }
 
-    /** The one child of this name. Throws MALFORMED_XML if there are several. */
+    /** Returns the child with this name, if any. Throws MALFORMED_XML if there are several. */
     public Optional<XmlElement> child(String childName) {
         List<XmlElement> found = all(childName);
         if (found.size() > 1) {
-            throw malformed(
-                    name + " has " + found.size() + " elements " + childName + ", at most one is allowed", null);
+            throw malformed(name + " must have at most one " + childName + " element, but has " + found.size(), null);
         }
         return found.stream().findFirst();
     }
 
-    /** Throws MALFORMED_XML unless there is exactly one. */
+    /** Returns the child with this name. Throws MALFORMED_XML unless there is exactly one. */
     public XmlElement only(String childName) {
-        return child(childName).orElseThrow(() -> malformed(name + " has no element " + childName, null));
+        return child(childName)
+                .orElseThrow(() -> malformed(name + " is missing the required element " + childName, null));
     }
 
     public List<XmlElement> all(String childName) {
         return children().stream().filter(child -> child.name.equals(childName)).toList();
     }
 
-    /** Throws MALFORMED_XML if a child is none of these. */
+    /** Returns this element. Throws MALFORMED_XML if it has a child with any other name. */
     public XmlElement knowing(String... names) {
         List<String> known = List.of(names);
         for (XmlElement child : children()) {
             if (!known.contains(child.name)) {
                 throw malformed(
-                        "element " + child.name + " in " + name + " is not known: expected " + String.join(", ", known),
+                        "Unknown element " + child.name + " in " + name + "; expected " + String.join(", ", known),
                         null);
             }
         }
@@ -150,7 +149,7 @@ public final class XmlElement {
                     .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                     .toString();
             throw malformed(
-                    "the element " + name + " must contain only elements, but contains the text '" + quoted + "'",
+                    "The element " + name + " must contain only elements, but contains the text '" + quoted + "'",
                     null);
         }
     }
@@ -159,7 +158,7 @@ public final class XmlElement {
         try {
             StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(document));
         } catch (CharacterCodingException e) {
-            throw malformed("the document is not UTF-8", e);
+            throw malformed("The document is not valid UTF-8", e);
         }
     }
 
@@ -167,7 +166,7 @@ public final class XmlElement {
         return message == null ? "" : message.lines().findFirst().orElse("");
     }
 
-    /** One pass; recursion is bounded by the depth. */
+    /** A single-pass recursive parser. The depth limit bounds the recursion. */
     private static final class Parser {
 
         private final XMLStreamReader reader;
@@ -183,11 +182,11 @@ public final class XmlElement {
             while (reader.hasNext()) {
                 int event = reader.next();
                 if (event == XMLStreamConstants.DTD) {
-                    throw malformed("a document type declaration is not allowed", null);
+                    throw malformed("A document type declaration is not allowed", null);
                 }
                 if (event == XMLStreamConstants.START_ELEMENT) {
                     if (!reader.getLocalName().equals(root)) {
-                        throw malformed("expected " + root + ", found " + reader.getLocalName(), null);
+                        throw malformed("The root element must be " + root + ", but is " + reader.getLocalName(), null);
                     }
                     XmlElement parsed = element(1);
                     while (reader.hasNext()) {
@@ -196,13 +195,15 @@ public final class XmlElement {
                     return parsed;
                 }
             }
-            throw malformed("the document is empty", null);
+            throw malformed("The document is empty", null);
         }
 
         private XmlElement element(int depth) throws XMLStreamException {
             if (depth > MAX_DEPTH || ++elements > maxElements) {
                 throw malformed(
-                        "the document has more than " + maxElements + " elements or " + MAX_DEPTH + " levels", null);
+                        "The document has more than " + maxElements + " elements or " + MAX_DEPTH
+                                + " levels of nesting",
+                        null);
             }
             String name = reader.getLocalName();
             rejectAttributes(name);
@@ -217,7 +218,7 @@ public final class XmlElement {
                     case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA, XMLStreamConstants.SPACE ->
                         text.append(reader.getText());
                     case XMLStreamConstants.COMMENT, XMLStreamConstants.PROCESSING_INSTRUCTION -> {}
-                    default -> throw malformed("an entity that XML does not define, in " + name, null);
+                    default -> throw malformed("The element " + name + " contains an undefined entity", null);
                 }
             }
         }
@@ -231,8 +232,8 @@ public final class XmlElement {
                 QName attribute = reader.getAttributeName(i);
                 if (attribute.getNamespaceURI().isEmpty() && !name.equals("Grantee")) {
                     throw malformed(
-                            "the element " + name + " must not have the attribute " + attribute.getLocalPart()
-                                    + ": write values as elements",
+                            "The element " + name + " must not have the attribute " + attribute.getLocalPart()
+                                    + ". Write values as elements",
                             null);
                 }
             }

@@ -18,8 +18,8 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 
 /**
- * Writes all XML that S3 clients get. What XML 1.0 can't hold is written as U+FFFD, so that a document always parses; {@code
- * encoding-type=url} is the way to learn such a key.
+ * Writes the XML of S3 responses. Characters that XML 1.0 forbids are replaced by U+FFFD, so that the document always
+ * parses. Clients can list keys with such characters by using {@code encoding-type=url}.
  */
 public final class XmlWriter {
 
@@ -50,10 +50,10 @@ public final class XmlWriter {
     }
 
     private static IllegalStateException inMemory(XMLStreamException e) {
-        return new IllegalStateException("a document in memory could not be written", e);
+        return new IllegalStateException("Cannot write an XML document to memory", e);
     }
 
-    /** The document's element, in S3's namespace. */
+    /** Opens the root element in S3's namespace. */
     public void root(String name) {
         open(name);
         try {
@@ -85,7 +85,7 @@ public final class XmlWriter {
         close();
     }
 
-    /** Begins a grantee; its kind is told by an attribute. */
+    /** Opens a Grantee element with its {@code xsi:type} attribute. */
     public void grantee(String type) {
         open("Grantee");
         try {
@@ -128,17 +128,17 @@ public final class XmlWriter {
         }
     }
 
-    /** How names are written in an answer that was asked for with {@code encoding-type=url}, or without. */
+    /** Returns the encoder for keys and prefixes, depending on whether {@code encoding-type=url} was requested. */
     public static UnaryOperator<String> coding(boolean urlEncoded) {
         return urlEncoded ? PercentCode::encodePath : UnaryOperator.identity();
     }
 
-    /** Whole seconds, as S3 has it: the time of a listing is that of Last-Modified, which can't say more. */
+    /** Formats a time in whole seconds, as S3 does, so that listings agree with the Last-Modified header. */
     public static String iso(Instant instant) {
         return ISO_SECONDS.format(instant.atOffset(ZoneOffset.UTC));
     }
 
-    /** A carriage return goes out as a reference: a parser would turn a bare one into a line feed. */
+    /** Writes text. A carriage return is escaped, because parsers would convert it to a line feed. */
     void characters(String value) {
         try {
             StringBuilder safe = new StringBuilder(value.length());
@@ -159,7 +159,7 @@ public final class XmlWriter {
         }
     }
 
-    /** <a href="https://www.w3.org/TR/xml/#charsets">XML 1.0, 2.2</a>. */
+    /** Returns true if <a href="https://www.w3.org/TR/xml/#charsets">XML 1.0</a> allows the character. */
     private static boolean isXmlCharacter(int c) {
         return c == '\t' || c == '\n' || (c >= 0x20 && c <= 0xD7FF) || (c >= 0xE000 && c <= 0xFFFD) || c >= 0x10000;
     }

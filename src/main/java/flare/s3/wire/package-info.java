@@ -1,4 +1,4 @@
-/** What requests and answers are made of: heads, bodies, checksums, XML documents, and refusals as S3 words them. */
+/** The S3 wire format: request headers and bodies, checksums, XML documents and error responses. */
 @NullMarked
 package flare.s3.wire;
 

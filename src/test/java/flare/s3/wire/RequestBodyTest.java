@@ -62,7 +62,7 @@ final class RequestBodyTest {
         assertThat(body(arrives, () -> true).bytes().runWith(Sink.seq(), MATERIALIZER))
                 .failsWithin(10, TimeUnit.SECONDS)
                 .withThrowableThat()
-                .withMessageContaining("no byte of the body came for 100 ms");
+                .withMessageContaining("no data was received for 100 ms");
     }
 
     private RequestBody body(CompletableFuture<ByteString> bytes) {
