@@ -61,20 +61,22 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
- * The object port, {@code /object/{key}} and S3 being one: every request goes the same way, and every refusal leaves it
- * through the same door.
+ * The S3 endpoint. It also serves {@code /object/{key}}, which is the bucket named "object". All requests pass
+ * through the same pipeline, and all failures are rendered as S3 error responses in one place.
  *
  * <pre>
  *   HttpRequest → RawTarget → Operation (Router) → AuthenticatedRequest (Authenticator) → Authorizer → Handlers → HttpResponse
  *                      └────────────┴─────────────────────┴──────── FlareException ─────────┴───────────┴──► error document
  * </pre>
  *
- * Nothing reads the body before the handler does, so that a refusal comes before "100 Continue". Needs the server settings
- * of {@link S3EndpointSettings}.
+ * Only the handler reads the body, so an invalid request is rejected before "100 Continue" is sent. The server must
+ * use the settings from {@link S3EndpointSettings}.
  */
 public final class S3Endpoint implements Function<HttpRequest, CompletionStage<HttpResponse>> {
 
-    /** What a browser says of the page that asks, and of nothing that S3 knows; by a host's name no bucket is meant there. */
+    /**
+     * Headers removed from console requests. They concern the console's page and login, and its host is not a bucket.
+     */
     private static final Set<String> OF_THE_CONSOLE =
             Set.of("host", GuardHeaders.HOST, "origin", "cookie", "authorization");
 
@@ -89,7 +91,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     private final RequestTelemetry telemetry;
     private final Materializer materializer;
 
-    /** @param root empty: everybody may do everything */
+    /** @param root the root credentials; if empty, all requests are allowed without authentication */
     public S3Endpoint(
             Services services,
             Settings settings,
@@ -117,7 +119,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
                 new AmzHeaders(settings.s3().ignoredHeaders(), settings.s3().storageClasses());
         if (!amzHeaders.learnt().isEmpty()) {
             LOG.warn(
-                    "flare.s3.ignored-headers names {}, which this version acts on: they are no longer ignored",
+                    "flare.s3.ignored-headers lists {}, which this version supports and no longer ignores",
                     String.join(", ", amzHeaders.learnt()));
         }
         this.access = access;
@@ -127,9 +129,9 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     }
 
     /**
-     * Who is let in, with requests and with forms.
+     * The authenticators for ordinary requests and for POST forms.
      *
-     * @param open everybody may do everything
+     * @param open true if all requests are allowed without authentication
      */
     record Access(Authenticator requests, Forms forms, boolean open) {
 
@@ -162,9 +164,10 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     }
 
     /**
-     * Answers a request of the console: as every other, but for who asks, and without a word to pages of other origins.
+     * Handles a request from the console like any other, except that the login replaces the signature and the response
+     * has no CORS headers.
      *
-     * @param target in path style, as it would be sent here
+     * @param target the request target in path style
      */
     public CompletionStage<HttpResponse> answer(HttpRequest request, String target, Login login) {
         Headers headers = Headers.of(request.getHeaders())
@@ -191,7 +194,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         return new Origin(
                 request.getAttribute(AttributeKeys.remoteAddress)
                         .flatMap(RemoteAddress::getAddress)
-                        .orElseThrow(() -> new IllegalStateException("the port does not tell who connected")),
+                        .orElseThrow(() -> new IllegalStateException("The request has no remote address attribute")),
                 request.getAttribute(HttpServer.SECURE).orElse(false),
                 request.getAttribute(HttpServer.TLS_VERSION).orElse(null));
     }
@@ -235,7 +238,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         });
     }
 
-    /** A form says who signed it in its body: its handler has that authorised, as the object it stores. */
+    /** Authorizes the request and runs its handler. A form is signed in its body, so its handler authorizes it. */
     private CompletionStage<HttpResponse> authorized(
             Exchange exchange, Operation operation, AuthenticatedRequest request) {
         if (operation.route() == BucketRoute.POST_OBJECT) {
@@ -252,19 +255,19 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
                                         hidden(S3Errors.of(failure), operation, request.principal(), rights)))));
     }
 
-    /** That a key is not there learns only who may list; that a delete marker stands there, too. */
+    /** Hides missing keys and delete markers from callers who may not list the bucket. */
     private static FlareException hidden(FlareException refusal, Operation operation, Principal who, Rights rights) {
         boolean tells = refusal.fault() == Fault.NO_SUCH_KEY || refusal.fault() == Fault.NO_SUCH_VERSION;
         if (tells && !rights.mayList()) {
             return Authorization.denied(who, operation.name());
         }
-        // A marker in the place of a copy's source is not what the answer's headers speak of.
+        // The response headers describe the target of a copy, so they must not report a source's delete marker.
         return operation.route().rule().copies() && refusal.deleteMarker().isPresent()
                 ? new FlareException(refusal.fault(), String.valueOf(refusal.getMessage()), refusal)
                 : refusal;
     }
 
-    /** What is logged on the way tells of which request; what is thrown fails the stage. */
+    /** Runs a step with the request id in the logging context, and turns an exception into a failed stage. */
     private static CompletionStage<HttpResponse> step(Exchange exchange, Supplier<CompletionStage<HttpResponse>> act) {
         MDC.put(RequestIds.MDC_KEY, exchange.id());
         try {

@@ -9,7 +9,10 @@ import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Who may do what, over the wire: alice and bob with buckets of their own, carol who was given nothing, root and anybody. */
+/**
+ * Tests permissions over HTTP for root, anonymous callers, alice and bob, who own buckets, and carol, who has no
+ * policy.
+ */
 class AccessTest {
 
     private static final UsersPort users = new UsersPort();
@@ -26,7 +29,7 @@ class AccessTest {
     }
 
     @Test
-    void eachHasTheOwnBucketsAndNobodyElse() throws IOException {
+    void usersCanAccessOnlyTheirOwnBuckets() throws IOException {
         String bucket = users.bucketOf(ALICE);
         assertThat(ALICE.put(bucket + "/own-1")).isEqualTo(200);
         assertThat(ALICE.get(bucket + "/own-1")).isEqualTo(200);
@@ -48,7 +51,7 @@ class AccessTest {
     }
 
     @Test
-    void aBucketsPolicyGivesAndTakes() throws IOException {
+    void bucketPolicyAllowsAndDenies() throws IOException {
         String bucket = users.bucketOf(ALICE);
         assertThat(ALICE.put(bucket + "/policy-1")).isEqualTo(200);
         refused(ALICE.ask("GET", bucket + "?policy", ""), 404, "NoSuchBucketPolicy");
@@ -76,7 +79,7 @@ class AccessTest {
     }
 
     @Test
-    void refusesPoliciesThatMeanNothing() throws IOException {
+    void rejectsInvalidPolicies() throws IOException {
         String bucket = users.bucketOf(ALICE);
         for (String policy : new String[] {
             "",
@@ -104,7 +107,7 @@ class AccessTest {
     }
 
     @Test
-    void conditionsAreHeld() throws IOException {
+    void enforcesPolicyConditions() throws IOException {
         String bucket = users.bucketOf(ALICE);
         assertThat(ALICE.put(bucket + "/tagged-1", "x-amz-tagging", "level=public"))
                 .isEqualTo(200);
@@ -138,7 +141,7 @@ class AccessTest {
     }
 
     @Test
-    void aCopysSourceIsAuthorisedBeforeAnythingIsCopied() throws IOException {
+    void authorizesCopySourceBeforeCopying() throws IOException {
         String from = users.bucketOf(ALICE);
         String to = users.bucketOf(BOB);
         assertThat(ALICE.put(from + "/source-1")).isEqualTo(200);
@@ -168,7 +171,7 @@ class AccessTest {
     }
 
     @Test
-    void eachKeyOfDeleteObjectsIsAskedFor() throws IOException {
+    void authorizesEachKeyOfDeleteObjects() throws IOException {
         String bucket = users.bucketOf(ALICE);
         ALICE.put(bucket + "/delete-a");
         ALICE.put(bucket + "/delete-b");
@@ -218,14 +221,14 @@ class AccessTest {
     }
 
     @Test
-    void nobodyMakesAnothersBucketAgain() throws IOException {
+    void cannotRecreateAnotherUsersBucket() throws IOException {
         String bucket = users.bucketOf(ALICE);
         refused(BOB.ask("PUT", bucket, ""), 409, "BucketAlreadyExists");
         assertThat(ALICE.status("PUT", bucket, "")).isEqualTo(200);
     }
 
     @Test
-    void anExpectedOwnerMustBeTheOwner() throws IOException {
+    void enforcesExpectedBucketOwner() throws IOException {
         String bucket = users.bucketOf(ALICE);
         assertThat(ALICE.status("GET", bucket, "", "x-amz-expected-bucket-owner", id('a')))
                 .isEqualTo(200);

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** What ACLs and a bucket's ownership give, over the wire. */
+/** Tests ACLs and object ownership over HTTP. */
 class AclTest {
 
     private static final UsersPort users = new UsersPort();
@@ -56,7 +56,7 @@ class AclTest {
     }
 
     @Test
-    void aclsAreGrantedToUsersThatAreThere() throws IOException {
+    void grantsRequireExistingUsers() throws IOException {
         String bucket = users.bucketOf(ALICE, "x-amz-object-ownership", "ObjectWriter");
         assertThat(ALICE.put(bucket + "/granted", "x-amz-grant-read", "id=\"" + id('b') + "\""))
                 .isEqualTo(200);
@@ -83,7 +83,7 @@ class AclTest {
     }
 
     @Test
-    void withoutAclsThereAreNone() throws IOException {
+    void rejectsAclsWhenAclsAreDisabled() throws IOException {
         String bucket = users.bucketOf(ALICE);
         assertThat(ALICE.ask("GET", bucket + "?ownershipControls", "").body())
                 .contains("<ObjectOwnership>BucketOwnerEnforced<");
@@ -113,9 +113,9 @@ class AclTest {
         refused(ALICE.ask("GET", bucket + "?ownershipControls", ""), 404, "OwnershipControlsNotFoundError");
     }
 
-    /** Debian 12's rclone makes buckets so, and says the same with every object. */
+    /** The rclone of Debian 12 sends the private ACL with every bucket and object that it creates. */
     @Test
-    void aBucketMadePrivateTakesPrivateObjects() throws IOException {
+    void bucketCreatedAsPrivateAcceptsPrivateObjects() throws IOException {
         String bucket = users.bucketOf(ALICE, "x-amz-acl", "private");
         assertThat(ALICE.ask("GET", bucket + "?ownershipControls", "").body())
                 .contains("<ObjectOwnership>BucketOwnerPreferred<");
@@ -125,9 +125,9 @@ class AclTest {
         assertThat(ALICE.put(enforced + "/private", "x-amz-acl", "private")).isEqualTo(200);
     }
 
-    /** Docker registry, Nextcloud and many others say it with whatever they write. */
+    /** Docker registry, Nextcloud and many others send the private ACL with every write. */
     @Test
-    void whoeverMayWriteMaySayPrivateWhereThereAreNoAcls() throws IOException {
+    void writersMaySendPrivateAclWhenAclsAreDisabled() throws IOException {
         String bucket = users.bucketOf(ROOT);
         Who writer = users.user("writer", 'e', Optional.of(BuiltinPolicy.WRITEONLY.json()));
         assertThat(writer.put(bucket + "/private", "x-amz-acl", "private")).isEqualTo(200);
@@ -142,9 +142,9 @@ class AclTest {
         assertThat(port.objects.keys()).contains("private", "copy", "blank");
     }
 
-    /** An ACL from the time when there were some counts again should there be some one day. */
+    /** An ACL that was stored earlier applies again if ACLs are enabled later. */
     @Test
-    void privateIsKeptWhereThereAreNoAcls() throws IOException {
+    void storesPrivateAclWhenAclsAreDisabled() throws IOException {
         String bucket = users.bucketOf(ALICE, "x-amz-object-ownership", "ObjectWriter");
         assertThat(ALICE.put(bucket + "/once-public", "x-amz-acl", "public-read"))
                 .isEqualTo(200);
@@ -158,9 +158,9 @@ class AclTest {
         assertThat(users.nobody.get(bucket + "/once-public")).isEqualTo(403);
     }
 
-    /** Or a crash in between would leave a bucket whose ACLs count, and whose maker is told that it is there. */
+    /** Otherwise a crash could leave a bucket with ACLs enabled, and a retry would report that it already exists. */
     @Test
-    void aBucketIsMadeWithItsOwnershipAndAclInOneStep() throws IOException {
+    void createsBucketWithOwnershipAndAclAtomically() throws IOException {
         port.objects.buckets.refusesDocuments = true;
         try {
             assertThat(ALICE.ask("GET", users.bucketOf(ALICE) + "?ownershipControls", "")
@@ -174,7 +174,7 @@ class AclTest {
     }
 
     @Test
-    void aWriterIsNotGivenWhatOthersMayRead() throws IOException {
+    void writerDoesNotGainReadAccessOfOthers() throws IOException {
         String bucket = users.bucketOf(ALICE, "x-amz-object-ownership", "ObjectWriter");
         ALICE.ask("PUT", bucket + "?policy", policy(bucket, "Allow", "{'AWS': '" + id('b') + "'}", "s3:PutObject", ""));
         assertThat(BOB.put(bucket + "/written-1")).isEqualTo(200);
@@ -186,7 +186,7 @@ class AclTest {
     }
 
     @Test
-    void whoMayWriteByTheBucketsAclSaysWhatAnObjectIsWrittenWith() throws IOException {
+    void writerByBucketAclChoosesObjectSettings() throws IOException {
         String bucket =
                 users.bucketOf(ALICE, "x-amz-object-ownership", "ObjectWriter", "x-amz-acl", "public-read-write");
         Map<String, Who> writers = Map.of("b", BOB, "c", CAROL, "n", NOBODY);

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nothing that a header asks for is ignored; and an object's limits, however its bytes are framed. */
+/** Tests that no header is silently ignored, and that object limits do not depend on the body's framing. */
 class AmzHeadersTest {
 
     private static TestPort port;
@@ -43,7 +43,7 @@ class AmzHeadersTest {
         "x-amz-storage-class, GLACIER, 400, InvalidStorageClass",
         "x-amz-storage-class, MADE_UP, 400, InvalidStorageClass"
     })
-    void refusesWhatItDoesNotDo(String header, String value, int status, String code) throws IOException {
+    void rejectsUnsupportedHeaders(String header, String value, int status, String code) throws IOException {
         for (String method : new String[] {"PUT", "GET", "DELETE"}) {
             HttpResponse<String> response = port.send(method, "/object/there", "y", header, value);
             assertThat(response.body()).contains("<Code>" + code + "</Code>");
@@ -74,7 +74,7 @@ class AmzHeadersTest {
         "GET, there, GetObject, x-amz-copy-source-if-match: e",
         "PUT, there?acl, PutObjectAcl, x-amz-object-ownership: ObjectWriter"
     })
-    void refusesWhatIsOfAnotherOperation(String method, String target, String operation, String header)
+    void rejectsHeadersOfOtherOperations(String method, String target, String operation, String header)
             throws IOException {
         String[] field = header.split(": ", 2);
         String[] headers = operation.equals("CopyObject")
@@ -88,7 +88,7 @@ class AmzHeadersTest {
     }
 
     @Test
-    void refusesACopySourceWhereNothingIsCopied() throws IOException {
+    void rejectsCopySourceOnOperationsThatDoNotCopy() throws IOException {
         for (String method : new String[] {"GET", "DELETE"}) {
             HttpResponse<String> response =
                     port.send(method, "/object/there", "", "x-amz-copy-source", "/object/there");
@@ -107,7 +107,7 @@ class AmzHeadersTest {
                 "x-amz-copy-source-if-modified-since: yesterday",
                 "x-amz-copy-source-if-unmodified-since: 2026-01-02T03:04:05Z"
             })
-    void refusesADateThatIsNoneWhereSomethingIsWritten(String header) throws IOException {
+    void rejectsInvalidDateOnWrites(String header) throws IOException {
         String[] field = header.split(": ", 2);
         HttpResponse<String> response =
                 port.send("PUT", "/object/copy", "", "x-amz-copy-source", "/object/there", field[0], field[1]);
@@ -131,13 +131,13 @@ class AmzHeadersTest {
                 "x-amz-object-lock-legal-hold: OFF",
                 "x-amzn-trace-id: Root=1"
             })
-    void takesWhatChangesNothing(String header) throws IOException {
+    void acceptsHeadersWithoutEffect(String header) throws IOException {
         String[] field = header.split(": ", 2);
         assertThat(port.get("/object/there", field[0], field[1]).statusCode()).isEqualTo(200);
     }
 
     @Test
-    void takesBackWhatItsOwnAnswersTell() throws IOException {
+    void acceptsItsOwnResponseHeaders() throws IOException {
         List<String> told = new ArrayList<>();
         port.get("/object/there").headers().map().forEach((name, values) -> {
             if (name.startsWith("x-amz-")) {
@@ -150,10 +150,10 @@ class AmzHeadersTest {
                 .isEqualTo(200);
     }
 
-    /** AWS CLI 2 sends the first with each copy, minio-go the second where its caller asks for it. */
+    /** AWS CLI 2 sends the first header with every copy. minio-go sends the second on request. */
     @ParameterizedTest
     @ValueSource(strings = {"x-amz-object-annotation-directive", "x-amz-annotation-directive"})
-    void copiesWithoutAnnotationsSinceThereAreNone(String header) throws IOException {
+    void acceptsAnnotationDirectivesOnCopy(String header) throws IOException {
         for (String directive : new String[] {"EXCLUDE", "COPY"}) {
             HttpResponse<String> copied =
                     port.send("PUT", "/object/annotated", "", "x-amz-copy-source", "/object/there", header, directive);
@@ -161,7 +161,7 @@ class AmzHeadersTest {
         }
     }
 
-    /** Programs fill them from a setting that nobody set. */
+    /** Clients fill these headers from options that are not set. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -172,7 +172,7 @@ class AmzHeadersTest {
                 "x-amz-server-side-encryption",
                 "x-amz-website-redirect-location"
             })
-    void takesAHeaderWithoutAValueForNone(String header) throws IOException {
+    void treatsBlankHeaderAsAbsent(String header) throws IOException {
         assertThat(port.send("PUT", "/object/blank", "x", header, "").statusCode())
                 .isEqualTo(200);
         String form = FormUploadTest.form("key", "blank", header.equals("x-amz-tagging") ? "acl" : header, "");
@@ -182,7 +182,7 @@ class AmzHeadersTest {
     }
 
     @Test
-    void refusesAnOverrideOfNoHeader() throws IOException {
+    void rejectsUnknownResponseOverride() throws IOException {
         HttpResponse<String> response = port.get("/object/there?response-content-typ=text%2Fhtml");
         assertThat(response.body())
                 .contains("<Code>InvalidArgument</Code>", "response-content-typ", "response-content-type");
@@ -190,14 +190,14 @@ class AmzHeadersTest {
     }
 
     @Test
-    void namesTheWayOutOfWhatItRefuses() throws IOException {
+    void suggestsAlternativeForUnsupportedHeader() throws IOException {
         assertThat(port.send("PUT", "/object/k", "x", "x-amz-write-offset-bytes", "5")
                         .body())
                 .contains("Use a multipart upload with UploadPartCopy", "flare.s3.ignored-headers");
     }
 
     @Test
-    void answersTheTypeOfS3ForAnObjectPutWithoutOne() throws IOException {
+    void returnsS3DefaultContentType() throws IOException {
         assertThat(port.ask(RawClient.head("PUT /object/untyped", "Content-Length: 1") + "x")
                         .status())
                 .isEqualTo(200);
@@ -230,7 +230,7 @@ class AmzHeadersTest {
     }
 
     @Test
-    void holdsABucketToTheOwnerItIsExpectedToHave() throws IOException {
+    void enforcesExpectedBucketOwner() throws IOException {
         String expected = "x-amz-expected-bucket-owner";
         assertThat(port.get("/object/there", expected, port.settings.s3().rootId())
                         .statusCode())
@@ -253,7 +253,7 @@ class AmzHeadersTest {
     }
 
     @Test
-    void framesCountAgainstNoLimitOfTheObject() throws IOException {
+    void chunkFramingDoesNotCountTowardObjectSize() throws IOException {
         int max = 1 << 20;
         assertThat(framed("largest", max, 64 * 1024).status()).isEqualTo(200);
         assertThat(port.get("/object/largest").body()).hasSize(max);
@@ -267,7 +267,7 @@ class AmzHeadersTest {
         assertThat(port.objects.keys()).doesNotContain("larger", "frames");
     }
 
-    /** In chunks that look signed, which is what makes frames long. */
+    /** Sends chunks with dummy signatures, because signatures make up most of the framing. */
     private static RawClient.Response framed(String key, int length, int chunk) throws IOException {
         StringBuilder body = new StringBuilder();
         String signature = ";chunk-signature=" + "0".repeat(64) + "\r\n";
@@ -285,7 +285,7 @@ class AmzHeadersTest {
     }
 
     @Test
-    void letsPassWithoutEffectWhatTheOperatorNamed() throws IOException {
+    void ignoresHeadersListedByOperator() throws IOException {
         try (TestPort lenient = new TestPort(
                 S3Endpoint.Access.open(Clock.systemUTC()),
                 "flare.s3.ignored-headers = [x-amz-made-up, x-amz-security-token]")) {

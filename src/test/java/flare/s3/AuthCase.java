@@ -24,7 +24,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One cell of the auth matrix: a route, where the signature stands, what binds the body, and what is wrong with it. */
+/**
+ * One case of the authentication matrix: a route, the signature's location, the payload mode, and the defect, if any.
+ */
 record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict) {
 
     private static final String CONTENT = "content";
@@ -45,18 +47,18 @@ record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict
         UNKNOWN_KEY,
         EXPIRED,
         WRONG_REGION,
-        /** The head is signed rightly, and then another body is sent. */
+        /** The headers are signed correctly, but a different body is sent. */
         FORGED_BODY,
-        /** A credential is named, and there is no signature. */
+        /** The request has a credential but no signature. */
         NAMED_ONLY,
         DISABLED_USER,
         DISABLED_KEY,
-        /** Of a user who has another key still. */
+        /** The key was removed, but its user still has another key. */
         REMOVED_KEY,
-        /** Of a user who is known and was given nothing. */
+        /** The user exists but has no permissions. */
         NO_RIGHTS;
 
-        /** Signs rightly, by the secret of all. */
+        /** Returns a signer with the correct secret key, which all test users share. */
         Signer signer() {
             return new Signer(key(), SignedClient.SECRET, SignedClient.REGION);
         }
@@ -65,19 +67,19 @@ record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict
             return new AccessKeyId("key-of-" + name());
         }
 
-        /** Whether who signs is a user of its own, whom the server must have been told of. */
+        /** Returns true if the signer is a separate user that must be created on the server first. */
         boolean isOfUser() {
             return compareTo(DISABLED_USER) >= 0;
         }
     }
 
-    /** What must be answered. */
+    /** The expected response. */
     record Expected(int status, String code) {}
 
-    /** What is sent, and the signatures that would have been right and must not be told. */
+    /** The request text, and the correct signatures, which the server must never reveal. */
     record Sent(String text, boolean head, List<String> rightSignatures) {}
 
-    /** The words for body modes, but for a hash, which is made of the body. */
+    /** The payload modes. Empty stands for the SHA-256 of the body. */
     private static final List<Optional<Payload>> MODES = List.of(
             Optional.empty(),
             Optional.of(Payload.UNSIGNED),
@@ -85,7 +87,7 @@ record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict
             Optional.of(Payload.SIGNED_CHUNKS_WITH_TRAILER),
             Optional.of(Payload.UNSIGNED_CHUNKS_WITH_TRAILER));
 
-    /** Every case of a route: generated, so that a route can't be without. */
+    /** Generates all cases for a route, so that no route is left untested. */
     static List<AuthCase> of(S3Route route) {
         List<AuthCase> cases = new ArrayList<>();
         for (Optional<Payload> mode : MODES) {
@@ -108,7 +110,7 @@ record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict
         return cases;
     }
 
-    /** Empty: whatever the operation says, but no refusal of the signature. */
+    /** Returns the expected error, or empty if any response except an authentication error is correct. */
     Optional<Expected> expected() {
         if (carrier == Carrier.NONE) {
             return Optional.of(new Expected(403, "AccessDenied"));
@@ -118,7 +120,7 @@ record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict
             case BAD_SIGNATURE -> Optional.of(new Expected(403, "SignatureDoesNotMatch"));
             case UNKNOWN_KEY, DISABLED_USER, DISABLED_KEY, REMOVED_KEY ->
                 Optional.of(new Expected(403, "InvalidAccessKeyId"));
-            // DeleteObjects answers for each key.
+            // DeleteObjects reports an error for each key.
             case NO_RIGHTS ->
                 Optional.of(new Expected(route == BucketRoute.DELETE_OBJECTS ? 200 : 403, "AccessDenied"));
             case EXPIRED ->
@@ -147,7 +149,7 @@ record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict
         };
     }
 
-    /** Whether its handler reads what is sent; what nobody reads can be forged and does nothing. */
+    /** Returns true if the handler reads the body. A forged body that is never read has no effect. */
     private static boolean takesBody(S3Route route) {
         return route == ObjectRoute.PUT_OBJECT || route == ObjectRoute.UPLOAD_PART;
     }
@@ -156,7 +158,7 @@ record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict
         if (route == BucketRoute.POST_OBJECT) {
             return form(Map.of("key", "posted"));
         }
-        // What is granted is decided by these documents.
+        // These request bodies determine what is authorized.
         if (route == BucketRoute.DELETE_OBJECTS) {
             return "<Delete><Object><Key>never-there</Key></Object></Delete>";
         }
@@ -214,7 +216,7 @@ record AuthCase(S3Route route, Carrier carrier, Payload payload, Verdict verdict
                 SignedClient.text(request, sentBody), route.rule().method().equals("HEAD"), secret);
     }
 
-    /** A request without a body has no frame either: a HEAD with one is no HTTP. */
+    /** A request without a body has no aws-chunked framing, because a HEAD with a body is invalid HTTP. */
     private boolean isFramed() {
         return payload.mode().isChunked()
                 && carrier != Carrier.NONE

@@ -39,17 +39,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * F8 and F10 of the catalogue, over a whole server: every row of the route table, in each carrier and body mode, is let in
- * signed rightly and refused otherwise, by the right name and without an effect; and while all of that is logged at DEBUG,
- * no secret and no right signature is told to anybody.
+ * Tests properties F8 and F10 against a real server. Every route, with each signature location and payload mode,
+ * accepts a correct signature and otherwise fails with the right error code and without side effects. No secret or
+ * correct signature appears in a response or in the DEBUG log.
  *
- * <p>Generated from the route table: a row that is added has its cases the moment it is there.
+ * <p>The cases are generated from the route table, so new routes are covered automatically.
  */
 class AuthMatrixTest {
 
     private static final List<S3Route> ROUTES = RouterTest.routes().toList();
 
-    /** Everything said while it is attached is searched; none of it is kept. */
+    /** Searches every log event for secrets, without storing the events. */
     private static final class SecretsSought extends AppenderBase<ILoggingEvent> {
         private final AtomicLong events = new AtomicLong();
         private final List<String> leaks = new ArrayList<>();
@@ -66,7 +66,7 @@ class AuthMatrixTest {
     }
 
     @Test
-    void letsInWhatIsSignedRightlyAndNothingElseWhateverTheRoute(@TempDir Path directory) throws Exception {
+    void everyRouteAcceptsOnlyCorrectSignatures(@TempDir Path directory) throws Exception {
         Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         Logger own = (Logger) LoggerFactory.getLogger("flare");
         SecretsSought log = new SecretsSought();
@@ -99,7 +99,7 @@ class AuthMatrixTest {
         }
     }
 
-    /** Each with a key of the root's secret: what refuses them is what they are, not how they sign. */
+    /** Creates users with root's secret key, so that they are rejected for their state and not for their signature. */
     private static void makeUsers(LiveStore store) throws IOException, InterruptedException {
         for (Verdict verdict : Verdict.values()) {
             if (verdict.isOfUser()) {
@@ -233,7 +233,7 @@ class AuthMatrixTest {
             }
         }
 
-        /** Whether the request is the row it was generated from, told by the router itself. */
+        /** Checks that the router maps the request to the route that it was generated from. */
         private void requireRouted(AuthCase one) {
             Map<String, String> headers =
                     one.route().rule().copies() ? Map.of(Router.COPY_SOURCE, "/object/source") : Map.of();
@@ -260,7 +260,7 @@ class AuthMatrixTest {
             return right ? "" : "expected " + expected;
         }
 
-        /** On the connection of the one before, as long as the server keeps it. */
+        /** Sends the request, reusing the previous connection if the server kept it open. */
         private RawClient.Response answer(Sent sent) throws IOException {
             RawClient.Response response = connection.send(sent.text()).response(sent.head());
             if (response.header("connection").equalsIgnoreCase("close")) {
@@ -271,10 +271,10 @@ class AuthMatrixTest {
         }
     }
 
-    /** A family of routes that is added, or a row in one of these, is generated or is named here with its reason. */
+    /** Every route must have generated cases, or be listed here with a reason. */
     @Test
-    void knowsEveryRowOfTheRouteTable() {
-        // A browser asks before it has a signature; the answer comes from the bucket's configuration alone.
+    void coversEveryRouteInTheTable() {
+        // Preflight requests are unsigned, and their response depends only on the bucket's CORS rules.
         Set<String> unsigned = Set.of("PreflightRoute");
         List<S3Route> rows = new ArrayList<>();
         for (Class<?> family : S3Route.class.getPermittedSubclasses()) {

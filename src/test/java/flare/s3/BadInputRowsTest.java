@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Each row of the bad-input table has a test that is called by its number. */
+/** Checks that each row of the bad-input table has a test named after its number. */
 class BadInputRowsTest {
 
     private static final int ROWS = 80;
@@ -27,7 +27,7 @@ class BadInputRowsTest {
     private static final String CLASS = ".class";
 
     @Test
-    void everyRowHasATestCalledByItsNumber() throws Exception {
+    void everyRowHasATestNamedAfterIt() throws Exception {
         TreeMap<Integer, Set<String>> tests = new TreeMap<>();
         for (Class<?> type : testClasses()) {
             for (Method method : type.getDeclaredMethods()) {
@@ -58,7 +58,7 @@ class BadInputRowsTest {
                 && !method.isAnnotationPresent(Disabled.class);
     }
 
-    /** Found and not initialised: no server is to start for this. */
+    /** Loads the classes without initializing them, so that they do not start servers. */
     private static List<Class<?>> testClasses() throws IOException, URISyntaxException, ClassNotFoundException {
         Path root = Path.of(BadInputRowsTest.class
                 .getProtectionDomain()

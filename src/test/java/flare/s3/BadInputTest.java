@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The bad-input table, names, headers, conditions and lists; the numbers are its rows. */
+/** Tests the rows of the bad-input table on names, headers, conditions and listings. */
 class BadInputTest {
 
     private static TestPort port;
@@ -45,13 +45,13 @@ class BadInputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ab", "Aa", "a_b", "a..b", "-a-", "192.168.1.1", "object%2Fkey"})
-    void row39RefusesImpossibleBucketNames(String bucket) throws IOException {
+    void row39RejectsInvalidBucketNames(String bucket) throws IOException {
         refused(port.get("/" + bucket + "/key"), 400, "InvalidBucketName");
         refused(port.get("/" + "b".repeat(64) + "/key"), 400, "InvalidBucketName");
     }
 
     @Test
-    void row40TakesKeysOf1024BytesAndNoLonger() throws IOException {
+    void row40RejectsKeysLongerThan1024Bytes() throws IOException {
         assertThat(port.send("PUT", "/object/" + "%C3%BC".repeat(512), "x").statusCode())
                 .isEqualTo(200);
         refused(port.send("PUT", "/object/" + "k".repeat(1025), "x"), 400, "KeyTooLongError");
@@ -61,19 +61,19 @@ class BadInputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a%00b", "a%FFb", "%ED%A0%80", "a%zz", "a%4", "%"})
-    void row41RefusesKeysThatAreNoText(String key) throws IOException {
+    void row41RejectsKeysThatAreNotValidText(String key) throws IOException {
         RawClient.Response response = port.ask(RawClient.head("GET /object/" + key));
         assertThat(response.status()).isEqualTo(400);
         assertThat(response.body()).containsAnyOf("<Code>InvalidURI</Code>", "<Code>InvalidRequest</Code>");
     }
 
     @Test
-    void row43RefusesALongTarget() throws IOException {
+    void row43RejectsLongTarget() throws IOException {
         refused(port.ask(RawClient.head("GET /object/" + "k".repeat(9000))), 414, "RequestURITooLong");
     }
 
     @Test
-    void row44RefusesLongAndManyHeaders() throws IOException {
+    void row44RejectsOversizedOrTooManyHeaders() throws IOException {
         assertThat(port.ask(RawClient.head("GET /object/k", "X-Long: " + "v".repeat(9000)))
                         .status())
                 .isIn(400, 431);
@@ -86,7 +86,7 @@ class BadInputTest {
     }
 
     @Test
-    void row45RefusesTooMuchUserMetadata() throws IOException {
+    void row45RejectsTooMuchUserMetadata() throws IOException {
         String most = "v".repeat(2048 - "name".length());
         assertThat(port.send("PUT", "/object/m", "x", "x-amz-meta-name", most).statusCode())
                 .isEqualTo(200);
@@ -96,7 +96,7 @@ class BadInputTest {
     }
 
     @Test
-    void row46InjectsNoHeader() throws IOException {
+    void row46PreventsHeaderInjection() throws IOException {
         RawClient.Response put = port.ask(
                 RawClient.head("PUT /object/injected", "Content-Length: 1", "x-amz-meta-a: b\rSet-Cookie: c") + "x");
         assertThat(put.status()).isEqualTo(400);
@@ -112,12 +112,12 @@ class BadInputTest {
                 "GET /object/k HTTP/1.1\r\nHost: a\r\nHost: b\r\n\r\n",
                 "GET http://other/object/k HTTP/1.1\r\nHost: a\r\n\r\n"
             })
-    void row47RefusesWrongHosts(String request) throws IOException {
+    void row47RejectsInvalidHosts(String request) throws IOException {
         refused(port.ask(request), 400, "InvalidRequest");
     }
 
     @Test
-    void row48RefusesOtherMethods() throws IOException {
+    void row48RejectsOtherMethods() throws IOException {
         refused(port.ask(RawClient.head("PATCH /object/k", "Content-Length: 0")), 405, "MethodNotAllowed");
         refused(port.ask(RawClient.head("TRACE /object/k")), 405, "MethodNotAllowed");
         refused(port.ask(RawClient.head("POST /object/k", "Content-Length: 0")), 405, "MethodNotAllowed");
@@ -125,7 +125,7 @@ class BadInputTest {
     }
 
     @Test
-    void tellsTelemetryOfWhatTheParserRefuses() throws IOException {
+    void reportsParserErrorsToTelemetry() throws IOException {
         RawClient.Response response = port.ask(RawClient.head("FOO /object/k"));
         String id = response.header("x-amz-request-id");
         assertThat(id).matches("[0-9A-F]{16}");
@@ -139,7 +139,7 @@ class BadInputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"?torrent", "?lifecycle", "?versions", "?uploads", "?encryption=", "?list-type=2&acl"})
-    void row49NeverAnswersASubResourceWithTheObjectOrAListing(String query) throws IOException {
+    void row49NeverServesObjectOrListingForSubresource(String query) throws IOException {
         refused(port.get("/object/key" + query), 501, "NotImplemented");
         HttpResponse<String> ofBucket = port.get("/object" + query);
         assertThat(ofBucket.body()).contains("<Code>");
@@ -193,7 +193,7 @@ class BadInputTest {
     }
 
     @Test
-    void row63AnswersOddRanges() throws IOException {
+    void row63HandlesUnusualRanges() throws IOException {
         port.send("PUT", "/object/ranges", "0123456789");
         assertThat(port.get("/object/ranges", "Range", "bytes=abc").statusCode())
                 .isEqualTo(200);
@@ -208,9 +208,9 @@ class BadInputTest {
         refused(port.get("/object/ranges", "Range", "bytes=9223372036854775808-"), 416, "InvalidRange");
     }
 
-    /** Clients of the AWS CRT begin with a range, and take an object for empty by type and size in this answer alone. */
+    /** AWS CRT clients start with a range request, and recognize an empty object only by the details of this error. */
     @Test
-    void tellsThatAnObjectIsEmptyToWhoAsksForARange() throws IOException {
+    void rangeErrorReportsThatObjectIsEmpty() throws IOException {
         port.send("PUT", "/object/empty", "");
         HttpResponse<String> empty = port.get("/object/empty", "Range", "bytes=0-8388607");
         refused(empty, 416, "InvalidRange");
@@ -220,7 +220,7 @@ class BadInputTest {
     }
 
     @Test
-    void row64DecidesConditionalWrites() throws IOException {
+    void row64EvaluatesConditionalWrites() throws IOException {
         assertThat(port.send("PUT", "/object/new", "x", "If-None-Match", "*").statusCode())
                 .isEqualTo(200);
         refused(port.send("PUT", "/object/new", "y", "If-None-Match", "*"), 412, "PreconditionFailed");
@@ -233,7 +233,7 @@ class BadInputTest {
     }
 
     @Test
-    void row16RefusesABodyOfAnotherHash() throws IOException {
+    void row16RejectsBodyWithWrongHash() throws IOException {
         String empty = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
         refused(
                 port.send("PUT", "/object/hashed", "x", "x-amz-content-sha256", empty),
@@ -252,7 +252,7 @@ class BadInputTest {
     }
 
     @Test
-    void row75RefusesForeignTokensAndEncodings() throws IOException {
+    void row75RejectsInvalidTokensAndEncodings() throws IOException {
         refused(port.get("/object?list-type=2&continuation-token=garbage"), 400, "InvalidArgument");
         assertThat(port.get("/object?list-type=2&continuation-token=").body())
                 .contains("<ContinuationToken></ContinuationToken>");
@@ -269,14 +269,14 @@ class BadInputTest {
     }
 
     @Test
-    void row76AnswersLongPrefixes() throws IOException {
+    void row76HandlesLongPrefixes() throws IOException {
         refused(port.get("/object?list-type=2&prefix=" + "p".repeat(5000)), 400, "InvalidArgument");
         assertThat(port.get("/object?list-type=2&prefix=" + "p".repeat(10_240)).statusCode())
                 .isEqualTo(414);
     }
 
     @Test
-    void row80TellsWhatIsMissing() throws IOException {
+    void row80ReportsWhatIsMissing() throws IOException {
         refused(port.get("/missing/key"), 404, "NoSuchBucket");
         refused(port.send("PUT", "/missing/key", "x"), 404, "NoSuchBucket");
         refused(port.get("/object/missing"), 404, "NoSuchKey");
@@ -286,14 +286,14 @@ class BadInputTest {
     }
 
     @Test
-    void refusesWhatWouldBeStoredWrongly() throws IOException {
+    void rejectsUploadsThatWouldBeStoredIncorrectly() throws IOException {
         refused(port.send("PUT", "/object/odd", "x", "x-amz-server-side-encryption", "aws:kms"), 501, "NotImplemented");
         refused(port.send("PUT", "/object/odd", "x", "x-amz-acl", "aws-exec-read"), 400, "InvalidArgument");
         assertThat(port.objects.keys()).doesNotContain("odd");
     }
 
     @Test
-    void row78RefusesCopiesThatChangeNothing() throws IOException {
+    void row78RejectsCopiesThatChangeNothing() throws IOException {
         port.send("PUT", "/object/self", "x");
         refused(port.send("PUT", "/object/self", "", "x-amz-copy-source", "/object/self"), 400, "InvalidRequest");
         refused(copyOntoItself("GLACIER"), 400, "InvalidStorageClass");
@@ -313,7 +313,7 @@ class BadInputTest {
     }
 
     @Test
-    void refusesTagsPastTheirLimits() throws IOException {
+    void rejectsTagsOverTheLimits() throws IOException {
         refused(port.send("PUT", "/object/odd", "x", "x-amz-tagging", "a=1&a=2"), 400, "InvalidArgument");
         refused(port.send("PUT", "/object/odd", "x", "x-amz-tagging", "k".repeat(129) + "=1"), 400, "InvalidTag");
         refused(port.send("PUT", "/object/odd", "x", "x-amz-tagging", "a=" + "v".repeat(257)), 400, "InvalidTag");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Tags of buckets, who pays, and what CreateBucket and ListBuckets may be asked. */
+/** Tests bucket configurations and the options of CreateBucket and ListBuckets. */
 class BucketConfigTest {
 
     private static TestPort port;
@@ -99,7 +99,7 @@ class BucketConfigTest {
     }
 
     @Test
-    void keepsWhoPays() throws IOException {
+    void storesRequestPaymentConfiguration() throws IOException {
         assertThat(port.get("/object?requestPayment").body()).contains("<Payer>BucketOwner</Payer>");
         String requester = "<RequestPaymentConfiguration><Payer>Requester</Payer></RequestPaymentConfiguration>";
         assertThat(put("/object?requestPayment", requester).statusCode()).isEqualTo(200);
@@ -108,7 +108,7 @@ class BucketConfigTest {
     }
 
     @Test
-    void keepsRulesForOtherOriginsUntilTheyAreDeleted() throws IOException {
+    void keepsCorsRulesUntilTheyAreDeleted() throws IOException {
         refused(port.get("/object?cors"), 404, "NoSuchCORSConfiguration");
         String rules = "<CORSConfiguration><CORSRule><AllowedMethod>GET</AllowedMethod>"
                 + "<AllowedOrigin>*</AllowedOrigin></CORSRule></CORSConfiguration>";
@@ -126,7 +126,7 @@ class BucketConfigTest {
     }
 
     @Test
-    void makesABucketWithTags() throws IOException {
+    void createsBucketWithTags() throws IOException {
         String tags = configuration("<Tags><Tag><Key>team</Key><Value>a &amp; b</Value></Tag></Tags>");
         assertThat(put("/tagged", tags).statusCode()).isEqualTo(200);
         assertThat(port.get("/tagged?tagging").body()).contains("<Tag><Key>team</Key><Value>a &amp; b</Value></Tag>");
@@ -141,7 +141,7 @@ class BucketConfigTest {
     }
 
     @Test
-    void makesNoBucketOfAnotherKindThanIsAskedFor() throws IOException {
+    void rejectsUnsupportedBucketTypes() throws IOException {
         for (String more :
                 new String[] {"<Bucket><Type>Directory</Type></Bucket>", "<Location><Name>az</Name></Location>"}) {
             refused(put("/another", configuration(more)), 501, "NotImplemented");
@@ -152,7 +152,7 @@ class BucketConfigTest {
     }
 
     @Test
-    void makingTheOwnBucketAgainChangesNothing() throws IOException {
+    void recreatingOwnBucketChangesNothing() throws IOException {
         assertThat(put("/again", "").statusCode()).isEqualTo(200);
         assertThat(put("/again/key", "x").statusCode()).isEqualTo(200);
         HttpResponse<String> again = put("/again", "");
@@ -172,7 +172,7 @@ class BucketConfigTest {
     }
 
     @Test
-    void elsewhereTheOwnBucketIsNotMadeAgain() throws IOException {
+    void recreatingOwnBucketFailsOutsideUsEast1() throws IOException {
         try (TestPort elsewhere =
                 new TestPort(S3Endpoint.Access.open(java.time.Clock.systemUTC()), "flare.s3.region = eu-west-1\n")) {
             assertThat(elsewhere.send("PUT", "/again", "").statusCode()).isEqualTo(200);

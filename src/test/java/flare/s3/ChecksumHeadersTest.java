@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What clients say of their bytes and are told of them; the values are those of "123456789". */
+/** Tests checksums in requests and responses. The values are the checksums of "123456789". */
 class ChecksumHeadersTest {
 
     private static final String BODY = "123456789";
@@ -29,7 +29,7 @@ class ChecksumHeadersTest {
     }
 
     @Test
-    void keepsAndAnswersWhatWasSaid() throws IOException {
+    void storesAndReturnsDeclaredChecksum() throws IOException {
         HttpResponse<String> put = port.send("PUT", "/object/kept", BODY, "x-amz-checksum-crc32", CRC32);
         said(put, CRC32);
         assertThat(port.get("/object/kept").headers().map()).doesNotContainKey("x-amz-checksum-crc32");
@@ -48,7 +48,7 @@ class ChecksumHeadersTest {
     }
 
     @Test
-    void computesOneThatIsOnlyNamed() throws IOException {
+    void computesChecksumIfOnlyAlgorithmIsGiven() throws IOException {
         said(port.send("PUT", "/object/named", BODY, "x-amz-checksum-algorithm", "crc32"), CRC32);
         refused(port.send("PUT", "/object/wrong", BODY, "x-amz-checksum-algorithm", "md9"), 400, "InvalidRequest");
         refused(
@@ -67,7 +67,7 @@ class ChecksumHeadersTest {
     }
 
     @Test
-    void holdsAnSdkToTheAlgorithmItNames() throws IOException {
+    void requiresChecksumToMatchSdkAlgorithm() throws IOException {
         String sdk = "x-amz-sdk-checksum-algorithm";
         said(port.send("PUT", "/object/sdk", BODY, sdk, "CRC32", "x-amz-checksum-crc32", CRC32), CRC32);
         refused(port.send("PUT", "/object/wrong", BODY, sdk, "CRC32"), 400, "InvalidRequest");
@@ -79,14 +79,14 @@ class ChecksumHeadersTest {
     }
 
     @Test
-    void keepsWhatATrailerSays() throws IOException {
+    void storesChecksumFromTrailer() throws IOException {
         RawClient.Response put = chunked("x-amz-checksum-crc32", "x-amz-checksum-crc32:" + CRC32 + "\r\n");
         assertThat(put.status()).isEqualTo(200);
         said(port.get("/object/trailed", MODE, "ENABLED"), CRC32);
     }
 
     @Test
-    void row24And25RefuseTrailersThatDoNotHold() throws IOException {
+    void row24And25RejectInvalidTrailers() throws IOException {
         refused(chunked("x-amz-checksum-crc32", "x-amz-checksum-crc32:AAAAAA==\r\n"), 400, "BadDigest");
         refused(chunked("x-amz-checksum-crc32", ""), 400, "MalformedTrailerError");
         refused(chunked("", "x-amz-checksum-crc32:" + CRC32 + "\r\n"), 400, "MalformedTrailerError");
@@ -99,7 +99,7 @@ class ChecksumHeadersTest {
     }
 
     @Test
-    void keepsThatOfAForm() throws IOException {
+    void storesChecksumOfForm() throws IOException {
         String form = FormUploadTest.form("key", "formed", "x-amz-checksum-crc32", crc32(FormUploadTest.CONTENT));
         assertThat(port.send("POST", "/object", form, "Content-Type", FormUploadTest.FORM_TYPE)
                         .statusCode())

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The bad-input table, bodies in aws-chunked; the numbers are its rows. An object that was there stays what it was. */
+/** Tests the rows of the bad-input table on aws-chunked bodies. An existing object must stay unchanged. */
 class ChunkRowsTest {
 
     private static final String OBJECT = "0123456789".repeat(30);
@@ -66,7 +66,7 @@ class ChunkRowsTest {
     }
 
     @Test
-    void takesWhatTheRowsBelowSpoil() throws IOException {
+    void acceptsUnmodifiedRequest() throws IOException {
         for (Payload payload : List.of(
                 Payload.SIGNED_CHUNKS, Payload.SIGNED_CHUNKS_WITH_TRAILER, Payload.UNSIGNED_CHUNKS_WITH_TRAILER)) {
             Map<String, String> trailers = payload.mode().hasTrailer() ? CRC : Map.of();
@@ -77,7 +77,7 @@ class ChunkRowsTest {
     }
 
     @Test
-    void row17RefusesAnAlteredSignatureOfTheSecondChunk() throws IOException {
+    void row17RejectsAlteredSignatureOfSecondChunk() throws IOException {
         for (Chunked upload : List.of(signed(), signedTrailer())) {
             String second = upload.pieces().get(1);
             int at = second.indexOf("chunk-signature=") + "chunk-signature=".length();
@@ -91,7 +91,7 @@ class ChunkRowsTest {
     }
 
     @Test
-    void row18RefusesChunksSwappedAndReplayed() throws IOException {
+    void row18RejectsSwappedAndReplayedChunks() throws IOException {
         for (Chunked upload : List.of(signed(), signedTrailer())) {
             Chunked swapped = upload.with(0, upload.pieces().get(1))
                     .with(1, upload.pieces().get(0));
@@ -103,7 +103,7 @@ class ChunkRowsTest {
     }
 
     @Test
-    void row19RefusesABodyWithoutItsLastChunk() throws IOException {
+    void row19RejectsBodyWithoutLastChunk() throws IOException {
         refusedUpload(signed().without(3).without(4), 400, "IncompleteBody");
         Chunked upload = unsignedTrailer();
         refusedUpload(upload.without(3).without(4).without(5), 400, "IncompleteBody");
@@ -111,17 +111,17 @@ class ChunkRowsTest {
     }
 
     @Test
-    void row20RefusesAnotherLengthThanWasAnnounced() throws IOException {
+    void row20RejectsWrongDecodedLength() throws IOException {
         refusedUpload(signed().without(2), 400, "IncompleteBody");
         Chunked longer = unsignedTrailer();
         refusedUpload(longer.with(2, longer.pieces().get(2) + longer.pieces().get(2)), 400, "IncompleteBody");
     }
 
     @Test
-    void row21RefusesNoDecodedLength() throws IOException {
+    void row21RejectsMissingDecodedLength() throws IOException {
         WireRequest request = signed().request();
         String authorization = SignedClient.authorization(request);
-        // Signed without it, too: signed and gone would be another refusal.
+        // Sign without the header, because a signed header that is missing causes a different error.
         WireRequest unannounced = SignedClient.SIGNER.sign(
                 without(without(request, "x-amz-decoded-content-length"), "authorization"),
                 Payload.SIGNED_CHUNKS,
@@ -130,9 +130,9 @@ class ChunkRowsTest {
         refusedUpload(new Chunked(unannounced, signed().pieces()), 411, "MissingContentLength");
     }
 
-    /** CVE-2025-31489 of another store: what is signed in its head alone was not checked at all. */
+    /** CVE-2025-31489 in another object store: the header signature of such requests was not verified. */
     @Test
-    void row22RefusesAForgedHeadOfUnsignedChunks() throws IOException {
+    void row22RejectsForgedHeadersWithUnsignedChunks() throws IOException {
         Chunked upload = unsignedTrailer();
         String authorization = SignedClient.authorization(upload.request());
         String forged = authorization.replaceAll("Signature=.*", "Signature=" + "0".repeat(64));
@@ -145,9 +145,9 @@ class ChunkRowsTest {
         refusedUpload(new Chunked(elsewhere, upload.pieces()), 403, "SignatureDoesNotMatch");
     }
 
-    /** GHSA-9c4q-hq6p-c237: a credential named in the query let the body mode through unsigned. */
+    /** GHSA-9c4q-hq6p-c237: a credential in the query let unsigned chunks bypass authentication. */
     @Test
-    void row23RefusesUnsignedChunksWithACredentialInTheQuery() throws IOException {
+    void row23RejectsUnsignedChunksWithCredentialInQuery() throws IOException {
         Chunked upload = unsignedTrailer();
         for (String query : List.of(
                 "X-Amz-Credential=root%2F20260102%2Fus-east-1%2Fs3%2Faws4_request",
@@ -163,7 +163,7 @@ class ChunkRowsTest {
     }
 
     @Test
-    void row24RefusesAWrongChecksumInTheTrailer() throws IOException {
+    void row24RejectsWrongChecksumInTrailer() throws IOException {
         Map<String, String> wrong = Map.of("x-amz-checksum-crc32", "AAAAAA==");
         for (Payload payload : List.of(Payload.SIGNED_CHUNKS_WITH_TRAILER, Payload.UNSIGNED_CHUNKS_WITH_TRAILER)) {
             refusedUpload(port.client.chunked(TARGET, payload, OBJECT, CHUNK, wrong), 400, "BadDigest");
@@ -171,7 +171,7 @@ class ChunkRowsTest {
     }
 
     @Test
-    void row25RefusesATrailerAnnouncedAndNotSentOrSentAndNotAnnounced() throws IOException {
+    void row25RejectsMissingOrUndeclaredTrailer() throws IOException {
         Chunked upload = unsignedTrailer();
         refusedUpload(upload.without(4), 400, "MalformedTrailerError");
         refusedUpload(upload.with(4, "x-amz-checksum-sha1:AAAA\r\n"), 400, "MalformedTrailerError");
@@ -180,7 +180,7 @@ class ChunkRowsTest {
     }
 
     @Test
-    void row26RefusesATrailerWithoutItsSignature() throws IOException {
+    void row26RejectsTrailerWithoutSignature() throws IOException {
         Chunked upload = signedTrailer();
         refusedUpload(upload.without(5), 403, "SignatureDoesNotMatch");
         refusedUpload(
@@ -209,12 +209,12 @@ class ChunkRowsTest {
     }
 
     @Test
-    void row28RefusesAnExtensionOfAMebibyteAndHoldsNoneOfIt() throws IOException {
+    void row28RejectsHugeChunkExtensionWithoutBufferingIt() throws IOException {
         String huge = ";chunk-signature=" + "a".repeat(1 << 20);
         try (RawClient raw = port.port.connect()) {
             raw.send(SignedClient.text(signed().request(), ""));
             String body = "64" + huge;
-            // The server may stop listening before it has all of that.
+            // The server may close the connection before everything is sent.
             try {
                 raw.send(Integer.toHexString(body.length()) + "\r\n" + body + "\r\n0\r\n\r\n");
             } catch (IOException closed) {

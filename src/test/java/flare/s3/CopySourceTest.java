@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a copy is made of, as the clients there are say it. */
+/** Tests the forms of {@code x-amz-copy-source} that real clients send. */
 class CopySourceTest {
 
     private static TestPort port;
@@ -35,7 +35,7 @@ class CopySourceTest {
         port.close();
     }
 
-    /** A plus was a space to S3 from its beginning: aws-cli issue 614, aws-sdk-js issue 1821. */
+    /** S3 has always decoded a plus sign as a space. See aws-cli issue 614 and aws-sdk-js issue 1821. */
     @ParameterizedTest
     @CsvSource({
         "/bucket/a+b, a b",
@@ -63,7 +63,7 @@ class CopySourceTest {
     }
 
     @Test
-    void tellsAPlusFromASpace() throws IOException {
+    void distinguishesPlusFromSpace() throws IOException {
         assertThat(copied("/object/a+b")).isEqualTo("spaced");
         assertThat(copied("object/a b")).isEqualTo("spaced");
         assertThat(copied("/object/a%2Bb")).isEqualTo("plus");
@@ -77,7 +77,7 @@ class CopySourceTest {
     }
 
     @Test
-    void ignoresAConditionOnATimeThatIsStillToCome() throws IOException {
+    void ignoresConditionWithFutureDate() throws IOException {
         String later = "Fri, 01 Jan 2100 00:00:00 GMT";
         HttpResponse<String> copy = port.send(
                 "PUT",
@@ -92,7 +92,7 @@ class CopySourceTest {
                 .isEqualTo(200);
     }
 
-    /** As presigned by the SDKs of JavaScript (version 3) and PHP. */
+    /** The SDKs for JavaScript (version 3) and PHP presign copies this way. */
     @ParameterizedTest
     @ValueSource(strings = {"x-amz-copy-source", "X-Amz-Copy-Source"})
     void copiesFromASourceInTheQuery(String parameter) throws IOException {

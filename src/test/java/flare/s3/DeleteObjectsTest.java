@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
-/** DeleteObjects by its documentation, and rows 65 to 69 of the bad input. */
+/** Tests DeleteObjects against its documentation and rows 65 to 69 of the bad-input table. */
 class DeleteObjectsTest {
 
     private static final TestPort port = new TestPort();
@@ -36,7 +36,7 @@ class DeleteObjectsTest {
     }
 
     @Test
-    void deletesEachKeyAndSaysSo() throws IOException {
+    void deletesAndReportsEachKey() throws IOException {
         put("del/a");
         put("del/b & <c>");
         put("del/kept");
@@ -54,7 +54,7 @@ class DeleteObjectsTest {
     }
 
     @Test
-    void saysOnlyWhatFailedWhenQuiet() throws IOException {
+    void reportsOnlyErrorsInQuietMode() throws IOException {
         put("quiet/a");
         put("quiet/b");
         HttpResponse<String> response = delete("<Quiet>true</Quiet><Object><Key>quiet/a</Key></Object>"
@@ -69,7 +69,7 @@ class DeleteObjectsTest {
     }
 
     @Test
-    void wantsADigestThatHolds() throws IOException {
+    void requiresValidDigest() throws IOException {
         put("digest/a");
         String document = document("<Object><Key>digest/a</Key></Object>");
         refused(port.send("POST", "/object?delete", document), 400, "InvalidRequest");
@@ -87,7 +87,7 @@ class DeleteObjectsTest {
     }
 
     @Test
-    void refusesNoneAndTooManyAndWhatItDoesNotKnow() throws IOException {
+    void rejectsEmptyOrOversizedListsAndUnknownElements() throws IOException {
         refused(delete(""), 400, "MalformedXML");
         refused(delete("<Object><Key>k</Key></Object>".repeat(1001)), 400, "MalformedXML");
         assertThat(delete("<Object><Key>k</Key></Object>".repeat(1000)).statusCode())
@@ -103,10 +103,10 @@ class DeleteObjectsTest {
         refused(post("<Delete>" + " ".repeat(2 << 20) + "</Delete>"), 400, "EntityTooLarge");
     }
 
-    /** One that failed leaves the answers of others, and says no more of the server than its client may know. */
+    /** A failed delete does not affect the other keys, and its error reveals no server internals. */
     @ParameterizedTest
     @MethodSource
-    void tellsAFailureInItsLogOnly(RuntimeException failure) throws IOException {
+    void reportsFailureDetailsOnlyInTheLog(RuntimeException failure) throws IOException {
         Logger log = (Logger) LoggerFactory.getLogger(S3Errors.class);
         ListAppender<ILoggingEvent> logged = new ListAppender<>();
         logged.start();

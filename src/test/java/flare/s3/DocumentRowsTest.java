@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The bad-input table, documents in XML; the numbers are its rows. What was to be deleted is there all the while. */
+/** Tests the rows of the bad-input table on XML documents. The object named in a rejected request must survive. */
 class DocumentRowsTest {
 
     private static final TestPort port = new TestPort();
@@ -68,7 +68,7 @@ class DocumentRowsTest {
     }
 
     @Test
-    void row65RefusesDocumentTypesAndFetchesNothing(@TempDir Path directory) throws IOException {
+    void row65RejectsDtdsAndFetchesNothing(@TempDir Path directory) throws IOException {
         Path secret = Files.writeString(directory.resolve("secret"), "precious");
         try (ServerSocket elsewhere = new ServerSocket(0)) {
             elsewhere.setSoTimeout(200);
@@ -100,7 +100,7 @@ class DocumentRowsTest {
     }
 
     @Test
-    void row66RefusesEntityBombsAtNoCost() throws IOException {
+    void row66RejectsEntityBombsCheaply() throws IOException {
         StringBuilder laughs = new StringBuilder("<!DOCTYPE Delete [<!ENTITY a0 \"ha\">");
         for (int i = 1; i < 30; i++) {
             laughs.append("<!ENTITY a" + i + " \"" + ("&a" + (i - 1) + ";").repeat(10) + "\">");
@@ -114,7 +114,9 @@ class DocumentRowsTest {
         }
     }
 
-    /** By the best of several, as the first pays for loading classes; allocation counts, live or not. */
+    /**
+     * Takes the best of several runs, because the first one loads classes. Counts all allocation, not just live memory.
+     */
     private static void requireCheap(byte[] document) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long leastNanos = Long.MAX_VALUE;
@@ -136,7 +138,7 @@ class DocumentRowsTest {
     }
 
     @Test
-    void row67RefusesDepthsOtherEncodingsAndElementsItDoesNotKnow() throws IOException {
+    void row67RejectsDeepNestingOtherEncodingsAndUnknownElements() throws IOException {
         malformed("<Delete>" + "<Object>".repeat(100_000));
         malformed("<Delete>" + "<a>".repeat(100_000) + "</a>".repeat(100_000) + "</Delete>");
         malformed("<Delete><Object><Key>" + "<a>".repeat(40) + "</a>".repeat(40) + "</Key></Object></Delete>");
@@ -158,7 +160,7 @@ class DocumentRowsTest {
     }
 
     @Test
-    void row67RefusesADocumentOfAGibibyteAtItsHeadAndOneWithoutALengthAtTwoMebibytes() throws IOException {
+    void row67RejectsOversizedDocumentWithOrWithoutLength() throws IOException {
         RawClient.Response announced = port.ask(RawClient.head(
                 "POST /object?delete", "Content-Length: 1073741824", "Content-MD5: AAAAAAAAAAAAAAAAAAAAAA=="));
         refused(announced, 400, "EntityTooLarge");
@@ -176,7 +178,7 @@ class DocumentRowsTest {
     }
 
     @Test
-    void row68RefusesNoKeyAndMoreThanAThousand() throws IOException {
+    void row68RejectsZeroOrMoreThan1000Keys() throws IOException {
         malformed("<Delete></Delete>");
         malformed("<Delete><Quiet>true</Quiet></Delete>");
         malformed("<Delete>" + NAMED + "<Object><Key>k</Key></Object>".repeat(1000) + "</Delete>");
@@ -186,7 +188,7 @@ class DocumentRowsTest {
     }
 
     @Test
-    void row69RefusesDeleteObjectsThatNothingVouchesFor() throws IOException {
+    void row69RejectsDeleteObjectsWithoutDigest() throws IOException {
         String document = "<Delete>" + NAMED + "</Delete>";
         RawClient.Response response =
                 port.ask(RawClient.head("POST /object?delete", "Content-Length: " + document.length()) + document);

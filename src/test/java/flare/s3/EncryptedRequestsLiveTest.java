@@ -8,7 +8,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Encryption as clients see it, of a whole server behind a proxy that ends TLS. */
+/** Tests encryption against a real server behind a proxy that terminates TLS. */
 class EncryptedRequestsLiveTest {
 
     private static final String PROXY = "flare.http.trusted-proxies = [\"127.0.0.1\"]";
@@ -48,7 +48,7 @@ class EncryptedRequestsLiveTest {
     }
 
     @Test
-    void aClientsKeyOpensItsObjectBehindAProxyThatEndsTls() throws IOException {
+    void customerKeyWorksBehindTlsTerminatingProxy() throws IOException {
         try (LiveStore store = new LiveStore(directory, PROXY)) {
             SignedClient client = store.client();
             RawClient.Response put = client.put("/object/own", "secret", with(OWN));
@@ -70,7 +70,7 @@ class EncryptedRequestsLiveTest {
     }
 
     @Test
-    void aBucketEncryptsAndItsObjectsOutliveARestart() throws IOException {
+    void objectsEncryptedByBucketDefaultSurviveRestart() throws IOException {
         try (LiveStore store = new LiveStore(directory, PROXY)) {
             SignedClient client = store.client();
             is(200, client.put("/object/before", "plain"));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What requests may say of encryption. The port speaks HTTP, over which no client's key is taken. */
+/** Tests the validation of encryption headers and configurations. The endpoint uses HTTP, so it rejects SSE-C. */
 class EncryptionRequestsTest {
 
     private static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
@@ -37,7 +37,7 @@ class EncryptionRequestsTest {
         "PUT, x-amz-server-side-encryption-customer-algorithm: AES256, 400, InvalidRequest, over HTTPS only",
         "GET, x-amz-server-side-encryption-customer-key: " + KEY + ", 400, InvalidRequest, over HTTPS only"
     })
-    void refusesWhatMeansNothing(String method, String header, int status, String code, String words)
+    void rejectsInvalidEncryptionHeaders(String method, String header, int status, String code, String words)
             throws IOException {
         int colon = header.indexOf(": ");
         HttpResponse<String> response =
@@ -49,7 +49,7 @@ class EncryptionRequestsTest {
     }
 
     @Test
-    void keepsAndForgetsWhatABucketSays() throws IOException {
+    void storesAndDeletesBucketEncryption() throws IOException {
         assertThat(port.get("/object?encryption").body())
                 .contains("<Code>ServerSideEncryptionConfigurationNotFoundError</Code>");
         assertThat(port.send(
@@ -64,7 +64,7 @@ class EncryptionRequestsTest {
     }
 
     @Test
-    void refusesARuleThatItCantKeep() throws IOException {
+    void rejectsUnsupportedEncryptionRules() throws IOException {
         assertThat(refused(rule("aws:kms", "", ""), 501)).contains("NotImplemented", "Use AES256");
         assertThat(refused(rule("AES256", "<KMSMasterKeyID>k</KMSMasterKeyID>", ""), 400))
                 .contains("InvalidArgument");

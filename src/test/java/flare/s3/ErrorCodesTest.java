@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Refusals whose code follows what S3 answers, and listings that say where they end. */
+/** Tests that error codes and the end markers of listings match S3's. */
 class ErrorCodesTest {
 
     private static final String ELEVEN_TAGS = "a=&b=&c=&d=&e=&f=&g=&h=&i=&j=&k=";
@@ -70,7 +70,7 @@ class ErrorCodesTest {
         "x-amz-tagging, " + ELEVEN_TAGS + ", BadRequest",
         "x-amz-copy-source, shop/50%off.txt, InvalidArgument"
     })
-    void refusesAPutByTheHeadersFault(String header, String value, String code) throws IOException {
+    void rejectsPutWithErrorCodeOfInvalidHeader(String header, String value, String code) throws IOException {
         refused(client.put("/shop/x", "", header, value), 400, code);
     }
 
@@ -81,7 +81,7 @@ class ErrorCodesTest {
         "bytes=10-10, InvalidRequest",
         "bytes=100-200, InvalidRequest"
     })
-    void refusesToCopyWhatTheSourceHasNot(String range, String code) throws IOException {
+    void rejectsCopyRangeOutsideSource(String range, String code) throws IOException {
         refused(
                 client.put(
                         "/shop/clip?partNumber=9&uploadId=" + upload,
@@ -95,7 +95,7 @@ class ErrorCodesTest {
     }
 
     @Test
-    void wantsToBeToldWhatIsAskedFor() throws IOException {
+    void rejectsRequestsWithoutRequiredArguments() throws IOException {
         refused(client.get("/shop/notes?attributes"), 400, "InvalidRequest");
         client.put("/acls", "", "x-amz-object-ownership", "ObjectWriter");
         refused(client.put("/acls?acl", ""), 400, "MissingSecurityHeader");
@@ -105,9 +105,9 @@ class ErrorCodesTest {
         refused(client.get("/shop?uploads&key-marker=a&upload-id-marker=x"), 400, "InvalidArgument");
     }
 
-    /** Who deletes many keys and looks at the status only must see it. */
+    /** A client that checks only the status of DeleteObjects must see the error. */
     @Test
-    void refusesToDeleteInABucketThatIsNotThere() throws IOException {
+    void rejectsDeleteObjectsInMissingBucket() throws IOException {
         String document = "<Delete><Object><Key>a</Key></Object><Object><Key>b</Key></Object></Delete>";
         String md5 = Base64.getEncoder().encodeToString(md5(document));
         refused(client.ask("POST", "/none?delete", document, "content-md5", md5), 404, "NoSuchBucket");
@@ -149,7 +149,7 @@ class ErrorCodesTest {
     }
 
     @Test
-    void partsAreListedToTheirEndByWhoeverLoops() throws IOException {
+    void listPartsTerminatesForEveryPagingStyle() throws IOException {
         List<String> untilNotTruncated = new ArrayList<>();
         String marker = "0";
         for (boolean more = true; more; ) {
@@ -173,9 +173,9 @@ class ErrorCodesTest {
         assertThat(untilNoMarker).containsExactly("1", "2", "3");
     }
 
-    /** With folders among them, which have no upload's id to go on behind. */
+    /** Includes common prefixes, which have no upload id to continue from. */
     @Test
-    void uploadsAreListedToTheirEndByWhoeverLoops() throws IOException {
+    void listUploadsTerminatesForEveryPagingStyle() throws IOException {
         client.put("/loops", "");
         for (String key : new String[] {"a", "a", "b/1", "b/2", "c", "d/1"}) {
             begun("/loops/" + key);
@@ -186,7 +186,7 @@ class ErrorCodesTest {
         }
     }
 
-    /** @param byFlag whether the client goes on while the list is cut, or as long as there is a marker */
+    /** @param byFlag true to page while IsTruncated is set, false to page while there is a marker */
     private static List<String> uploads(int size, boolean byFlag) throws IOException {
         List<String> found = new ArrayList<>();
         String key = "";
@@ -207,7 +207,7 @@ class ErrorCodesTest {
     }
 
     @Test
-    void attributesSayWhereTheirPartsEnd() throws IOException {
+    void objectAttributesReportLastPartMarker() throws IOException {
         String target = "/shop/one?uploadId=" + begun("/shop/one");
         String etag = client.put(target + "&partNumber=1", "abc").header("etag");
         client.ask(
@@ -221,7 +221,7 @@ class ErrorCodesTest {
     }
 
     @Test
-    void aRangeOfAllBytesHasTheirChecksum() throws IOException {
+    void rangeOfWholeObjectHasChecksum() throws IOException {
         client.put("/shop/sum", "abc", "x-amz-checksum-crc32", "NSRBwg==");
         RawClient.Response whole = client.get("/shop/sum", "range", "bytes=0-2", "x-amz-checksum-mode", "ENABLED");
         assertThat(whole.status()).isEqualTo(206);
@@ -231,9 +231,9 @@ class ErrorCodesTest {
                 .doesNotContainKey("x-amz-checksum-crc32");
     }
 
-    /** Clients take the size of an object from it. */
+    /** Clients read the object size from this header. */
     @Test
-    void aHeadTellsTheLengthOfAnEmptyObjectToo() throws IOException {
+    void headReturnsContentLengthOfEmptyObject() throws IOException {
         client.put("/shop/empty", "");
         assertThat(client.ask("HEAD", "/shop/empty", "").header("content-length"))
                 .isEqualTo("0");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What error documents hold beside code and message, as S3's do, and which headers every answer has. */
+/** Tests the additional elements of error documents, and the headers that every response has. */
 class ErrorDocumentsTest {
 
     private static final Pattern ELEMENT = Pattern.compile("<([A-Za-z0-9-]+)>([^<]*)</");
@@ -69,7 +69,7 @@ class ErrorDocumentsTest {
         return xml.replace("&lt;", "<").replace("&gt;", ">").replace("&amp;", "&");
     }
 
-    /** @param named elements and their values, with '=' between and ', ' behind each */
+    /** @param named the expected elements as {@code name=value}, separated by ", " */
     private static void says(RawClient.Response response, int status, String code, String named) {
         Map<String, String> elements = elements(response);
         assertThat(elements).containsEntry("Code", code);
@@ -84,7 +84,7 @@ class ErrorDocumentsTest {
     }
 
     @Test
-    void everyAnswerNamesTheProcess() throws IOException {
+    void everyResponseHasHostId() throws IOException {
         String host = client.get("/shop/notes").header("x-amz-id-2");
         assertThat(host).isNotBlank().isEqualTo(client.get("/shop/none").header("x-amz-id-2"));
         try (RawClient raw = new RawClient(store.port())) {
@@ -141,13 +141,13 @@ class ErrorDocumentsTest {
     }
 
     @Test
-    void repeatsWhyAHeaderIsNotImplemented() throws IOException {
+    void explainsWhyHeaderIsNotImplemented() throws IOException {
         Map<String, String> elements = elements(client.put("/shop/x", "abc", "x-amz-website-redirect-location", "/y"));
         assertThat(elements.get("additionalMessage")).isEqualTo(elements.get("Message"));
     }
 
     @Test
-    void namesTheConditionOfACopysSource() throws IOException {
+    void namesFailedCopySourceCondition() throws IOException {
         says(
                 client.put("/shop/x", "", "x-amz-copy-source", "/shop/notes", "x-amz-copy-source-if-match", "other"),
                 412,
@@ -156,7 +156,7 @@ class ErrorDocumentsTest {
     }
 
     @Test
-    void namesThePartThatDoesNotDo() throws IOException {
+    void namesInvalidPart() throws IOException {
         String etag = "900150983cd24fb0d6963f7d28e17f72";
         String target = "/shop/clip?uploadId=" + upload;
         says(
@@ -189,9 +189,9 @@ class ErrorDocumentsTest {
                 "TagKey=" + long129 + ", TagValue=v");
     }
 
-    /** By both texts a client sees what came here otherwise than it was signed. */
+    /** The canonical request and the string to sign show a client what changed after it signed. */
     @Test
-    void tellsWhatAWrongSignatureWasComparedFor() throws IOException {
+    void signatureMismatchIncludesStringToSign() throws IOException {
         WireRequest signed = client.signed(
                 request("GET", "/shop/notes?x=a%20b", 0, "accept-encoding", "identity"), Payload.UNSIGNED);
         WireRequest proxied = with(with(signed, "host", "127.0.0.1"), "accept-encoding", "gzip");
@@ -214,7 +214,7 @@ class ErrorDocumentsTest {
     }
 
     @Test
-    void tellsNeitherTheSecretNorTheRightSignature() throws IOException {
+    void revealsNeitherSecretNorCorrectSignature() throws IOException {
         WireRequest right = client.signed(request("GET", "/shop/notes", 0), Payload.UNSIGNED);
         String authorization = SignedClient.authorization(right);
         String signature = authorization.substring(authorization.indexOf("Signature=") + "Signature=".length());
@@ -225,9 +225,9 @@ class ErrorDocumentsTest {
         assertThat(response.body()).contains(forged).doesNotContain(signature, SignedClient.SECRET_TEXT);
     }
 
-    /** As a proxy does that keeps Accept-Encoding to itself. */
+    /** Simulates a proxy that removes Accept-Encoding. */
     @Test
-    void tellsOfAHeaderThatIsSignedAndGone() throws IOException {
+    void reportsSignedHeaderThatIsMissing() throws IOException {
         WireRequest signed =
                 client.signed(request("GET", "/shop/notes", 0, "accept-encoding", "identity"), Payload.UNSIGNED);
         Map<String, String> elements = elements(client.send(without(signed, "accept-encoding"), ""));
@@ -246,7 +246,7 @@ class ErrorDocumentsTest {
     }
 
     @Test
-    void tellsWhenAUrlExpired() throws IOException {
+    void reportsWhenUrlExpired() throws IOException {
         Instant signedAt = Instant.now().minusSeconds(100).truncatedTo(java.time.temporal.ChronoUnit.SECONDS);
         Signer signer = new Signer(SignedClient.KEY, SignedClient.SECRET, SignedClient.REGION);
         WireRequest url = signer.presign(request("GET", "/shop/notes", 0), signedAt, Duration.ofSeconds(60));
@@ -255,9 +255,9 @@ class ErrorDocumentsTest {
         assertThat(Instant.parse(elements(response).get("ServerTime"))).isAfter(signedAt.plusSeconds(60));
     }
 
-    /** A HEAD has no document: by the header boto3 signs again, for the right region. */
+    /** A HEAD response has no body, so boto3 uses this header to retry with the correct region. */
     @Test
-    void everyAnswerOfABucketOrObjectNamesTheRegion() throws IOException {
+    void everyBucketOrObjectResponseHasRegionHeader() throws IOException {
         Signer elsewhere = new Signer(SignedClient.KEY, SignedClient.SECRET, "eu-west-1");
         for (String method : new String[] {"HEAD", "GET"}) {
             for (String target : new String[] {"/shop", "/shop/notes", "/shop/none", "/none"}) {
@@ -294,7 +294,7 @@ class ErrorDocumentsTest {
     }
 
     @Test
-    void tellsWhichMethodsThereAre() throws IOException {
+    void reportsAllowedMethods() throws IOException {
         assertThat(client.ask("PATCH", "/", "").header("allow")).isEqualTo("GET");
         assertThat(client.ask("PATCH", "/shop", "").header("allow")).isEqualTo("DELETE, GET, HEAD, OPTIONS, POST, PUT");
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The bad-input table's row on POST forms. Nothing of a refused form is stored, and nothing is overwritten. */
+/** Tests the row of the bad-input table on POST forms. A rejected form must not store or overwrite anything. */
 class FormRowsTest {
 
     private static final Duration HOUR = Duration.ofHours(1);
@@ -79,18 +79,18 @@ class FormRowsTest {
     }
 
     @Test
-    void row79TakesTheFormThatTheOthersSpoil() throws IOException {
+    void row79AcceptsUnmodifiedForm() throws IOException {
         assertThat(post(good(), "precious").status()).isEqualTo(204);
     }
 
     @Test
-    void row79RefusesAFormFromItsPolicysEndOn() throws IOException {
+    void row79RejectsExpiredPolicy() throws IOException {
         refusedForm(fields(NOW.minusMillis(1), "[\"eq\", \"$key\", \"precious\"]"), "evil", 403, "AccessDenied");
         refusedForm(fields(NOW.minus(HOUR), "[\"eq\", \"$key\", \"precious\"]"), "evil", 403, "AccessDenied");
     }
 
     @Test
-    void row79RefusesConditionsUnmet() throws IOException {
+    void row79RejectsUnmetConditions() throws IOException {
         String other = "[\"eq\", \"$key\", \"other\"]";
         refusedForm(fields(NOW.plus(HOUR), other), "evil", 403, "AccessDenied");
         refusedForm(fields(NOW.plus(HOUR), "[\"starts-with\", \"$key\", \"p/\"]"), "evil", 403, "AccessDenied");
@@ -101,20 +101,20 @@ class FormRowsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"x-amz-meta-owner", "acl", "Content-Type", "success_action_status"})
-    void row79RefusesFieldsThatThePolicyDoesNotSpeakOf(String field) throws IOException {
+    void row79RejectsFieldsNotCoveredByPolicy(String field) throws IOException {
         refusedForm(with(field, "private"), "evil", 403, "AccessDenied");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"x-amz-algorithm", "x-amz-credential", "x-amz-date"})
-    void row79RefusesASignatureWithAPartMissing(String field) throws IOException {
+    void row79RejectsIncompleteSignature(String field) throws IOException {
         Map<String, String> fields = good();
         fields.remove(field);
         refusedForm(fields, "evil", 400, "InvalidArgument");
     }
 
     @Test
-    void row79RefusesAPolicyOrSignatureMissingOrChanged() throws IOException {
+    void row79RejectsMissingOrAlteredPolicyOrSignature() throws IOException {
         Map<String, String> unsigned = good();
         unsigned.remove("policy");
         refusedForm(unsigned, "evil", 400, "InvalidArgument");
@@ -133,14 +133,14 @@ class FormRowsTest {
     }
 
     @Test
-    void row79RefusesAFileLongerOrShorterThanThePolicyAllows() throws IOException {
+    void row79RejectsFileOutsideLengthRange() throws IOException {
         refusedForm(good(), "evil and too long", 400, "EntityTooLarge");
         refusedForm(good(), "x".repeat(300_000), 400, "EntityTooLarge");
         refusedForm(good(), "", 400, "EntityTooSmall");
     }
 
     @Test
-    void row79RefusesFormsThatAreNone() throws IOException {
+    void row79RejectsMalformedForms() throws IOException {
         for (String body : List.of(
                 "",
                 "--edge--\r\n",

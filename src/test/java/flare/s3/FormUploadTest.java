@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Uploads as browsers and {@code curl -F} make them. */
+/** Tests form uploads as browsers and {@code curl -F} send them. */
 public class FormUploadTest {
 
     static final String CONTENT = "content";
@@ -41,7 +41,7 @@ public class FormUploadTest {
         port.close();
     }
 
-    /** Fields, then a file x.zip holding "content". */
+    /** Returns a form with these fields, followed by a file x.zip that contains "content". */
     public static String form(String... fields) {
         StringBuilder form = new StringBuilder();
         for (int i = 0; i < fields.length; i += 2) {
@@ -147,25 +147,25 @@ public class FormUploadTest {
         assertThat(port.objects.keys()).hasSize(before);
     }
 
-    /** Rendered byte by byte, U+030D and U+030A would end a header, and what stands behind them begin one. */
+    /** Truncated to bytes, U+030D and U+030A become CR and LF, which would allow header injection. */
     @ParameterizedTest
     @ValueSource(
             strings = {"x-amz-meta-\u030d\u030aset-cookie", "x-amz-meta-a b", "x-amz-meta-a:b", "x-amz-meta-\u00fc"})
-    void refusesMetadataThatCanBeNoHeader(String field) throws IOException {
+    void rejectsMetadataThatIsInvalidInHeader(String field) throws IOException {
         HttpResponse<String> response = post(form("key", "split", field, "x"));
         assertThat(response.body()).contains("<Code>InvalidArgument</Code>", "is not a valid header name");
         assertThat(port.objects.keys()).doesNotContain("split");
     }
 
     @Test
-    void refusesMetadataOfAQueryThatCanBeNoHeader() throws IOException {
+    void rejectsQueryMetadataThatIsInvalidInHeader() throws IOException {
         HttpResponse<String> response = port.send("PUT", "/object/split?x-amz-meta-%CC%8D%CC%8Aset-cookie=x", "body");
         assertThat(response.body()).contains("<Code>InvalidArgument</Code>", "is not a valid header name");
         assertThat(port.objects.keys()).doesNotContain("split");
     }
 
     @Test
-    void countsStoredMetadataThatCanBeNoHeaderAndDoesNotSayIt() throws IOException {
+    void countsButOmitsStoredMetadataThatIsInvalidInHeader() throws IOException {
         ObjectAttributes attributes = new ObjectAttributes(
                 Optional.empty(), Map.of(), Map.of("\u030d\u030aset-cookie", "x", "b", "a\r\nc", "a", "said"));
         port.objects
@@ -190,9 +190,9 @@ public class FormUploadTest {
         assertThat(head.header("set-cookie")).isEmpty();
     }
 
-    /** As with a header: any client can read it, and its case and words are those that were sent. */
+    /** As for metadata sent in headers, the response is ASCII and preserves the original text and case. */
     @Test
-    void answersMetadataBeyondAsciiInWords() throws IOException {
+    void returnsNonAsciiMetadataAsEncodedWords() throws IOException {
         for (String sent : new String[] {"José", "=?utf-8?B?Sm9zw6k=?="}) {
             assertThat(post(form("key", "author", "x-amz-meta-author", sent)).statusCode())
                     .isEqualTo(204);
@@ -202,7 +202,7 @@ public class FormUploadTest {
     }
 
     @Test
-    void boundsTheFields() throws IOException {
+    void limitsTheFields() throws IOException {
         assertThat(post(form("key", "k".repeat(30_000))).body()).contains("<Code>MalformedPOSTRequest</Code>");
         assertThat(post(form("key", "bounded", "policy", "e30=")).body()).contains("policy");
         assertThat(post(form("key", "bounded", "policy", "e30=")).statusCode()).isIn(400, 403);
@@ -213,7 +213,7 @@ public class FormUploadTest {
     }
 
     @Test
-    void storesNothingUnderAnotherKeyThanTheOneBehindTheFile() throws IOException {
+    void rejectsKeyFieldAfterFile() throws IOException {
         String late = form().replace(
                         "--edge--\r\n",
                         "--edge\r\nContent-Disposition: form-data; name=\"key\"\r\n\r\nlate-key\r\n--edge--\r\n");
@@ -222,7 +222,7 @@ public class FormUploadTest {
         assertThat(port.objects.keys()).doesNotContain("late.zip", "late-key");
     }
 
-    /** Flips and cuts of a good form: an answer each time, and only ever whole files. */
+    /** Mutates and truncates a valid form. Every request gets a response, and only complete files are stored. */
     @Test
     void survivesMutatedForms() throws IOException {
         long seed = Seed.VALUE;
@@ -242,7 +242,7 @@ public class FormUploadTest {
     }
 
     @Test
-    void sendsTheSenderElsewhere() throws IOException {
+    void redirectsAfterUpload() throws IOException {
         HttpResponse<String> sent = post(form(
                 "key",
                 "a/b c",
@@ -264,7 +264,7 @@ public class FormUploadTest {
     }
 
     @Test
-    void storesNothingWhereTheSenderCantBeSent() throws IOException {
+    void storesNothingIfRedirectIsInvalid() throws IOException {
         for (String address :
                 new String[] {"javascript:alert(1)", "/done", "ftp://example.com/", "http:", "a b", "//x/y"}) {
             HttpResponse<String> refused = post(form("key", "nowhere", "success_action_redirect", address));
@@ -285,7 +285,7 @@ public class FormUploadTest {
     }
 
     @Test
-    void row79WantsAKeyBesideAPolicy() throws IOException {
+    void row79RequiresKeyWithPolicy() throws IOException {
         String policy = "eyJleHBpcmF0aW9uIjogIjIxMDAtMDEtMDFUMDA6MDA6MDBaIiwgImNvbmRpdGlvbnMiOiBbXX0=";
         HttpResponse<String> refused = post(form("policy", policy));
         assertThat(refused.statusCode()).isEqualTo(400);

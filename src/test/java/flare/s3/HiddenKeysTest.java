@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** That a key is not there, or not any more, learns only who may list. */
+/** Only callers who may list the bucket learn that a key is missing or deleted. */
 class HiddenKeysTest {
 
     private static final VersionId MARKER = new VersionId(7);
@@ -48,7 +48,7 @@ class HiddenKeysTest {
     }
 
     @Test
-    void aDeleteMarkerIsNamedToWhoMayList() throws IOException {
+    void revealsDeleteMarkerWithListPermission() throws IOException {
         for (RawClient.Response answer : answers(users.alice)) {
             assertThat(answer.status()).isEqualTo(404);
             assertThat(answer.header("x-amz-delete-marker")).isEqualTo("true");
@@ -57,7 +57,7 @@ class HiddenKeysTest {
     }
 
     @Test
-    void aDeleteMarkerIsHiddenFromWhoMayNot() throws IOException {
+    void hidesDeleteMarkerWithoutListPermission() throws IOException {
         for (RawClient.Response answer : answers(users.bob)) {
             assertThat(answer.status()).isEqualTo(403);
             assertThat(answer.headers()).doesNotContainKeys("x-amz-delete-marker", "x-amz-version-id");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What conditions are judged by is what the request does, however it is said. */
+/** Tests that policies are evaluated against a request's actual effect, regardless of how the request expresses it. */
 class JudgedRequestsTest {
 
     private static final String EVERYBODY = "'*'";
@@ -55,7 +55,7 @@ class JudgedRequestsTest {
     }
 
     @Test
-    void aCopyThatTakesTagsAsksForTheRightToWriteThem() throws IOException {
+    void copyWithTagsRequiresTaggingPermission() throws IOException {
         String from = users.bucketOf(users.bob);
         String to = users.bucketOf(users.alice);
         assertThat(users.bob.put(from + "/copy-tagged", "x-amz-tagging", "level=secret"))
@@ -87,7 +87,7 @@ class JudgedRequestsTest {
     }
 
     @Test
-    void aBucketWithTagsAsksForTheRightToTagIt() throws IOException {
+    void creatingBucketWithTagsRequiresTaggingPermission() throws IOException {
         String policy =
                 "{'Version': '2012-10-17', 'Statement': [{'Effect': 'Allow', 'Action': [%s], 'Resource': '*'}]}";
         String making = "'s3:CreateBucket'";
@@ -129,7 +129,7 @@ class JudgedRequestsTest {
     }
 
     @Test
-    void tagsOfADocumentAreJudgedWithoutThoseOfAHeader() throws IOException {
+    void evaluatesTagsInBodyAndIgnoresHeaderTags() throws IOException {
         String bucket = users.bucketOf(users.alice);
         assertThat(users.alice.put(bucket + "/tag-document")).isEqualTo(200);
         put(
@@ -146,7 +146,7 @@ class JudgedRequestsTest {
     }
 
     @Test
-    void allGrantHeadersAreJudged() throws IOException {
+    void evaluatesAllGrantHeaders() throws IOException {
         String bucket = users.bucketOf(users.alice, "x-amz-object-ownership", "ObjectWriter");
         String bob = "id=" + UsersPort.id('b');
         put(
@@ -174,7 +174,7 @@ class JudgedRequestsTest {
         "GET, s3:GetObjectAcl, ?acl",
         "PUT, s3:GetObject, ''"
     })
-    void theVersionThatIsReadIsJudged(String method, String action, String query) throws IOException {
+    void evaluatesTheVersionThatIsRead(String method, String action, String query) throws IOException {
         String bucket = users.bucketOf(users.alice);
         String to = users.bucketOf(users.bob);
         String key = bucket + "/replaced";
@@ -197,7 +197,7 @@ class JudgedRequestsTest {
 
     @ParameterizedTest
     @CsvSource({"?attributes, ''", "?attributes&versionId=null, Version"})
-    void attributesAreToldToThoseWhoMayReadTheObject(String query, String ofVersion) throws IOException {
+    void objectAttributesRequireReadPermission(String query, String ofVersion) throws IOException {
         String bucket = users.bucketOf(users.alice);
         assertThat(users.alice.put(bucket + "/attributes")).isEqualTo(200);
         String read = allow(bucket, 'b', "s3:GetObject" + ofVersion, "");
@@ -213,7 +213,7 @@ class JudgedRequestsTest {
     }
 
     @Test
-    void theVersionOfACopysSourceIsJudged() throws IOException {
+    void evaluatesTheVersionOfCopySource() throws IOException {
         String from = users.bucketOf(users.alice);
         String to = users.bucketOf(users.bob);
         assertThat(users.alice.put(from + "/copy-version")).isEqualTo(200);
@@ -236,7 +236,7 @@ class JudgedRequestsTest {
     }
 
     @Test
-    void whatOnlyACopyHasIsNoFactOfAnythingElse() throws IOException {
+    void copyConditionKeysApplyOnlyToCopies() throws IOException {
         String bucket = users.bucketOf(users.alice);
         put(
                 bucket,
@@ -270,7 +270,7 @@ class JudgedRequestsTest {
     }
 
     @Test
-    void pagesTooLargeAreJudgedWhateverTheirDigits() throws IOException {
+    void evaluatesOversizedPageSizesOfAnyLength() throws IOException {
         String bucket = users.bucketOf(users.alice);
         put(
                 bucket,
@@ -289,7 +289,7 @@ class JudgedRequestsTest {
     }
 
     @Test
-    void whatIsEmptyIsNotSaid() throws IOException {
+    void treatsEmptyValuesAsAbsent() throws IOException {
         String bucket = users.bucketOf(users.alice);
         for (String parameter : List.of("max-keys", "delimiter")) {
             String unsaid = when("'Null': {'s3:" + parameter + "': true}");
@@ -304,7 +304,7 @@ class JudgedRequestsTest {
         }
     }
 
-    /** Signed by the fields, when there is a signer; otherwise what anybody sends. */
+    /** Posts a form, which is signed in its fields unless the caller is anonymous. */
     static RawClient.Response post(Who who, String bucket, Map<String, String> fields, String... headers)
             throws IOException {
         Map<String, String> all = new TreeMap<>(fields);
@@ -340,7 +340,7 @@ class JudgedRequestsTest {
     }
 
     @Test
-    void aFormsTagsAreThoseThatAreStored() throws IOException {
+    void evaluatesTheTagsThatFormStores() throws IOException {
         String bucket = users.bucketOf(users.alice);
         String write = allow(bucket, 'c', "s3:PutObject", "");
         put(
@@ -373,7 +373,7 @@ class JudgedRequestsTest {
     }
 
     @Test
-    void aFormSaysByWhatItWasSigned() throws IOException {
+    void evaluatesSignatureVersionOfForm() throws IOException {
         String bucket = users.bucketOf(users.alice);
         String deny = UsersPort.statement(
                 bucket, "Deny", EVERYBODY, "s3:PutObject", when("'StringEquals': {'s3:authType': 'POST'}"));
@@ -393,7 +393,7 @@ class JudgedRequestsTest {
     }
 
     @Test
-    void aFormsHeadIsTheOneThatWasSent() throws IOException {
+    void evaluatesOriginalHeadersOfForm() throws IOException {
         String bucket = users.bucketOf(users.alice);
         put(
                 bucket,
@@ -424,7 +424,7 @@ class JudgedRequestsTest {
     }
 
     @Test
-    void governanceIsLiftedForWhoAsksAndMay() throws IOException {
+    void bypassingGovernanceRequiresHeaderAndPermission() throws IOException {
         String bucket = users.bucketOf(users.alice);
         String[] asking = {"x-amz-bypass-governance-retention", "true"};
         put(bucket, UsersPort.policy(allow(bucket, 'b', "s3:DeleteObjectVersion", "")));
@@ -442,7 +442,7 @@ class JudgedRequestsTest {
     }
 
     @Test
-    void anObjectIsLockedByWhoMayLockIt() throws IOException {
+    void lockingObjectRequiresPermission() throws IOException {
         String bucket = users.bucketOf(users.alice);
         String[] locked = {
             "x-amz-object-lock-mode", "GOVERNANCE", "x-amz-object-lock-retain-until-date", "2040-01-01T00:00:00Z"
@@ -458,9 +458,9 @@ class JudgedRequestsTest {
         denied(users.bob.ask("PUT", bucket + "/k", "", "x-amz-object-lock-legal-hold", "ON"));
     }
 
-    /** A date 30 days from now is 30 days away, though the request takes a moment. */
+    /** A date 30 days from now counts as 30 remaining days, even though the request takes some time. */
     @Test
-    void aLockIsJudgedByWhatItsDocumentSays() throws IOException {
+    void evaluatesLockInRequestBody() throws IOException {
         String bucket = users.bucketOf(users.alice);
         String key = bucket + "/kept";
         assertThat(users.alice.put(key)).isEqualTo(200);

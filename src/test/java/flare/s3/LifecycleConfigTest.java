@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lifecycle rules as documents: what clients send comes back as they sent it, and each mistake has S3's code. */
+/** Tests that lifecycle configurations are returned as they were written, and that errors have S3's codes. */
 class LifecycleConfigTest {
 
     private static final String SIZE = "x-amz-transition-default-minimum-object-size";
@@ -98,7 +98,7 @@ class LifecycleConfigTest {
                 "<AbortIncompleteMultipartUpload><DaysAfterInitiation>7</DaysAfterInitiation>"
                         + "</AbortIncompleteMultipartUpload>"
             })
-    void answersActionsAsTheyWereWritten(String action) throws IOException {
+    void returnsActionsAsTheyWereWritten(String action) throws IOException {
         assertThat(put(rule("a", "<Prefix></Prefix>", action)).body()).isEmpty();
         assertThat(port.get("/object?lifecycle").body()).contains(rule("a", "<Prefix></Prefix>", action));
     }
@@ -113,7 +113,7 @@ class LifecycleConfigTest {
     }
 
     @Test
-    void tellsTheLeastSizeForTransitionsAsItWasSent() throws IOException {
+    void returnsMinimumTransitionSizeAsItWasSent() throws IOException {
         assertThat(put(rule("a", ALL, DAYS)).headers().firstValue(SIZE)).contains("all_storage_classes_128K");
         HttpResponse<String> set =
                 port.send("PUT", "/object?lifecycle", document(rule("a", ALL, DAYS)), SIZE, "varies_by_storage_class");
@@ -126,7 +126,7 @@ class LifecycleConfigTest {
     }
 
     @Test
-    void namesRulesThatHaveNoName() throws IOException {
+    void generatesIdsForRulesWithoutId() throws IOException {
         assertThat(put("<Rule><Prefix/><Status>Enabled</Status>" + DAYS + "</Rule>")
                         .statusCode())
                 .isEqualTo(200);
@@ -134,7 +134,7 @@ class LifecycleConfigTest {
     }
 
     @Test
-    void takesAThousandRulesAndNoMore() throws IOException {
+    void acceptsAtMost1000Rules() throws IOException {
         String filter = "<Filter><And><Prefix>" + "p".repeat(200) + "</Prefix><Tag><Key>k</Key><Value>v</Value></Tag>"
                 + "</And></Filter>";
         String thousand = IntStream.range(0, 1000)
@@ -239,7 +239,7 @@ class LifecycleConfigTest {
     }
 
     @Test
-    void refusesTwoOfOneIdLongIdsUnknownStatesAndTransitions() throws IOException {
+    void rejectsDuplicateOrLongIdsUnknownStatusAndTransitions() throws IOException {
         refused(put(rule("a", ALL, DAYS) + rule("a", ALL, DAYS)), 400, "InvalidArgument");
         refused(put(rule("a".repeat(256), ALL, DAYS)), 400, "InvalidArgument");
         refused(put(rule("a", ALL, DAYS).replace("Enabled", "enabled")), 400, "MalformedXML");

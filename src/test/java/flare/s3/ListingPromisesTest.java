@@ -27,8 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * D4 of the catalogue: what was there before a listing and is not deleted is on one of its pages, once; what was deleted
- * before is on none; whatever is written beside it, whatever the pages' size, with a delimiter and without, in both versions.
+ * Tests property D4. A key that exists throughout a listing appears exactly once, and a key that was deleted before the
+ * listing never appears. This holds during concurrent writes, for every page size, with or without a delimiter, and in
+ * both API versions.
  */
 class ListingPromisesTest {
 
@@ -93,7 +94,7 @@ class ListingPromisesTest {
         for (int pageSize : PAGE_SIZES) {
             for (boolean second : List.of(true, false)) {
                 for (String prefix : List.of("", "folder-1", "folder-1/")) {
-                    // A page of one is asked for often enough where there is little to list.
+                    // Use the smallest page sizes only for short listings, to limit the number of requests.
                     if (pageSize > 2 || !prefix.isEmpty()) {
                         questions.add(new Asked(second, Optional.empty(), prefix, pageSize));
                     }
@@ -105,7 +106,7 @@ class ListingPromisesTest {
         return questions;
     }
 
-    /** Keys between, before and behind the stable ones come and go; some of them in folders of their own. */
+    /** Creates and deletes keys before, between and after the stable keys, some under their own prefixes. */
     private void churn(int writer, AtomicBoolean over, AtomicLong writes) {
         Random random = new Random(writer);
         while (!over.get()) {
@@ -138,7 +139,7 @@ class ListingPromisesTest {
                 : key.substring(0, cut + asked.delimiter().orElseThrow().length());
     }
 
-    /** Of all pages, keys and prefixes, in the order of the pages; each page's own order is keys, then prefixes. */
+    /** Returns the entries of all pages in order. Within a page, keys come before common prefixes. */
     private List<String> listed(Asked asked) throws IOException, InterruptedException {
         List<String> all = new ArrayList<>();
         Optional<String> after = Optional.empty();
@@ -174,7 +175,7 @@ class ListingPromisesTest {
             return Optional.empty();
         }
         assertThat(entries).as("a page that is not the last").isNotEmpty();
-        // Version 1 names the marker of the next page only with a delimiter; else it is the last key.
+        // Version 1 guarantees NextMarker only with a delimiter. Otherwise the last key is the marker.
         return Optional.of(next.find() ? next.group(1) : entries.last());
     }
 

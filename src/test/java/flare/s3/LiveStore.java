@@ -6,7 +6,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
 
-/** A whole server with a key pair, embedded: what fakes would answer is not what counts. */
+/** A real embedded server with credentials, for tests that fakes cannot cover. */
 final class LiveStore implements AutoCloseable {
 
     private final Flare flare;
@@ -15,7 +15,7 @@ final class LiveStore implements AutoCloseable {
         this(directory, "");
     }
 
-    /** @param more settings */
+    /** @param more additional settings */
     LiveStore(Path directory, String more) {
         flare = Flare.start(Settings.load("""
                 flare.data-dir = "%s", flare.http.port = 0, flare.admin.port = 0, flare.raft.port = 0, flare.data.port = 0

@@ -70,7 +70,7 @@ class LongAnswersTest {
     }
 
     @Test
-    void workDoneInTimeHasItsOwnStatus() throws Exception {
+    void fastOperationKeepsItsOwnStatus() throws Exception {
         work.complete(done());
         assertThat(answer().entity().isStrict()).isTrue();
         CompletableFuture<HttpResponse> refused = new CompletableFuture<>();
@@ -79,7 +79,7 @@ class LongAnswersTest {
     }
 
     @Test
-    void sendsWhiteSpaceUntilTheDocumentIsThere() throws Exception {
+    void sendsWhiteSpaceUntilDocumentIsReady() throws Exception {
         HttpResponse begun = answer();
         assertThat(begun.status().intValue()).isEqualTo(200);
         List<String> pieces = pieces(begun, () -> work.complete(done()));
@@ -94,7 +94,7 @@ class LongAnswersTest {
     }
 
     @Test
-    void aLateRefusalStandsInTheBody() throws Exception {
+    void reportsLateErrorInBody() throws Exception {
         HttpResponse begun = answer();
         List<String> pieces =
                 pieces(begun, () -> work.completeExceptionally(new FlareException(Fault.NO_SUCH_UPLOAD, "it is gone")));
@@ -108,7 +108,7 @@ class LongAnswersTest {
     }
 
     @Test
-    void anAnswerThatNobodyWaitsForIsToldAsSuch() throws Exception {
+    void recordsResponseThatClientAbandoned() throws Exception {
         try (TestPort port = new TestPort()) {
             port.send("PUT", "/object/source", "bytes");
             CompletableFuture<ObjectService.Copied> copy = new CompletableFuture<>();
@@ -129,7 +129,7 @@ class LongAnswersTest {
     }
 
     @Test
-    void aCopyThatTakesLongKeepsItsConnection() throws Exception {
+    void slowCopyKeepsItsConnection() throws Exception {
         try (TestPort port =
                 new TestPort(S3Endpoint.Access.open(Clock.systemUTC()), "flare.http.long-answer-after = 50ms")) {
             port.send("PUT", "/object/source", "bytes");
@@ -160,7 +160,7 @@ class LongAnswersTest {
         }
     }
 
-    /** The work ends once white space was sent. */
+    /** Collects the response chunks, and finishes the operation after the first white space. */
     private static List<String> pieces(HttpResponse response, Runnable end) throws Exception {
         int[] seen = new int[1];
         return response.entity()

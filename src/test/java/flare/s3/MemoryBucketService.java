@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 
-/** Buckets in a map; the objects of all of them count as in the one that is there from the start. */
+/** An in-memory bucket service. All objects are treated as belonging to the initial bucket. */
 public final class MemoryBucketService implements BucketService {
 
     private static final String FIRST = "object";

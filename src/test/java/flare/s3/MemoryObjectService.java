@@ -36,7 +36,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Objects in a map: what the object service promises, without anything that could fail by itself. */
+/** An in-memory object service that fails only when a test makes it fail. */
 public final class MemoryObjectService implements ObjectService {
 
     public static final Instant EPOCH = Instant.parse("2026-01-02T03:04:05.678Z");
@@ -47,28 +47,28 @@ public final class MemoryObjectService implements ObjectService {
     private final ConcurrentSkipListMap<ObjectKey, Stored> objects = new ConcurrentSkipListMap<>();
     private final AtomicLong versions = new AtomicLong();
 
-    /** What happens to the bytes of a download on their way: tests make it fail half-way. */
+    /** Transforms the bytes of each download, so that tests can make it fail midway. */
     volatile UnaryOperator<Source<ByteString, NotUsed>> download = UnaryOperator.identity();
 
-    /** How often something was copied, or tried to. */
+    /** The number of attempted copies. */
     final AtomicLong copyCalls = new AtomicLong();
 
-    /** When set, each put is refused with it, its body cancelled. */
+    /** If set, each put cancels its body and fails with this fault. */
     volatile Optional<Fault> refusePuts = Optional.empty();
 
-    /** When set, each read fails with it: what stands there may be a delete marker. */
+    /** If set, each read fails with this exception, which can simulate a delete marker. */
     volatile Optional<FlareException> refuseReads = Optional.empty();
 
-    /** When set, each delete fails with it. */
+    /** If set, each delete fails with this exception. */
     volatile Optional<RuntimeException> failDeletes = Optional.empty();
 
-    /** What becomes of each copy: tests make it take long. */
+    /** If set, the result of each copy, so that tests can delay it. */
     volatile Optional<CompletionStage<Copied>> copies = Optional.empty();
 
-    /** Whether the last delete was to lift governance. */
+    /** True if the last delete asked to bypass governance retention. */
     volatile boolean bypassed;
 
-    /** Run once, behind the next look at an object. */
+    /** Runs once, after the next object lookup. */
     final AtomicReference<Runnable> afterLook = new AtomicReference<>(() -> {});
 
     public final MemoryBucketService buckets = new MemoryBucketService(this::keys);

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Refuses everything: uploads in parts are tested over the real store. */
+/** Rejects every call. Multipart uploads are tested against the real store. */
 final class NoUploads implements MultipartService {
 
     @Override

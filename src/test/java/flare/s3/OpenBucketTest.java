@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Buckets that are open to everybody, by policy and by ACL: what is in them is open, they themselves are not. */
+/** Tests buckets that a policy or ACL makes public. Their objects are public, but their configuration is not. */
 class OpenBucketTest {
 
     private static final String EVERYBODY = "http://acs.amazonaws.com/groups/global/AllUsers";
@@ -71,14 +71,14 @@ class OpenBucketTest {
 
     @ParameterizedTest
     @MethodSource("routes")
-    void anUnsignedRequestReadsAndWritesObjectsAndChangesNoBucket(S3Route route) throws IOException {
+    void anonymousRequestsAccessObjectsButCannotChangeBucket(S3Route route) throws IOException {
         assertThat(unsigned(route, byPolicy)).isEqualTo(isOfBucketItself(route) ? 403 : 0);
         if (isOfBucketItself(route)) {
             assertThat(unsigned(route, byAcl)).as("by ACL").isEqualTo(403);
         }
     }
 
-    /** Its status if it was refused for want of a right, else 0; and nothing of the bucket has changed. */
+    /** Returns the status if access was denied, otherwise 0. Checks that the bucket is unchanged. */
     private static int unsigned(S3Route route, String bucket) throws IOException {
         String before = settings(bucket);
         String target =
@@ -101,7 +101,7 @@ class OpenBucketTest {
     }
 
     @Test
-    void aPolicyForEverybodyGivesNobodyThePolicyItself() throws IOException {
+    void publicPolicyDoesNotGrantAccessToPolicyItself() throws IOException {
         String mine = policy(byPolicy, "Allow", "'*'", "s3:*", "");
         refused(users.carol.ask("PUT", byPolicy + "?policy", mine), 403, "AccessDenied");
         refused(users.carol.ask("GET", byPolicy + "?policy", ""), 403, "AccessDenied");
@@ -111,7 +111,7 @@ class OpenBucketTest {
     }
 
     @Test
-    void whomAPolicyNamesMayReadAndChangeIt() throws IOException {
+    void userNamedInPolicyMayReadAndChangeIt() throws IOException {
         String bucket = users.bucketOf(users.alice);
         String named = "{'AWS': ['*', 'arn:aws:iam:::user/bob']}";
         String forBob = policy(bucket, "Allow", named, "s3:*", "");

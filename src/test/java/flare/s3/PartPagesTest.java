@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Parts of uploads and of objects, page by page and one by one. */
+/** Tests listing and reading the parts of uploads and objects. */
 class PartPagesTest {
 
     private static final String KEY = "/object/parts";
@@ -58,9 +58,9 @@ class PartPagesTest {
         return "<Part><PartNumber>" + number + "</PartNumber><ETag>" + etag + "</ETag></Part>";
     }
 
-    /** minio-go sends a put's conditions with Create, too. */
+    /** minio-go also sends the preconditions of a put with CreateMultipartUpload. */
     @Test
-    void anUploadBeginsOnlyWhereItsConditionHolds() throws IOException {
+    void createsUploadOnlyIfPreconditionHolds() throws IOException {
         String[] onlyNew = {"if-none-match", "*"};
         RawClient.Response there = client.ask("POST", KEY + "?uploads", "", onlyNew);
         assertThat(there.status()).isEqualTo(412);
@@ -73,7 +73,7 @@ class PartPagesTest {
     }
 
     @Test
-    void anEmptyPartOfAnObjectIsNoRange() throws IOException {
+    void emptyPartHasNoRange() throws IOException {
         for (String method : new String[] {"GET", "HEAD"}) {
             RawClient.Response empty = client.ask(method, KEY + "?partNumber=2", "");
             assertThat(empty.status()).isEqualTo(416);
@@ -91,7 +91,7 @@ class PartPagesTest {
     }
 
     @Test
-    void listsNoPartWhereNoneIsAskedFor() throws IOException {
+    void listsNoPartsIfMaxPartsIsZero() throws IOException {
         assertThat(client.get(KEY + "?max-parts=0&uploadId=" + pending).body())
                 .contains("<MaxParts>0<", "<IsTruncated>false<")
                 .doesNotContain("<Part>");
@@ -102,7 +102,7 @@ class PartPagesTest {
     }
 
     @Test
-    void tellsAttributesFromTheBeginningWithAnEmptyMarker() throws IOException {
+    void objectAttributesStartAtFirstPartWithEmptyMarker() throws IOException {
         assertThat(client.get(KEY + "?attributes", ASKED, "ObjectParts", "x-amz-part-number-marker", "")
                         .body())
                 .contains("<PartNumberMarker>0<", "<PartNumber>1<", "<PartNumber>2<");

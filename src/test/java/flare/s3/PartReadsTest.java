@@ -8,7 +8,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Reads by part number, and GetObjectAttributes, of objects that were put whole; of those in parts over the real store. */
+/**
+ * Tests reads by part number and GetObjectAttributes for single-part objects. Multipart objects need the real store.
+ */
 class PartReadsTest {
 
     private static final String ASKED = "x-amz-object-attributes";
@@ -28,7 +30,7 @@ class PartReadsTest {
     }
 
     @Test
-    void anObjectPutWholeIsItsFirstPart() throws IOException {
+    void singlePartObjectIsItsFirstPart() throws IOException {
         for (String method : new String[] {"GET", "HEAD"}) {
             HttpResponse<String> part = port.send(method, "/object/whole?partNumber=1", "");
             assertThat(part.statusCode()).isEqualTo(206);
@@ -45,7 +47,7 @@ class PartReadsTest {
     }
 
     @Test
-    void refusesARangeOfAPartAndWhatIsNoPart() throws IOException {
+    void rejectsInvalidPartNumberAndRangeWithPart() throws IOException {
         refused(port.get("/object/whole?partNumber=1", "Range", "bytes=0-1"), 400, "InvalidRequest");
         for (String number : new String[] {"0", "10001", "-1", "x", ""}) {
             refused(port.get("/object/whole?partNumber=" + number), 400, "InvalidArgument");
@@ -56,7 +58,7 @@ class PartReadsTest {
     }
 
     @Test
-    void tellsTheAttributesThatAreAskedFor() throws IOException {
+    void returnsRequestedAttributes() throws IOException {
         HttpResponse<String> all =
                 port.get("/object/whole?attributes", ASKED, "ETag,Checksum,ObjectParts, StorageClass,ObjectSize");
         assertThat(all.body())
@@ -73,7 +75,7 @@ class PartReadsTest {
     }
 
     @Test
-    void refusesAttributesThatNobodyHas() throws IOException {
+    void rejectsUnknownAttributes() throws IOException {
         refused(port.get("/object/whole?attributes"), 400, "InvalidRequest");
         refused(port.get("/object/whole?attributes", ASKED, "ETag,Color"), 400, "InvalidArgument");
         refused(port.get("/object/whole?attributes", ASKED, "ETag", "x-amz-max-parts", "x"), 400, "InvalidArgument");

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The bad-input table, presigned URLs and odd targets; the numbers are its rows. */
+/** Tests the rows of the bad-input table on presigned URLs and unusual request targets. */
 class PresignedRowsTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -48,7 +48,7 @@ class PresignedRowsTest {
     }
 
     @Test
-    void row29RefusesTwoSignatures() throws IOException {
+    void row29RejectsTwoSignatures() throws IOException {
         WireRequest url = presigned("GET", "/object/precious", NOW);
         WireRequest both = SignedClient.SIGNER.sign(url, Payload.UNSIGNED, NOW);
         refused(port.client.send(both, ""), 400, "InvalidArgument");
@@ -59,7 +59,7 @@ class PresignedRowsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-1", "abc", "0", "", "1.5", "+60", "%2060"})
-    void row30RefusesALifetimeThatIsNone(String expires) throws IOException {
+    void row30RejectsInvalidExpiry(String expires) throws IOException {
         WireRequest url = presigned("GET", "/object/precious", NOW);
         String query = url.rawQuery().replace("X-Amz-Expires=60", "X-Amz-Expires=" + expires);
         refused(port.client.send(withQuery(url, query), ""), 400, "AuthorizationQueryParametersError");
@@ -67,7 +67,7 @@ class PresignedRowsTest {
 
     @ParameterizedTest
     @CsvSource({"crc32, AAAAAA%3D%3D", "crc64nvme, AAAAAAAAAAA%3D", "sha1, 2jmj7l5rSw0yVb%2FvlWAYkK%2FYBwk%3D"})
-    void takesABodyThatWasUnknownWhenItsUrlWasSigned(String algorithm, String ofNothing) throws IOException {
+    void acceptsBodyThatWasUnknownWhenUrlWasSigned(String algorithm, String ofNothing) throws IOException {
         String target = "/object/unknown-" + algorithm + "?x-amz-sdk-checksum-algorithm="
                 + algorithm.toUpperCase(java.util.Locale.ROOT) + "&x-amz-checksum-" + algorithm + "=";
         WireRequest url = SignedClient.SIGNER.presign(request("PUT", target + ofNothing, 4), NOW, MINUTE);
@@ -100,7 +100,7 @@ class PresignedRowsTest {
     }
 
     @Test
-    void row31RefusesALifetimeOfMoreThanAWeek() throws IOException {
+    void row31RejectsExpiryOfMoreThanAWeek() throws IOException {
         WireRequest plain = request("GET", "/object/precious", 0);
         for (long seconds : List.of(604_801L, 9_999_999_999L)) {
             WireRequest url = SignedClient.SIGNER.presign(plain, NOW, Duration.ofSeconds(seconds));
@@ -111,7 +111,7 @@ class PresignedRowsTest {
     }
 
     @Test
-    void row32RefusesAUrlASecondAfterItsEnd() throws IOException {
+    void row32RejectsUrlOneSecondAfterExpiry() throws IOException {
         assertThat(port.client
                         .send(presigned("GET", "/object/precious", NOW.minusSeconds(60)), "")
                         .body())
@@ -120,7 +120,7 @@ class PresignedRowsTest {
     }
 
     @Test
-    void row33RefusesAUrlForAnotherMethod() throws IOException {
+    void row33RejectsUrlSignedForAnotherMethod() throws IOException {
         WireRequest url = presigned("GET", "/object/precious", NOW);
         for (String method : List.of("PUT", "DELETE", "POST")) {
             Map<String, List<String>> headers = new TreeMap<>(url.headers());
@@ -128,7 +128,7 @@ class PresignedRowsTest {
             RawClient.Response response =
                     port.client.send(new WireRequest(method, url.rawPath(), url.rawQuery(), headers), "");
             if (method.equals("POST")) {
-                // There is none to an object, whoever signs it.
+                // This method is not allowed on an object, regardless of the signature.
                 assertThat(response.status()).isIn(405, 501);
             } else {
                 port.refusedAndUnchanged(response, 403, "SignatureDoesNotMatch");
@@ -148,7 +148,7 @@ class PresignedRowsTest {
                 "x-id=GetObject",
                 "x-amz-checksum-mode=ENABLED"
             })
-    void row34RefusesAUrlWithParametersAdded(String added) throws IOException {
+    void row34RejectsUrlWithAddedParameters(String added) throws IOException {
         WireRequest url = presigned("GET", "/object/precious", NOW);
         refused(port.client.send(withQuery(url, url.rawQuery() + "&" + added), ""), 403, "SignatureDoesNotMatch");
         refused(port.client.send(withQuery(url, added + "&" + url.rawQuery()), ""), 403, "SignatureDoesNotMatch");
@@ -162,7 +162,7 @@ class PresignedRowsTest {
                 "prefix=z&list-type=2&max-keys=2&prefix=&max-keys=1",
                 "max-keys=3&list-type=2&list-type=2"
             })
-    void row35TakesRepeatedParametersInAnyOrder(String query) throws IOException {
+    void row35AcceptsRepeatedParametersInAnyOrder(String query) throws IOException {
         assertThat(port.client.get("/object?" + query).status()).isEqualTo(200);
         assertThat(port.client
                         .send(presigned("GET", "/object?" + query, NOW), "")
@@ -225,7 +225,7 @@ class PresignedRowsTest {
                 "X-Real-IP: 127.0.0.1",
                 "Flare-Token: v1.x.1.y"
             })
-    void row37IgnoresHeadersThatClaimToBeOurs(String header) throws IOException {
+    void row37IgnoresForgedInternalHeaders(String header) throws IOException {
         refused(port.port.ask(RawClient.head("GET /object/precious", header)), 403, "AccessDenied");
         int colon = header.indexOf(':');
         WireRequest signed = port.client.signed(request("GET", "/object/precious", 0), Payload.UNSIGNED);
@@ -237,7 +237,7 @@ class PresignedRowsTest {
     }
 
     @Test
-    void row37RefusesAPrincipalAmongTheAmzHeaders() throws IOException {
+    void row37RejectsPrincipalInAmzHeaders() throws IOException {
         WireRequest signed = port.client.signed(request("GET", "/object/precious", 0), Payload.UNSIGNED);
         refused(port.client.send(SignedClient.with(signed, "x-amz-principal", "root"), ""), 403, "AccessDenied");
         refused(port.port.ask(RawClient.head("GET /object/precious", "X-Amz-Principal: root")), 501, "NotImplemented");

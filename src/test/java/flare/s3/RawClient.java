@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Sends exactly the bytes it is given, and reads one response after another. */
+/** An HTTP client that sends exactly the given bytes and reads responses one at a time. */
 final class RawClient implements AutoCloseable {
 
     private static final int TIMEOUT_MILLIS = 10_000;
@@ -19,7 +19,7 @@ final class RawClient implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
 
-    /** @param body what came before the end of the body, the connection, or {@code complete} being false, the cut */
+    /** @param body the bytes received; truncated if {@code complete} is false */
     record Response(int status, Map<String, String> headers, String body, boolean complete) {
 
         String header(String name) {
@@ -33,7 +33,7 @@ final class RawClient implements AutoCloseable {
         in = new java.io.BufferedInputStream(socket.getInputStream());
     }
 
-    /** A request's head: {@code HTTP/1.1} and Host are added. */
+    /** Returns the request line and headers, with {@code HTTP/1.1} and Host added. */
     static String head(String methodAndTarget, String... fields) {
         return methodAndTarget + " HTTP/1.1\r\nHost: x\r\n"
                 + String.join(
@@ -54,13 +54,13 @@ final class RawClient implements AutoCloseable {
         return this;
     }
 
-    /** Closes the connection by a reset, as a client's end does that had more to say or to hear. */
+    /** Closes the connection with a TCP reset, like a client that aborts a transfer. */
     void reset() throws IOException {
         socket.setSoLinger(true, 0);
         socket.close();
     }
 
-    /** The next response; {@code head}: one to a HEAD, that has no body. */
+    /** Reads the next response. Set {@code head} for the response to a HEAD request, which has no body. */
     Response response(boolean head) throws IOException {
         String statusLine = line();
         int status = Integer.parseInt(statusLine.split(" ", 3)[1]);
@@ -80,7 +80,7 @@ final class RawClient implements AutoCloseable {
         return response(false);
     }
 
-    /** Everything until the server closes. */
+    /** Reads until the server closes the connection. */
     String rest() throws IOException {
         return new String(readUpTo(Integer.MAX_VALUE), StandardCharsets.ISO_8859_1);
     }
@@ -89,7 +89,7 @@ final class RawClient implements AutoCloseable {
         return rest().isEmpty();
     }
 
-    /** Whether nothing comes for a moment: for what must not be sent. */
+    /** Returns true if the server sends nothing for this long. */
     boolean silentFor(int millis) throws IOException {
         socket.setSoTimeout(millis);
         try {
@@ -112,7 +112,7 @@ final class RawClient implements AutoCloseable {
                 bytes.write(b);
             }
         } catch (SocketException e) {
-            // A reset ends what can be read as well.
+            // A reset also ends the input.
             return bytes.toByteArray();
         }
         return bytes.toByteArray();

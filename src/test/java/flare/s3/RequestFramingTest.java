@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lengths, bodies and smuggling: rows 50 to 58 and 61 of the bad-input table, and F11. */
+/** Tests lengths, bodies and request smuggling: rows 50 to 58 and 61 of the bad-input table, and property F11. */
 class RequestFramingTest {
 
     private static final String HIDDEN = "GET /object/hidden HTTP/1.1\r\nHost: x\r\n\r\n";
@@ -32,7 +32,7 @@ class RequestFramingTest {
         port.close();
     }
 
-    /** One answer, an error, and the connection's end: whatever followed was not taken for a request. */
+    /** Expects one error response and then a closed connection, so the remaining bytes were not parsed as a request. */
     private static RawClient.Response refusedOnce(String bytes) throws IOException {
         try (RawClient raw = port.connect()) {
             RawClient.Response response = raw.send(bytes).response();
@@ -43,7 +43,7 @@ class RequestFramingTest {
     }
 
     @Test
-    void row50WantsALength() throws IOException {
+    void row50RequiresLength() throws IOException {
         assertThat(port.ask(RawClient.head("PUT /object/no-length")).status()).isEqualTo(411);
         assertThat(port.ask(RawClient.head("POST /object")).body()).contains("<Code>MissingContentLength</Code>");
         assertThat(port.ask(RawClient.head("PUT /object/zero", "Content-Length: 0"))
@@ -52,9 +52,9 @@ class RequestFramingTest {
         assertThat(port.objects.keys()).contains("zero").doesNotContain("no-length");
     }
 
-    /** botocore reads what follows on a kept connection wrongly: AWS CLI's sync of empty files hung for a minute each. */
+    /** botocore misreads the next response if the connection stays open, so syncing empty files would hang. */
     @Test
-    void closesAfterAnAnswerWithoutTheContinueThatWasAskedFor() throws IOException {
+    void closesConnectionIfExpectedContinueWasNotSent() throws IOException {
         try (RawClient raw = port.connect()) {
             raw.send(RawClient.head("PUT /object/empty", "Content-Length: 0", "Expect: 100-continue"));
             RawClient.Response response = raw.response();
@@ -63,16 +63,16 @@ class RequestFramingTest {
         }
     }
 
-    /** curl -X PUT of a bucket sends neither a length nor a body, and S3 takes it. */
+    /** To create a bucket, curl -X PUT sends neither a length nor a body, and S3 accepts that. */
     @Test
-    void takesNoLengthForNoBodyWhereNoneIsStored() throws IOException {
+    void treatsMissingLengthAsEmptyBodyUnlessUploading() throws IOException {
         assertThat(port.ask(RawClient.head("PUT /without-length")).status()).isEqualTo(200);
     }
 
-    /** What {@code curl -C 5 -T} sends: stored as it is, the tail would take the place of the whole object. */
+    /** {@code curl -C 5 -T} sends only the tail of a file. Storing it would replace the whole object. */
     @ParameterizedTest
     @ValueSource(strings = {"bytes 5-9/10", "bytes 0-4/10", "bytes 5-9/*", "bytes */10", "bytes 0-4/*", "nonsense"})
-    void refusesAPieceOfAnObject(String range) throws IOException {
+    void rejectsPartialContentRange(String range) throws IOException {
         port.ask(RawClient.head("PUT /object/resumed", "Content-Length: 10") + "0123456789");
         for (String target : new String[] {"/object/resumed", "/object/resumed?partNumber=1&uploadId=u"}) {
             RawClient.Response response =
@@ -83,9 +83,9 @@ class RequestFramingTest {
         assertThat(port.get("/object/resumed").body()).isEqualTo("0123456789");
     }
 
-    /** What {@code curl -C - -T} sends. */
+    /** {@code curl -C - -T} sends this range. */
     @Test
-    void storesABodyWhoseRangeIsTheWhole() throws IOException {
+    void acceptsContentRangeThatCoversWholeBody() throws IOException {
         String range = "Content-Range: bytes 0-4/5";
         assertThat(port.ask(RawClient.head("PUT /object/from-start", "Content-Length: 5", range) + "01234")
                         .status())
@@ -98,20 +98,20 @@ class RequestFramingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-1", "", "abc", "+5", "18446744073709551616", "5, 5", "0x5"})
-    void row51RefusesLengthsThatAreNone(String length) throws IOException {
+    void row51RejectsInvalidLengths(String length) throws IOException {
         refusedOnce(RawClient.head("PUT /object/length", "Content-Length: " + length) + "12345" + HIDDEN);
         assertThat(port.objects.keys()).doesNotContain("length");
     }
 
     @Test
-    void row52RefusesTwoLengths() throws IOException {
+    void row52RejectsTwoLengths() throws IOException {
         refusedOnce(RawClient.head("PUT /object/two", "Content-Length: 5", "Content-Length: 6") + "12345" + HIDDEN);
         refusedOnce(RawClient.head("PUT /object/two", "Content-Length: 5", "Content-Length: 5") + "12345" + HIDDEN);
         assertThat(port.objects.keys()).doesNotContain("two");
     }
 
     @Test
-    void row53RefusesALengthBesideChunks() throws IOException {
+    void row53RejectsLengthWithChunkedEncoding() throws IOException {
         refusedOnce(RawClient.head("PUT /object/both", "Content-Length: 5", "Transfer-Encoding: chunked") + "0\r\n\r\n"
                 + HIDDEN);
         refusedOnce(RawClient.head("PUT /object/both", "Transfer-Encoding: chunked", "Content-Length: 5") + "0\r\n\r\n"
@@ -128,7 +128,7 @@ class RequestFramingTest {
                 "chunked\r\nTransfer-Encoding: chunked",
                 "identity"
             })
-    void row54RefusesOtherCodings(String coding) throws IOException {
+    void row54RejectsOtherTransferCodings(String coding) throws IOException {
         refusedOnce(RawClient.head("PUT /object/coding", "Transfer-Encoding: " + coding) + "0\r\n\r\n" + HIDDEN);
         assertThat(port.objects.keys()).doesNotContain("coding");
     }
@@ -143,12 +143,12 @@ class RequestFramingTest {
                 "GET /object/k HTTP/1.1\r\nHost: x\r\nContent-Length : 3\r\n\r\nabc",
                 "GET /object/k HTTP/1.1\r\nHost: x\r\nnonsense\r\n\r\n"
             })
-    void row55RefusesLooseLines(String request) throws IOException {
+    void row55RejectsMalformedLines(String request) throws IOException {
         refusedOnce(request + HIDDEN);
     }
 
     @Test
-    void row56StoresNothingOfABodyCutShort() throws IOException {
+    void row56StoresNothingOfTruncatedBody() throws IOException {
         try (RawClient raw = port.connect()) {
             raw.send(RawClient.head("PUT /object/cut", "Content-Length: 10") + "12345")
                     .endOutput();
@@ -164,7 +164,7 @@ class RequestFramingTest {
     }
 
     @Test
-    void row57EndsABodyThatStalls() throws IOException {
+    void row57TimesOutStalledBody() throws IOException {
         try (RawClient raw = port.connect()) {
             raw.send(RawClient.head("PUT /object/stalled", "Content-Length: 10") + "12345");
             RawClient.Response response = raw.response();
@@ -176,7 +176,7 @@ class RequestFramingTest {
     }
 
     @Test
-    void row58RefusesALongBodyBeforeReadingIt() throws IOException {
+    void row58RejectsOversizedBodyBeforeReadingIt() throws IOException {
         RawClient.Response announced = port.ask(RawClient.head("PUT /object/long", "Content-Length: 5368709121"));
         assertThat(announced.status()).isEqualTo(400);
         assertThat(announced.body()).contains("<Code>EntityTooLarge</Code>");
@@ -191,7 +191,7 @@ class RequestFramingTest {
     }
 
     @Test
-    void row61RefusesBeforeAskingForTheBody() throws IOException {
+    void row61RejectsBeforeSendingContinue() throws IOException {
         Authenticator nobody = (operation, head, body) -> {
             throw new FlareException(Fault.ACCESS_DENIED, "nobody may");
         };
@@ -204,7 +204,7 @@ class RequestFramingTest {
     }
 
     @Test
-    void asksForTheBodyOnceItIsWanted() throws IOException {
+    void sendsContinueWhenBodyIsNeeded() throws IOException {
         try (RawClient raw = port.connect()) {
             raw.send(RawClient.head("PUT /object/expected", "Content-Length: 5", "Expect: 100-continue"));
             assertThat(raw.response().status()).isEqualTo(100);
@@ -226,7 +226,7 @@ class RequestFramingTest {
                 "5 \r\n12345\r\n0\r\n\r\n",
                 "g\r\n"
             })
-    void refusesBadChunks(String chunks) throws IOException {
+    void rejectsMalformedChunks(String chunks) throws IOException {
         try (RawClient raw = port.connect()) {
             raw.send(RawClient.head("PUT /object/chunks", "Transfer-Encoding: chunked") + chunks + HIDDEN);
             assertThat(raw.response().status()).isEqualTo(400);
@@ -236,7 +236,7 @@ class RequestFramingTest {
     }
 
     @Test
-    void takesARequestInsideABodyForBytes() throws IOException {
+    void treatsRequestInsideBodyAsData() throws IOException {
         try (RawClient raw = port.connect()) {
             raw.send(RawClient.head("PUT /object/inside", "Content-Length: " + HIDDEN.length()) + HIDDEN);
             assertThat(raw.response().status()).isEqualTo(200);
@@ -246,7 +246,7 @@ class RequestFramingTest {
     }
 
     @Test
-    void answersPipelinedRequestsInTheirOrder() throws IOException {
+    void respondsToPipelinedRequestsInOrder() throws IOException {
         try (RawClient raw = port.connect()) {
             raw.send(RawClient.head("PUT /object/first", "Transfer-Encoding: chunked")
                     + "3;x=y\r\nabc\r\n0\r\nTrailer: t\r\n\r\n"
@@ -258,7 +258,7 @@ class RequestFramingTest {
 
     /** Over TLS, AWS CLI v2 sends 1 MiB of payload with its signature as one chunk. */
     @Test
-    void takesChunksOfAnySize() throws IOException {
+    void acceptsChunksOfAnySize() throws IOException {
         String body = "x".repeat((1 << 20) + 10);
         try (TestPort roomy = new TestPort(S3Endpoint.Access.open(Clock.systemUTC()), "flare.max-object-size = 2MiB");
                 RawClient raw = roomy.connect()) {
@@ -269,9 +269,9 @@ class RequestFramingTest {
         }
     }
 
-    /** This port waits for 600 ms. */
+    /** The stall timeout of this endpoint is 600 ms. */
     @Test
-    void aChunkThatComesSlowlyIsNoSilence() throws IOException {
+    void slowChunkIsNotAStall() throws IOException {
         try (RawClient raw = port.connect()) {
             raw.send(RawClient.head("PUT /object/slow-chunk", "Transfer-Encoding: chunked") + "2000\r\n");
             for (int i = 0; i < 8; i++) {
@@ -283,7 +283,7 @@ class RequestFramingTest {
     }
 
     @Test
-    void readsRequestsThatComeByteByByte() throws IOException {
+    void readsRequestsThatArriveByteByByte() throws IOException {
         try (RawClient raw = port.connect()) {
             String request = RawClient.head("PUT /object/slow", "Transfer-Encoding: chunked") + "3\r\nabc\r\n0\r\n\r\n";
             for (int i = 0; i < request.length(); i++) {
@@ -294,12 +294,12 @@ class RequestFramingTest {
     }
 
     @Test
-    void stopsBehindTheRequestUnderWay() throws IOException {
+    void finishesInFlightRequestBeforeStopping() throws IOException {
         TestPort stopping = new TestPort();
         try (RawClient idle = stopping.connect();
                 RawClient busy = stopping.connect()) {
             assertThat(idle.send(HIDDEN).response().status()).isEqualTo(404);
-            // Answered 100, it is under way, and not only on its way to the server.
+            // After "100 Continue", the server has certainly started the request.
             busy.send(RawClient.head("PUT /object/last", "Content-Length: 5", "Expect: 100-continue"));
             assertThat(busy.response().status()).isEqualTo(100);
             busy.send("123");

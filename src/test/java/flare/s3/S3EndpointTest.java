@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What works, as clients see it. */
+/** Tests the basic operations of the S3 endpoint over HTTP. */
 class S3EndpointTest {
 
     private static TestPort port;
@@ -57,7 +57,7 @@ class S3EndpointTest {
     }
 
     @Test
-    void sendsNoBodyAfterAHeadSoThatTheConnectionGoesOn() throws IOException {
+    void sendsNoBodyForHeadAndKeepsConnection() throws IOException {
         port.send("PUT", "/object/head", "0123456789");
         try (RawClient raw = port.connect()) {
             raw.send("HEAD /object/head HTTP/1.1\r\nHost: x\r\n\r\n");
@@ -70,7 +70,7 @@ class S3EndpointTest {
     }
 
     @Test
-    void keepsEmptyObjectsAndChunkedOnes() throws IOException {
+    void storesEmptyAndChunkedObjects() throws IOException {
         assertThat(port.send("PUT", "/object/empty", "").statusCode()).isEqualTo(200);
         assertThat(port.get("/object/empty").body()).isEmpty();
         byte[] large = new byte[300_000];
@@ -119,7 +119,7 @@ class S3EndpointTest {
     }
 
     @Test
-    void answersConditionalReads() throws IOException {
+    void servesConditionalReads() throws IOException {
         HttpResponse<String> put = port.send("PUT", "/object/conditional", "x", "Cache-Control", "no-cache");
         String etag = put.headers().firstValue("etag").orElseThrow();
         HttpResponse<String> notModified = port.get("/object/conditional", "If-None-Match", etag);
@@ -137,7 +137,7 @@ class S3EndpointTest {
     }
 
     @Test
-    void answersForTheBucketThatExists() throws IOException {
+    void servesExistingBucket() throws IOException {
         assertThat(port.ask("HEAD /object HTTP/1.1\r\nHost: x\r\n\r\n").status())
                 .isEqualTo(200);
         assertThat(port.get("/object?location").body()).contains("LocationConstraint");
@@ -146,7 +146,7 @@ class S3EndpointTest {
     }
 
     @Test
-    void makesListsAndRemovesBuckets() throws IOException {
+    void createsListsAndDeletesBuckets() throws IOException {
         assertThat(port.send("PUT", "/another", "").statusCode()).isEqualTo(200);
         assertThat(port.get("/").body()).contains("<Name>another</Name>", "<Name>object</Name>");
         assertThat(port.get("/?prefix=an").body()).doesNotContain("<Name>object</Name>");
@@ -191,7 +191,7 @@ class S3EndpointTest {
         }
     }
 
-    /** Whether a download looks whole to its client; a reset, even of the head, is no whole one. */
+    /** Returns true if the client sees a complete download. A connection reset at any point counts as incomplete. */
     private static boolean completes(String target) {
         try {
             return port.ask(RawClient.head("GET " + target)).complete();
@@ -201,7 +201,7 @@ class S3EndpointTest {
     }
 
     @Test
-    void keepsTheConnectionAfterARefusalOfASmallBody() throws IOException {
+    void keepsConnectionAfterRejectingSmallBody() throws IOException {
         port.objects.refusePuts = Optional.of(Fault.SLOW_DOWN);
         try (RawClient raw = port.connect()) {
             raw.send("PUT /object/refused HTTP/1.1\r\nHost: x\r\nContent-Length: 10000\r\n\r\n");
@@ -215,7 +215,7 @@ class S3EndpointTest {
     }
 
     @Test
-    void answersAndClosesAfterARefusalOfALargeBody() throws IOException {
+    void respondsAndClosesAfterRejectingLargeBody() throws IOException {
         port.objects.refusePuts = Optional.of(Fault.INSUFFICIENT_STORAGE);
         try (RawClient raw = port.connect()) {
             raw.send("PUT /object/refused HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000\r\n\r\nsome");
@@ -229,7 +229,7 @@ class S3EndpointTest {
     }
 
     @Test
-    void tellsTelemetryOfEachRequest() throws IOException {
+    void reportsEachRequestToTelemetry() throws IOException {
         HttpResponse<String> put = port.send("PUT", "/object/told", "0123456789");
         String id = put.headers().firstValue("x-amz-request-id").orElseThrow();
         Awaitility.await()

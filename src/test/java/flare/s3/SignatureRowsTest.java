@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The bad-input table, signatures in the header; the numbers are its rows. An object that was there stays what it was. */
+/** Tests the rows of the bad-input table on header signatures. An existing object must stay unchanged. */
 class SignatureRowsTest {
 
     private static SignedPort port;
@@ -39,7 +39,7 @@ class SignatureRowsTest {
         port.close();
     }
 
-    /** An overwrite of the object that must stay, signed rightly. */
+    /** Returns a correctly signed request that overwrites the protected object. */
     private static WireRequest overwrite() {
         return port.client.signed(request("PUT", "/object/precious", 4), Payload.of(SignedClient.bytes("evil")));
     }
@@ -68,13 +68,13 @@ class SignatureRowsTest {
                 "POST /object/precious?uploads",
                 "PUT /other"
             })
-    void row1RefusesWhoeverDoesNotSign(String request) throws IOException {
+    void row1RejectsUnsignedRequest(String request) throws IOException {
         port.refusedAndUnchanged(port.port.ask(RawClient.head(request, "Content-Length: 0")), 403, "AccessDenied");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Authorization:", "Authorization: ", "Authorization: \t"})
-    void row2RefusesAnEmptyAuthorization(String header) throws IOException {
+    void row2RejectsEmptyAuthorization(String header) throws IOException {
         refused(port.port.ask(RawClient.head("GET /object/precious", header)), 403, "AccessDenied");
     }
 
@@ -85,7 +85,7 @@ class SignatureRowsTest {
                 "AWS root:c2lnbmF0dXJl",
                 "AWS4-ECDSA-P256-SHA256 Credential=root/20260102/s3/aws4_request"
             })
-    void row3RefusesOtherSchemes(String value) throws IOException {
+    void row3RejectsOtherSchemes(String value) throws IOException {
         refused(
                 port.port.ask(RawClient.head("GET /object/precious", "Authorization: " + value)),
                 400,
@@ -94,7 +94,7 @@ class SignatureRowsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Basic cm9vdDpyb290", "Bearer token"})
-    void row3RefusesWhatIsNoSignature(String value) throws IOException {
+    void row3RejectsMalformedAuthorization(String value) throws IOException {
         refused(
                 port.port.ask(RawClient.head("GET /object/precious", "Authorization: " + value)),
                 400,
@@ -102,7 +102,7 @@ class SignatureRowsTest {
     }
 
     @Test
-    void row4RefusesAScopeOfThreeParts() throws IOException {
+    void row4RejectsScopeWithThreeParts() throws IOException {
         refusedOverwrite(
                 authorized(text -> text.replace("/20260102/us-east-1", "/20260102")),
                 400,
@@ -112,7 +112,7 @@ class SignatureRowsTest {
     }
 
     @Test
-    void row5RefusesAnUnknownAccessKey() throws IOException {
+    void row5RejectsUnknownAccessKey() throws IOException {
         Signer stranger = new Signer(new AccessKeyId("stranger"), SignedClient.SECRET, SignedClient.REGION);
         WireRequest request = request("PUT", "/object/precious", 4);
         refusedOverwrite(
@@ -121,7 +121,7 @@ class SignatureRowsTest {
     }
 
     @Test
-    void row6RefusesASignatureThatIsNotTheOne() throws IOException {
+    void row6RejectsWrongSignature() throws IOException {
         List<UnaryOperator<String>> changes = List.of(
                 signature -> flipped(signature, 0),
                 signature -> flipped(signature, 31),
@@ -147,7 +147,7 @@ class SignatureRowsTest {
     }
 
     @Test
-    void row7RefusesAnotherRegionAndService() throws IOException {
+    void row7RejectsWrongRegionAndService() throws IOException {
         Signer abroad = new Signer(SignedClient.KEY, SignedClient.SECRET, "eu-west-1");
         WireRequest request = request("PUT", "/object/precious", 4);
         refusedOverwrite(
@@ -158,7 +158,7 @@ class SignatureRowsTest {
     }
 
     @Test
-    void tellsTheRegionToWhoSignedForAnotherAndToNobodyElse() throws IOException {
+    void reportsRegionOnlyIfSignedForWrongRegion() throws IOException {
         Signer abroad = new Signer(SignedClient.KEY, SignedClient.SECRET, "eu-west-1");
         WireRequest asked = request("GET", "/object?location", 0);
         for (WireRequest wrong :
@@ -177,20 +177,20 @@ class SignatureRowsTest {
     }
 
     @Test
-    void row8RefusesAScopeOfAnotherDay() throws IOException {
+    void row8RejectsScopeWithWrongDate() throws IOException {
         refusedOverwrite(authorized(text -> text.replace("/20260102/", "/20260101/")), 403, "SignatureDoesNotMatch");
         refusedOverwrite(with(overwrite(), "x-amz-date", "20260102T030406Z"), 403, "SignatureDoesNotMatch");
     }
 
     @ParameterizedTest
     @CsvSource({"-900, 200", "-901, 403", "-86400, 403"})
-    void row9RefusesARequestSignedTooLongAgo(int seconds, int status) throws IOException {
+    void row9RejectsRequestSignedTooLongAgo(int seconds, int status) throws IOException {
         requireAt(seconds, status);
     }
 
     @ParameterizedTest
     @CsvSource({"900, 200", "901, 403", "86400, 403"})
-    void row10RefusesARequestSignedForLater(int seconds, int status) throws IOException {
+    void row10RejectsRequestSignedInTheFuture(int seconds, int status) throws IOException {
         requireAt(seconds, status);
     }
 
@@ -206,7 +206,7 @@ class SignatureRowsTest {
     }
 
     @Test
-    void row11RefusesNoDateAndWhatIsNone() throws IOException {
+    void row11RejectsMissingOrInvalidDate() throws IOException {
         refusedOverwrite(without(overwrite(), "x-amz-date"), 403, "AccessDenied");
         for (String date :
                 List.of("now", "2026-01-02T03:04:05Z", "20260102T030405", "20260230T030405Z", "1767323045")) {
@@ -215,7 +215,7 @@ class SignatureRowsTest {
     }
 
     @Test
-    void row12RefusesAnUnsignedHost() throws IOException {
+    void row12RejectsUnsignedHost() throws IOException {
         refusedOverwrite(authorized(text -> text.replace("host;", "")), 403, "AccessDenied");
     }
 
@@ -229,7 +229,7 @@ class SignatureRowsTest {
                 "X-AMZ-Grant-Full-Control: id=mallory",
                 "x-amz-"
             })
-    void row13RefusesAmzHeadersThatNobodySigned(String header) throws IOException {
+    void row13RejectsUnsignedAmzHeaders(String header) throws IOException {
         int colon = header.indexOf(':');
         String name = colon < 0 ? header : header.substring(0, colon);
         refusedOverwrite(
@@ -239,7 +239,7 @@ class SignatureRowsTest {
     }
 
     @Test
-    void row14RefusesNoPayloadHash() throws IOException {
+    void row14RejectsMissingPayloadHash() throws IOException {
         WireRequest without = authorized(text -> text.replace(";x-amz-content-sha256", ""));
         refusedOverwrite(without(without, "x-amz-content-sha256"), 400, "InvalidRequest");
     }
@@ -254,12 +254,12 @@ class SignatureRowsTest {
                 "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b85",
                 "g3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
             })
-    void row15RefusesAPayloadHashThatIsNone(String hash) throws IOException {
+    void row15RejectsInvalidPayloadHash(String hash) throws IOException {
         refusedOverwrite(with(overwrite(), "x-amz-content-sha256", hash), 400, "InvalidArgument");
     }
 
     @Test
-    void row16RefusesABodyOfAnotherHash() throws IOException {
+    void row16RejectsBodyWithWrongHash() throws IOException {
         Payload announced = Payload.of(SignedClient.bytes("good"));
         WireRequest request = port.client.signed(request("PUT", "/object/precious", 4), announced);
         refusedOverwrite(request, 400, "XAmzContentSHA256Mismatch");
@@ -268,7 +268,7 @@ class SignatureRowsTest {
         port.refusedAndUnchanged(port.client.send(streamed, large), 400, "XAmzContentSHA256Mismatch");
     }
 
-    /** The answer differs in its code, as S3's does; what it cost to find does not. */
+    /** As in S3, an unknown key has its own error code, but it takes the same work as a wrong signature. */
     @Test
     void row38DerivesAndComparesForAnUnknownKeyToo() throws IOException {
         Signer stranger = new Signer(new AccessKeyId("stranger"), SignedClient.SECRET, SignedClient.REGION);

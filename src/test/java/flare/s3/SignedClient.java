@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * A client that signs, and sends the very bytes that it signed: what a test changes in between comes as it is. Text is
- * ISO 8859-1, a character a byte.
+ * A client that signs requests and sends them verbatim, so that tests can tamper with them after signing. Text is ISO
+ * 8859-1, with one character per byte.
  */
 final class SignedClient {
 
@@ -40,7 +40,7 @@ final class SignedClient {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** @param headers name, value, name, value, … */
+    /** @param headers alternating names and values */
     static WireRequest request(String method, String target, int bodyBytes, String... headers) {
         Map<String, List<String>> all = new TreeMap<>();
         all.put("host", List.of("store.example:8000"));
@@ -71,7 +71,7 @@ final class SignedClient {
         return new WireRequest(request.method(), request.rawPath(), request.rawQuery(), headers);
     }
 
-    /** What stands on the wire. */
+    /** Returns the request as it is sent on the wire. */
     static String text(WireRequest request, String body) {
         StringBuilder text = new StringBuilder(request.method() + " " + request.rawPath());
         text.append(request.rawQuery().isEmpty() ? "" : "?" + request.rawQuery())
@@ -106,7 +106,7 @@ final class SignedClient {
         return ask("PUT", target, body, headers);
     }
 
-    /** An upload in chunks that has been signed and not been sent: its head, and its body in pieces. */
+    /** A signed aws-chunked upload that has not been sent yet: its headers and the pieces of its body. */
     record Chunked(WireRequest request, List<String> pieces) {
 
         Chunked {
@@ -117,7 +117,7 @@ final class SignedClient {
             return String.join("", pieces);
         }
 
-        /** With one piece replaced. */
+        /** Returns a copy with one piece replaced. */
         Chunked with(int at, String piece) {
             List<String> changed = new ArrayList<>(pieces);
             changed.set(at, piece);
@@ -129,7 +129,7 @@ final class SignedClient {
         }
     }
 
-    /** @param trailers announced and sent */
+    /** @param trailers the trailers to declare and send */
     Chunked chunked(String target, Payload payload, String object, int chunkBytes, Map<String, String> trailers) {
         Map<String, List<String>> headers = new TreeMap<>();
         headers.put("host", List.of("store.example:8000"));
@@ -147,7 +147,7 @@ final class SignedClient {
         return new Chunked(request, pieces);
     }
 
-    /** In the connection's own chunks, so that a body of any length can follow the head that was signed. */
+    /** Uses HTTP chunked transfer encoding, so that a body of any length can follow the signed headers. */
     RawClient.Response send(Chunked upload) throws IOException {
         String body = upload.body();
         return send(upload.request(), Integer.toHexString(body.length()) + "\r\n" + body + "\r\n0\r\n\r\n");

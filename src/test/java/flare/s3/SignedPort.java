@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 
-/** The object port with one key pair and a clock that stands still, so that a second too late is a second too late. */
+/** An S3 endpoint with one set of credentials and a fixed clock, so that expiry can be tested to the second. */
 public final class SignedPort implements AutoCloseable {
 
     static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
@@ -27,7 +27,7 @@ public final class SignedPort implements AutoCloseable {
         client = new SignedClient(port.port(), clock);
     }
 
-    /** Refused by this name, and the object that was there before is what it was. */
+    /** Asserts the error status and code, and that the existing object is unchanged. */
     void refusedAndUnchanged(RawClient.Response response, int status, String code) throws IOException {
         refused(response, status, code);
         assertThat(client.get("/object/precious").body()).isEqualTo("precious");

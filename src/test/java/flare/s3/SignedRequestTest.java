@@ -33,7 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Signed requests over the wire, and rows 1 to 37 of the bad input as far as one operation shows them. */
+/**
+ * Tests signed requests over HTTP, including those of rows 1 to 37 of the bad-input table that need only one operation.
+ */
 class SignedRequestTest {
 
     private static final String REGION = "us-east-1";
@@ -100,7 +102,7 @@ class SignedRequestTest {
             strings = {
                 "plain", "a//b", "a/../b", "a%2Fb", "p+q", "s%20p", "st*r", "q%27q", "semi%3B", "%C3%BC", "e%CC%81"
             })
-    void takesASignedObjectWhateverItsKey(String key) throws IOException {
+    void acceptsSignedUploadWithAnyKey(String key) throws IOException {
         String target = "/object/" + key;
         assertThat(put(target, "body of " + key, Payload.of(bytes("body of " + key)))
                         .status())
@@ -111,7 +113,7 @@ class SignedRequestTest {
     }
 
     @Test
-    void takesHeadersThatTheServerWouldWriteAnew() throws IOException {
+    void acceptsHeadersThatPekkoWouldNormalize() throws IOException {
         assertThat(put(
                                 "/object/odd-headers",
                                 "x",
@@ -127,7 +129,7 @@ class SignedRequestTest {
     }
 
     @Test
-    void refusesWhoeverDoesNotSign() throws IOException {
+    void rejectsUnsignedRequests() throws IOException {
         refused(port.ask(RawClient.head("GET /object/k")), 403, "AccessDenied");
         refused(port.ask(RawClient.head("GET /")), 403, "AccessDenied");
         refused(port.ask(RawClient.head("GET /object/k", "Authorization: ")), 403, "AccessDenied");
@@ -145,12 +147,12 @@ class SignedRequestTest {
 
     @ParameterizedTest
     @MethodSource("routes")
-    void noRouteGoesWithoutASignature(S3Route route) throws IOException {
+    void everyRouteRequiresSignature(S3Route route) throws IOException {
         String query =
                 route.rule().selector().map(selector -> "?" + selector + "=2").orElse("");
         String path = route instanceof ServiceRoute ? "/" : route instanceof BucketRoute ? "/object" : "/object/k";
         if (route == BucketRoute.POST_OBJECT) {
-            return; // signed in its fields: see below
+            return; // forms are signed in their fields and are tested below
         }
         String[] fields = route.rule().copies()
                 ? new String[] {"Content-Length: 0", Router.COPY_SOURCE + ": /object/k"}
@@ -160,7 +162,7 @@ class SignedRequestTest {
     }
 
     @Test
-    void refusesWhatIsSignedWrongly() throws IOException {
+    void rejectsWrongSignatures() throws IOException {
         Instant now = Instant.now();
         WireRequest plain = request("GET", "/object/k", new byte[0]);
         Signer stranger = new Signer(new AccessKeyId("stranger"), SECRET, REGION);
@@ -182,7 +184,7 @@ class SignedRequestTest {
     }
 
     @Test
-    void holdsABodyToItsHash() throws IOException {
+    void verifiesBodyAgainstItsHash() throws IOException {
         refused(put("/object/hashed", "body", Payload.of(bytes("Body"))), 400, "XAmzContentSHA256Mismatch");
         assertThat(port.objects.keys()).doesNotContain("hashed");
         String large = "x".repeat(100_000);
@@ -193,7 +195,7 @@ class SignedRequestTest {
     }
 
     @Test
-    void takesPresignedUrlsWhileTheyLast() throws IOException {
+    void acceptsPresignedUrlsUntilTheyExpire() throws IOException {
         put("/object/presigned", "content", Payload.UNSIGNED);
         Instant now = Instant.now();
         WireRequest plain = request("GET", "/object/presigned?response-content-type=a/b", new byte[0]);
@@ -217,7 +219,7 @@ class SignedRequestTest {
     }
 
     @Test
-    void takesChunksWithATrailerAndHoldsThemToIt() throws IOException {
+    void verifiesChunksAgainstTheirTrailer() throws IOException {
         String good = "5\r\nhello\r\n6\r\n world\r\n0\r\nx-amz-checksum-crc32:DUoRhQ==\r\n\r\n";
         assertThat(trailing("/object/trailer", good, 11).status()).isEqualTo(200);
         assertThat(get("/object/trailer").body()).isEqualTo("hello world");
@@ -235,7 +237,7 @@ class SignedRequestTest {
     }
 
     @Test
-    void takesFormsWithAPolicyAndHoldsThemToIt() throws IOException {
+    void verifiesFormsAgainstTheirPolicy() throws IOException {
         assertThat(form("/object", policy("posted/", 5), "posted/a", "hello").status())
                 .isEqualTo(204);
         assertThat(get("/object/posted/a").body()).isEqualTo("hello");
@@ -280,7 +282,7 @@ class SignedRequestTest {
     }
 
     @Test
-    void takesWhatAnSdkSignedIntoTheQueryForAHeader() throws IOException {
+    void treatsSignedQueryParametersAsHeaders() throws IOException {
         put("/object/hoisted", "x", Payload.UNSIGNED);
         WireRequest plain = request("GET", "/object/hoisted?x-amz-checksum-mode=ENABLED", new byte[0]);
         assertThat(send(SIGNER.presign(plain, Instant.now(), Duration.ofMinutes(5)), new byte[0])
@@ -293,9 +295,9 @@ class SignedRequestTest {
                 "InvalidArgument");
     }
 
-    /** boto3 signs so unless it is told otherwise, and curl -T sends no type. */
+    /** boto3 presigns with version 2 by default, and curl -T sends no Content-Type. */
     @Test
-    void takesAnUploadWithoutATypeToAUrlOfVersion2() throws Exception {
+    void acceptsUploadWithoutContentTypeToVersion2Url() throws Exception {
         String expires = "9999999999";
         Mac mac = Mac.getInstance("HmacSHA1");
         mac.init(new SecretKeySpec(bytes("a secret of the root"), "HmacSHA1"));
@@ -312,7 +314,7 @@ class SignedRequestTest {
     }
 
     @Test
-    void takesUrlsPresignedWithVersion2() throws Exception {
+    void acceptsUrlsPresignedWithVersion2() throws Exception {
         put("/object/old", "x", Payload.UNSIGNED);
         String expires = "9999999999";
         Mac mac = Mac.getInstance("HmacSHA1");

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * F11 of the catalogue: framing that two readers could understand differently, with a request hidden where one of them would
- * find it. One answer, an error; then the connection's end; and what was hidden has not been done.
+ * Tests property F11 with ambiguous framing that hides a second request. The server must send one error response, close
+ * the connection, and never execute the hidden request.
  */
 class SmugglingTest {
 
@@ -43,7 +43,7 @@ class SmugglingTest {
         assertThat(port.objects.keys()).doesNotContain("smuggled", "k");
     }
 
-    /** Each is the head of a PUT; what follows is a request for whoever takes its body for empty, or for one chunk. */
+    /** Each value is the head of a PUT. A parser that sees an empty or single-chunk body finds a request after it. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -88,7 +88,7 @@ class SmugglingTest {
         refusedOnce("PUT /object/k HTTP/1.1\r\nHost: x\r\n" + fields + "\r\n\r\n" + CHUNKED_HIDDEN);
     }
 
-    /** Bodies in chunks that end early, late or never. */
+    /** Chunked bodies that end early, late or never. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -120,14 +120,14 @@ class SmugglingTest {
     }
 
     @Test
-    void boundsAChunksExtensionAndItsTrailer() throws IOException {
+    void limitsChunkExtensionsAndTrailers() throws IOException {
         String head = RawClient.head("PUT /object/k", "Transfer-Encoding: chunked");
         refusedOnce(head + "1;" + "x".repeat(10_000) + "\r\na\r\n0\r\n\r\n" + HIDDEN);
         refusedOnce(head + "1\r\na\r\n0\r\nX: " + "y".repeat(10_000) + "\r\n\r\n" + HIDDEN);
     }
 
     @Test
-    void takesARequestInABodyForItsBytes() throws IOException {
+    void treatsRequestInsideBodyAsData() throws IOException {
         for (String body : new String[] {HIDDEN, HIDDEN + HIDDEN}) {
             try (RawClient raw = port.connect()) {
                 raw.send(RawClient.head("PUT /object/inside", "Content-Length: " + body.length()) + body);
@@ -144,10 +144,10 @@ class SmugglingTest {
         assertThat(port.objects.keys()).doesNotContain("smuggled");
     }
 
-    /** The first byte of a longer character, for who expects UTF-8, and the line's end for the rest of it. */
+    /** A UTF-8 decoder would read the line break after such a lead byte as part of the character. */
     @ParameterizedTest
     @ValueSource(strings = {"\u0080", "\u00c3", "\u00e9", "\u00ef", "\u00f0", "\u00f7", "\u00ff", "\u00c3\u00a9"})
-    void losesNoLineBehindTextThatIsNotAscii(String text) throws IOException {
+    void losesNoLineAfterNonAsciiText(String text) throws IOException {
         String name = "x-amz-meta-name: caf" + text;
         try (RawClient raw = port.connect()) {
             raw.send(RawClient.head("PUT /object/inside", name, "Content-Length: " + HIDDEN.length()) + HIDDEN);
@@ -161,24 +161,24 @@ class SmugglingTest {
         assertThat(port.objects.keys()).doesNotContain("smuggled");
     }
 
-    /** A refused head is the last: a GET or a DELETE hides nothing either. */
+    /** Nothing is parsed after rejected headers, even for GET or DELETE. */
     @Test
-    void takesNothingBehindARefusedHeadOfAnyMethod() throws IOException {
+    void parsesNothingAfterRejectedHeadersOfAnyMethod() throws IOException {
         for (String method : new String[] {"GET", "DELETE", "HEAD", "OPTIONS", "POST"}) {
             try (RawClient raw = port.connect()) {
                 raw.send(RawClient.head(method + " /object/k", "Content-Length: 0", "Transfer-Encoding: chunked"));
                 raw.send(HIDDEN);
                 raw.endOutput();
-                // One status line: the answer to a HEAD has no body to count by.
+                // Count status lines, because a HEAD response has no body.
                 assertThat(raw.rest().split("HTTP/1\\.1 ", -1)).as(method).hasSize(2);
             }
         }
         assertThat(port.objects.keys()).doesNotContain("smuggled");
     }
 
-    /** One byte anywhere in the framing: whatever it makes of the request, the one in its body is not done. */
+    /** Changes each byte of the framing in turn. The request inside the body must never be executed. */
     @Test
-    void doesNotDoWhatIsHiddenWhereverAByteIsChanged() throws IOException {
+    void neverExecutesHiddenRequestAfterSingleByteChange() throws IOException {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         String head = "PUT /object/outer HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n";

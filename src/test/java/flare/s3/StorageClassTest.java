@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Names of storage classes, and redirects of websites: kept as sent, told again, and not inherited by copies. */
+/** Tests that storage classes and website redirects are stored and returned as sent, and not inherited by copies. */
 class StorageClassTest {
 
     private static final String CLASS = "x-amz-storage-class";
@@ -45,7 +45,7 @@ class StorageClassTest {
     }
 
     @Test
-    void listingsAndAttributesTellTheClass() throws IOException {
+    void listingsAndAttributesReturnStorageClass() throws IOException {
         tells("/object/rare", "STANDARD_IA", "/elsewhere");
         tells("/object/plain", "", "");
         for (String listing : new String[] {"/object?list-type=2&prefix=", "/object?versions&prefix="}) {
@@ -58,7 +58,7 @@ class StorageClassTest {
     }
 
     @Test
-    void copiesHaveWhatTheirOwnRequestSays() throws IOException {
+    void copiesUseOnlyValuesFromTheirOwnRequest() throws IOException {
         done(client.put("/object/copy", "", "x-amz-copy-source", "/object/rare"));
         tells("/object/copy", "", "");
         assertThat(client.ask("HEAD", "/object/copy", "").header("x-amz-meta-a"))
@@ -73,7 +73,7 @@ class StorageClassTest {
     }
 
     @Test
-    void uploadsInPartsKeepTheClassOfTheirBeginning() throws IOException {
+    void multipartUploadsKeepTheirInitialStorageClass() throws IOException {
         RawClient.Response begun = client.ask("POST", "/object/parts?uploads", "", CLASS, "ONEZONE_IA");
         Matcher id = Pattern.compile("<UploadId>(.*?)</UploadId>").matcher(begun.body());
         assertThat(id.find()).isTrue();
@@ -88,7 +88,7 @@ class StorageClassTest {
     }
 
     @Test
-    void refusesWhatWouldChangeMoreThanAName() throws IOException {
+    void rejectsUnsupportedClassesAndInvalidRedirects() throws IOException {
         refused(client.put("/object/odd", "x", CLASS, "GLACIER"), 400, "InvalidStorageClass");
         refused(client.put("/object/odd", "x", CLASS, "standard"), 400, "InvalidStorageClass");
         refused(client.put("/object/odd", "x", REDIRECT, "example.com"), 400, "InvalidRedirectLocation");

@@ -24,7 +24,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.stream.Materializer;
 
-/** The object port on a free port, over a store in memory. */
+/** An S3 endpoint on a free port, backed by an in-memory store. */
 public final class TestPort implements AutoCloseable {
 
     private static final String SETTINGS = """
@@ -50,7 +50,7 @@ public final class TestPort implements AutoCloseable {
         this(access, "");
     }
 
-    /** @param more settings */
+    /** @param more additional settings */
     TestPort(S3Endpoint.Access access, String more) {
         this(access, more, new MetadataUserService(new InMemoryMetadata(), Duration.ofSeconds(5)));
     }
@@ -93,7 +93,7 @@ public final class TestPort implements AutoCloseable {
         return new RawClient(port());
     }
 
-    /** One raw request on a connection of its own. */
+    /** Sends one raw request on a new connection. */
     RawClient.Response ask(String request) throws IOException {
         try (RawClient raw = connect()) {
             return raw.send(request).response(request.startsWith("HEAD"));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is kept and can't be understood stops everybody but root, who can put another. */
+/** A stored access document that cannot be parsed blocks everyone except root, who can replace it. */
 class UnreadableAccessTest {
 
     private static final String WRITER =
@@ -55,7 +55,7 @@ class UnreadableAccessTest {
     }
 
     @Test
-    void aPolicy() throws IOException {
+    void unreadableBucketPolicyBlocksUsers() throws IOException {
         spoil(DocumentKind.POLICY);
         assertThat(users.alice.get(key)).isEqualTo(500);
         assertThat(users.nobody.get(key)).isEqualTo(500);
@@ -83,7 +83,7 @@ class UnreadableAccessTest {
     }
 
     @Test
-    void anAcl() throws IOException {
+    void unreadableBucketAclBlocksUsers() throws IOException {
         spoil(DocumentKind.ACL, DocumentKind.POLICY);
         assertThat(users.alice.get(key)).isEqualTo(500);
         assertThat(users.root.status("PUT", bucket + "?acl", "", "x-amz-acl", "private"))
@@ -93,7 +93,7 @@ class UnreadableAccessTest {
     }
 
     @Test
-    void anObjectsAcl() throws IOException {
+    void unreadableObjectAclBlocksUsers() throws IOException {
         users.port
                 .objects
                 .setAcl(
@@ -111,7 +111,7 @@ class UnreadableAccessTest {
     }
 
     @Test
-    void ownershipControls() throws IOException {
+    void unreadableOwnershipControlsBlockUsers() throws IOException {
         spoil(DocumentKind.OWNERSHIP_CONTROLS);
         assertThat(users.alice.get(key)).isEqualTo(500);
         assertThat(users.root.status("PUT", bucket + "?ownershipControls", WRITER))
@@ -120,7 +120,7 @@ class UnreadableAccessTest {
     }
 
     @Test
-    void rootIsHeldToAnExpectedOwnerByTheOwnerAlone() throws IOException {
+    void expectedOwnerCheckForRootReadsOnlyTheOwner() throws IOException {
         spoil(DocumentKind.POLICY, DocumentKind.ACL);
         String[] expected = {"x-amz-expected-bucket-owner", UsersPort.id('a')};
         assertThat(users.root.status("GET", key, "", expected)).isEqualTo(200);

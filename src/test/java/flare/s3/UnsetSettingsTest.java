@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Settings that no bucket has are read and removed as with S3, and never seem to be set. */
+/** Tests that unsupported bucket configurations can be read and deleted as in S3, and that setting one fails. */
 class UnsetSettingsTest {
 
     private static TestPort port;
@@ -41,7 +41,7 @@ class UnsetSettingsTest {
         "inventory&id=daily, NoSuchConfiguration",
         "metrics&id=all, NoSuchConfiguration"
     })
-    void tellsThatNobodySetThem(String setting, String code) throws IOException {
+    void reportsThatConfigurationIsMissing(String setting, String code) throws IOException {
         refused(port.get("/object?" + setting), 404, code);
         refused(port.get("/missing?" + setting), 404, "NoSuchBucket");
     }
@@ -56,7 +56,7 @@ class UnsetSettingsTest {
         "metrics, ListMetricsConfigurationsResult",
         "intelligent-tiering, ListBucketIntelligentTieringConfigurationsOutput"
     })
-    void answersEmptyDocuments(String setting, String root) throws IOException {
+    void returnsEmptyDocuments(String setting, String root) throws IOException {
         HttpResponse<String> response = port.get("/object?" + setting);
         assertThat(response.statusCode()).isEqualTo(200);
         XmlElement document = XmlElement.parse(response.body().getBytes(java.nio.charset.StandardCharsets.UTF_8), root);
@@ -67,14 +67,14 @@ class UnsetSettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"replication", "website"})
-    void removesWhatIsNotThere(String setting) throws IOException {
+    void deletesMissingConfiguration(String setting) throws IOException {
         assertThat(port.send("DELETE", "/object?" + setting, "").statusCode()).isEqualTo(204);
         assertThat(port.get("/object").statusCode()).isEqualTo(200);
         refused(port.send("PUT", "/object?" + setting, "<Any/>"), 501, "NotImplemented");
     }
 
     @Test
-    void takesEmptyOnesAndRefusesToSeemToSetOthers() throws IOException {
+    void acceptsOnlyEmptyConfigurations() throws IOException {
         assertThat(port.send("PUT", "/object?notification", "<NotificationConfiguration/>")
                         .statusCode())
                 .isEqualTo(200);

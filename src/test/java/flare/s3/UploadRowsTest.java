@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The bad-input table, uploads in parts, copies and what is missing, over a whole server; the numbers are its rows. The parts
- * that were there stay, and so does the object.
+ * Tests the rows of the bad-input table on multipart uploads, copies and missing resources against a real server.
+ * Existing parts and objects must stay unchanged.
  */
 class UploadRowsTest {
 
@@ -83,7 +83,7 @@ class UploadRowsTest {
                 .doesNotContain("<PartNumber>3<");
     }
 
-    /** What the kernel is asked for is watched elsewhere, where the host lets us. */
+    /** A separate test traces the system calls, on hosts that allow it. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -96,7 +96,7 @@ class UploadRowsTest {
                 ".",
                 ".."
             })
-    void row42TakesPathsForKeys(String key) throws IOException {
+    void row42TreatsFilePathsAsKeys(String key) throws IOException {
         String target = "/object/" + key;
         String body = "long enough for a chunk of its own".repeat(200);
         assertThat(client.put(target, body).status()).isEqualTo(200);
@@ -111,7 +111,7 @@ class UploadRowsTest {
     }
 
     @Test
-    void row70RefusesPartsThatDoNotMakeAnObject() throws IOException {
+    void row70RejectsInvalidPartLists() throws IOException {
         refusedAndUnchanged(complete(""), 400, "InvalidRequest");
         refusedAndUnchanged(complete("<Part/>"), 400, "MalformedXML");
         refusedAndUnchanged(complete("<Part><PartNumber>1</PartNumber></Part>"), 400, "MalformedXML");
@@ -137,15 +137,15 @@ class UploadRowsTest {
                 "AAAAAAAAAAAAAAAA",
                 "-1"
             })
-    void row71RefusesUploadsThatAreNot(String id) throws IOException {
-        // A NUL is no text, before it is no upload.
+    void row71RejectsUnknownUploads(String id) throws IOException {
+        // A NUL makes the URI invalid, which is detected before the upload lookup.
         int status = id.startsWith("%00") ? 400 : 404;
         String code = status == 400 ? "InvalidURI" : "NoSuchUpload";
         requireUnknown(TARGET, id, status, code);
     }
 
     @Test
-    void row71RefusesUploadsOfAnotherKeyAndBucket() throws IOException {
+    void row71RejectsUploadsOfAnotherKeyOrBucket() throws IOException {
         requireUnknown("/object/elsewhere", upload, 404, "NoSuchUpload");
         requireUnknown("/other/precious", upload, 404, "NoSuchUpload");
     }
@@ -163,7 +163,7 @@ class UploadRowsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "10001", "-1", "abc", "", "1.5", "%2B1", "99999999999999999999", "%201", "0x1"})
-    void row72RefusesPartNumbersThatAreNone(String number) throws IOException {
+    void row72RejectsInvalidPartNumbers(String number) throws IOException {
         String target = TARGET + "?partNumber=" + number + "&uploadId=" + upload;
         refusedAndUnchanged(client.put(target, "third"), 400, "InvalidArgument");
         refusedAndUnchanged(client.put(target, "", "x-amz-copy-source", TARGET), 400, "InvalidArgument");
@@ -176,7 +176,7 @@ class UploadRowsTest {
     }
 
     @Test
-    void row73RefusesMorePartsThanThereCanBe() throws IOException {
+    void row73RejectsTooManyParts() throws IOException {
         StringBuilder parts = new StringBuilder();
         for (int i = 1; i <= 10_001; i++) {
             parts.append(listed(i, first));
@@ -185,7 +185,7 @@ class UploadRowsTest {
     }
 
     @Test
-    void row77RefusesACopyOfWhatNobodySigned() throws IOException {
+    void row77RejectsUnsignedCopySource() throws IOException {
         for (String target : List.of("/object/copy", TARGET + "?partNumber=3&uploadId=" + upload)) {
             try (RawClient raw = new RawClient(store.port())) {
                 raw.send(RawClient.head("PUT " + target, "Content-Length: 0", "x-amz-copy-source: " + TARGET));
@@ -203,7 +203,7 @@ class UploadRowsTest {
     }
 
     @Test
-    void row78RefusesACopyOntoItselfThatChangesNothing() throws IOException {
+    void row78RejectsCopyOntoItselfThatChangesNothing() throws IOException {
         refusedAndUnchanged(client.put(TARGET, "", "x-amz-copy-source", TARGET), 400, "InvalidRequest");
         refusedAndUnchanged(client.put(TARGET, "", "x-amz-copy-source", "object/%70recious"), 400, "InvalidRequest");
     }
@@ -211,7 +211,7 @@ class UploadRowsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"0-x", "bytes=0-x", "bytes=5-2", "bytes=-3", "bytes=3-", "bytes=0-1,3-4", "bytes=", "x=0-1"})
-    void row78RefusesACopyRangeThatIsNone(String range) throws IOException {
+    void row78RejectsInvalidCopyRange(String range) throws IOException {
         RawClient.Response copied = client.put(
                 TARGET + "?partNumber=3&uploadId=" + upload,
                 "",
@@ -223,7 +223,7 @@ class UploadRowsTest {
     }
 
     @Test
-    void row80TellsWhatIsMissingAndKeepsWhatIsThere() throws IOException {
+    void row80ReportsMissingResourcesAndKeepsExistingOnes() throws IOException {
         for (String method : List.of("GET", "PUT", "DELETE")) {
             refusedAndUnchanged(client.ask(method, "/missing/key", ""), 404, "NoSuchBucket");
         }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Users sign, and are served or refused as their keys are now. */
+/** Tests that signed requests of users are accepted or rejected according to the current state of their keys. */
 class UserRequestsTest {
 
     private static final CanonicalId ANNA = new CanonicalId("a".repeat(64));
@@ -43,7 +43,7 @@ class UserRequestsTest {
     private static final Accounts ACCOUNTS =
             new UserAccounts(new RootAccount(SignedClient.KEY, SignedClient.SECRET), users);
 
-    /** Where whoever is known may do everything, so that only who they are counts. */
+    /** Every authenticated user has all permissions here, so that only authentication is tested. */
     private static final TestPort port = new TestPort(
             new S3Endpoint.Access(
                     new SignatureAuthenticator(VERIFIER, ACCOUNTS, Clock.systemUTC()),
@@ -103,7 +103,7 @@ class UserRequestsTest {
     }
 
     @Test
-    void aUserIsServedAndWhatItMakesIsTheBucketOwners() throws IOException {
+    void servesUserAndAssignsObjectsToBucketOwner() throws IOException {
         assertThat(asAnna("PUT", "/object/annas").status()).isEqualTo(200);
         assertThat(asAnna("GET", "/object/annas").body()).isEqualTo("bytes");
         String owner = "<ID>" + port.settings.s3().rootId() + "</ID><DisplayName>root</DisplayName>";
@@ -137,7 +137,7 @@ class UserRequestsTest {
     }
 
     @Test
-    void aKeyThatIsGivenToAnotherIsTheOthers() throws IOException {
+    void reassignedKeyBelongsToNewUser() throws IOException {
         await(users.create(profile(BOB, "bob", Optional.empty()), Optional.of(pair("SHARED"))));
         assertThat(send(port, "SHARED", "a secret of SHARED", "GET", "/").body())
                 .contains(BOB.value());
@@ -150,7 +150,7 @@ class UserRequestsTest {
     }
 
     @Test
-    void disabledKeysAndUsersAreRefusedToWhoHasTheSecret() throws IOException {
+    void rejectsDisabledKeysAndUsersDespiteCorrectSecret() throws IOException {
         await(users.enableKey(ANNA, "ANNA", false));
         refused(asAnna("GET", "/"), 403, "InvalidAccessKeyId", "access key ANNA is disabled");
         refused(send(port, "ANNA", "another secret", "GET", "/"), 403, "SignatureDoesNotMatch", "ANNA");
@@ -162,12 +162,12 @@ class UserRequestsTest {
     }
 
     @Test
-    void unknownKeysAndWrongSecretsAreRefused() throws IOException {
+    void rejectsUnknownKeysAndWrongSecrets() throws IOException {
         refused(send(port, "NOBODY", "a secret of ANNA", "GET", "/"), 403, "InvalidAccessKeyId", "NOBODY");
         refused(send(port, "ANNA", "another secret", "GET", "/"), 403, "SignatureDoesNotMatch", "ANNA");
     }
 
-    /** I11: a key that might have been removed meanwhile does not count. Root's is in the settings. */
+    /** I11: a key that may have been removed is not accepted. Root's credentials come from the settings. */
     @Test
     void withoutALeaderUsersWaitAndRootDoesNot() throws IOException {
         metadata.refuse(true);
@@ -176,7 +176,7 @@ class UserRequestsTest {
     }
 
     @Test
-    void theBodyIsNotAskedForBeforeItIsKnownWhoSends() throws IOException {
+    void doesNotRequestBodyBeforeAuthentication() throws IOException {
         Signer signer = new Signer(new AccessKeyId("NOBODY"), SecretKey.of("a secret"), SignedClient.REGION);
         WireRequest request = SignedClient.request("PUT", "/object/k", 5, "expect", "100-continue");
         String head = SignedClient.text(signer.sign(request, Payload.UNSIGNED, Instant.now()), "");

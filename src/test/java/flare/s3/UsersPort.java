@@ -24,7 +24,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The object port with alice and bob, who may do everything with buckets of their own, and carol, who was given nothing. */
+/**
+ * An S3 endpoint with the users alice and bob, who have full access to their own buckets, and carol, who has no policy.
+ */
 final class UsersPort implements AutoCloseable {
 
     final TestPort port;
@@ -75,14 +77,14 @@ final class UsersPort implements AutoCloseable {
                 .join();
     }
 
-    /** A new one; as targets begin: {@code /name}. */
+    /** Creates a bucket and returns its path, {@code /name}. */
     String bucketOf(Who who, String... headers) throws IOException {
         String name = "bucket-" + buckets.incrementAndGet();
         assertThat(who.status("PUT", "/" + name, "", headers)).isEqualTo(200);
         return "/" + name;
     }
 
-    /** Single quotes for double ones. */
+    /** Returns a bucket policy. Single quotes in the arguments stand for double quotes. */
     static String policy(String bucket, String effect, String principal, String action, String more) {
         return policy(statement(bucket, effect, principal, action, more));
     }

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Buckets named by the Host, signed and not; and row 47 of the bad-input table. */
+/** Tests virtual-hosted-style requests, signed and unsigned, and row 47 of the bad-input table. */
 class VirtualHostTest {
 
     private static final String REGION = "us-east-1";
@@ -91,14 +91,14 @@ class VirtualHostTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"s3.example", "s3.example:8000", "photos.s3.example.org", "s3-example", "127.0.0.1", "[::1]:80"})
-    void leavesEveryOtherHostToPathStyle(String host) throws IOException {
+    void usesPathStyleForOtherHosts(String host) throws IOException {
         assertThat(ask("PUT", host, "/object/styles/" + host.length(), "x").status())
                 .isEqualTo(200);
         assertThat(ask("GET", host, "/", "").body()).contains("<ListAllMyBucketsResult");
     }
 
     @Test
-    void keepsABucketsNameInTheKeyThatFollowsIt() throws IOException {
+    void keepsBucketNameThatStartsTheKey() throws IOException {
         assertThat(ask("PUT", "photos.s3.example", "/photos/object/k", "x").status())
                 .isEqualTo(200);
         assertThat(ask("GET", "s3.example", "/photos/photos/object/k", "").body())
@@ -107,10 +107,10 @@ class VirtualHostTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ab.s3.example", "a_b.s3.example", ".s3.example", "-a-.s3.example", "10.0.0.1.s3.example"})
-    void refusesNamesThatNoBucketHas(String host) throws IOException {
+    void rejectsInvalidBucketNames(String host) throws IOException {
         RawClient.Response response = ask("GET", host, "/k", "");
         assertThat(response.status()).isEqualTo(400);
-        // A host that is none is refused before there is a bucket in it.
+        // An invalid host is rejected before the bucket name is extracted.
         assertThat(response.body()).containsAnyOf("<Code>InvalidBucketName</Code>", "<Code>InvalidRequest</Code>");
         refused(ask("GET", "ab.s3.example", "/k", ""), 400, "InvalidBucketName");
         refused(ask("GET", "missing.s3.example", "/k", ""), 404, "NoSuchBucket");
@@ -125,12 +125,12 @@ class VirtualHostTest {
                 "GET /k HTTP/1.1\r\nHost: photos.s3.example, other.s3.example\r\n\r\n",
                 "GET http://other.s3.example/k HTTP/1.1\r\nHost: photos.s3.example\r\n\r\n",
             })
-    void row47RefusesWrongHosts(String request) throws IOException {
+    void row47RejectsInvalidHosts(String request) throws IOException {
         refused(open.ask(request), 400, "InvalidRequest");
     }
 
     @Test
-    void takesTheAbsoluteFormOfATarget() throws IOException {
+    void acceptsAbsoluteFormTarget() throws IOException {
         ask("PUT", "photos.s3.example", "/absolute", "x");
         assertThat(ask("GET", "photos.s3.example", "http://photos.s3.example/absolute", "")
                         .body())
@@ -150,7 +150,7 @@ class VirtualHostTest {
     }
 
     @Test
-    void answersFormsWithTheAddressTheClientUses() throws IOException {
+    void formResponseUsesClientsAddressingStyle() throws IOException {
         String form = FormUploadTest.form("key", "posted here", "success_action_status", "201");
         String fields = "Content-Type: " + FormUploadTest.FORM_TYPE + "\r\nContent-Length: " + form.length();
         RawClient.Response hosted =
@@ -193,7 +193,7 @@ class VirtualHostTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"plain", "a//b", "a/../b", "a%2Fb", "p+q", "s%20p", "st*r", "q%27q", "%C3%BC"})
-    void takesASignedRequestWhateverItsKey(String key) throws IOException {
+    void acceptsSignedRequestWithAnyKey(String key) throws IOException {
         assertThat(sign("PUT", "my.Bucket.s3.example:8000", "/", "").status()).isIn(200, 409);
         assertThat(sign("PUT", "my.Bucket.s3.example:8000", "/" + key, "of " + key)
                         .status())
@@ -205,7 +205,7 @@ class VirtualHostTest {
     }
 
     @Test
-    void refusesASignatureThatIsSentToAnotherBucketsHost() throws IOException {
+    void rejectsSignatureSentToAnotherBucketsHost() throws IOException {
         sign("PUT", "mine.s3.example", "/", "");
         sign("PUT", "theirs.s3.example", "/", "");
         sign("PUT", "theirs.s3.example", "/k", "secret");
@@ -215,7 +215,7 @@ class VirtualHostTest {
         WireRequest theirs =
                 new WireRequest("GET", mine.rawPath(), mine.rawQuery(), Map.of("host", List.of("theirs.s3.example")));
         refused(send(theirs, ""), 403, "SignatureDoesNotMatch");
-        // Nor is one of path style good for the host style of the same object, or the other way round.
+        // A path-style signature is not valid for the same object in virtual-hosted style, or vice versa.
         WireRequest path =
                 SIGNER.presign(request("GET", "s3.example", "/theirs/k", 0), Instant.now(), Duration.ofHours(1));
         assertThat(send(path, "").body()).isEqualTo("secret");
@@ -226,7 +226,7 @@ class VirtualHostTest {
     }
 
     @Test
-    void aUrlOfVersion2OpensItsBucketInBothStylesAndNoOther() throws Exception {
+    void version2UrlWorksInBothStylesOnlyForItsBucket() throws Exception {
         sign("PUT", "inbox.s3.example", "/", "");
         sign("PUT", "payroll.s3.example", "/", "");
         sign("PUT", "inbox.s3.example", "/a.txt", "shared");
@@ -252,7 +252,7 @@ class VirtualHostTest {
     }
 
     @Test
-    void takesPresignedAddresses() throws IOException {
+    void acceptsPresignedUrls() throws IOException {
         sign("PUT", "shared.s3.example", "/", "");
         WireRequest put = SIGNER.presign(
                 new WireRequest("PUT", "/up%20load", "", Map.of("host", List.of("shared.s3.example:8000"))),
@@ -269,7 +269,7 @@ class VirtualHostTest {
     }
 
     @Test
-    void takesFormsWhosePolicyNamesTheHostsBucket() throws IOException {
+    void acceptsFormsWhosePolicyNamesTheHostsBucket() throws IOException {
         sign("PUT", "forms.s3.example", "/", "");
         sign("PUT", "others.s3.example", "/", "");
         assertThat(form("forms.s3.example", "/").status()).isEqualTo(204);
@@ -302,7 +302,7 @@ class VirtualHostTest {
         "docs-at-host.store.internal, ''",
         "docs.at.host.localhost, ''"
     })
-    void makesNoBucketOfWhatAnUploadToABucketsHostNames(String host, String body) throws IOException {
+    void misroutedUploadDoesNotCreateBucket(String host, String body) throws IOException {
         ask("PUT", "localhost", "/docs-at-host", "");
         ask("PUT", "localhost", "/docs.at.host", "");
         RawClient.Response response = ask("PUT", host, "/report.txt", body);
@@ -312,7 +312,7 @@ class VirtualHostTest {
     }
 
     @Test
-    void refusesAnOperationOnAnObjectWhosePathHasNoKey() throws IOException {
+    void rejectsObjectOperationWithoutKey() throws IOException {
         refused(ask("PUT", "unknown.localhost:8000", "/report.txt?x-id=PutObject", "x"), 400, "InvalidRequest");
         refused(ask("GET", "unknown.localhost:8000", "/object?x-id=GetObject", ""), 400, "InvalidRequest");
         assertThat(ask("GET", "unknown.localhost:8000", "/object?x-id=ListObjects", "")
@@ -320,9 +320,9 @@ class VirtualHostTest {
                 .isEqualTo(200);
     }
 
-    /** A server may have the name of a bucket. */
+    /** The server's host name may start with the name of a bucket. */
     @Test
-    void makesBucketsAtAHostThatIsNamedLikeOneWhereNothingElseCanBeMeant() throws IOException {
+    void createsBucketAtBucketLikeHostIfRequestIsUnambiguous() throws IOException {
         ask("PUT", "localhost", "/storage", "");
         assertThat(ask("PUT", "storage.internal", "/storage", "").status()).isEqualTo(200);
         assertThat(ask("PUT", "storage.internal", "/storage/key", "x").status()).isEqualTo(200);

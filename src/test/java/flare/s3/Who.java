@@ -9,9 +9,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Somebody who asks.
+ * A caller in tests.
  *
- * @param signer empty for nobody in particular
+ * @param signer empty for an anonymous caller
  */
 record Who(TestPort port, Optional<Signer> signer) {
 

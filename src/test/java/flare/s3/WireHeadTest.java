@@ -29,11 +29,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What clients signed, sent as they would, still verifies once the HTTP layer is through with it. */
+/** Tests that requests signed by real clients still verify after they pass through the HTTP layer. */
 class WireHeadTest {
 
     private static final SecretKey SECRET = SecretKey.of("wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY");
-    /** Enough of each client's kinds of request. */
+    /** The number of requests to replay for each client and kind of request. */
     private static final int PER_KIND = 4;
 
     private static final int NOT_IMPLEMENTED = 501;
@@ -43,7 +43,7 @@ class WireHeadTest {
     private volatile Instant now = Instant.EPOCH;
 
     @Test
-    void keepsSignaturesTrue() throws Exception {
+    void signaturesStayValid() throws Exception {
         try (TestPort port =
                 new TestPort(new S3Endpoint.Access(this::authenticate, new OpenForms(Clock.systemUTC()), true))) {
             Map<String, Integer> sent = new HashMap<>();
@@ -52,7 +52,7 @@ class WireHeadTest {
                 if (sent.merge(kind, 1, Integer::sum) <= PER_KIND || signed.decoded().length > 11) {
                     now = signed.time();
                     if (send(port, signed) == NOT_IMPLEMENTED) {
-                        continue; // the router's word comes first
+                        continue; // the router rejects this request before authentication
                     }
                     assertThat(verdicts.poll(10, TimeUnit.SECONDS))
                             .as(signed.name())
@@ -70,7 +70,7 @@ class WireHeadTest {
         String query = signed.request().rawQuery();
         head.append(query.isEmpty() ? "" : "?" + query).append(" HTTP/1.1\r\n");
         Map<String, List<String>> headers = new HashMap<>(signed.request().headers());
-        headers.remove("expect"); // nobody signs it, and the body goes along here
+        headers.remove("expect"); // this header is never signed, and the body is sent immediately
         String body = new String(signed.body(), StandardCharsets.ISO_8859_1);
         if (headers.containsKey("transfer-encoding")) {
             body = Integer.toHexString(body.length()) + "\r\n" + body + (body.isEmpty() ? "\r\n" : "\r\n0\r\n\r\n");
@@ -85,7 +85,7 @@ class WireHeadTest {
         }
     }
 
-    /** Says who signed, and ends it there. */
+    /** Records the signer and then fails the request. */
     private CompletionStage<AuthenticatedRequest> authenticate(Operation operation, S3Request head, RequestBody body) {
         try {
             VerifiedRequest verified =

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Listings of a bucket's keys and of their versions. */
+/** Handles ListObjects, ListObjectsV2 and ListObjectVersions. */
 public final class ListHandlers {
 
     /** The listing behind a ListObjects response, for callers in this process. */

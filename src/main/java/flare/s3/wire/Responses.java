@@ -19,19 +19,19 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Renders answers. */
+/** Builds HTTP responses. */
 public final class Responses {
 
     public static final HttpHeader DELETE_MARKER = RawHeader.create("x-amz-delete-marker", "true");
 
-    /** Goes with a refusal to the access log, which does not read documents. */
+    /** Carries the S3 error code of a response to the access log, which does not parse response bodies. */
     public static final AttributeKey<ErrorCode> CODE = AttributeKey.create("error code", ErrorCode.class);
 
-    /** Asked once the answer has ended: of a long one the document comes last. */
+    /** Evaluated after the response has ended, because a keep-alive response reports its error last. */
     @FunctionalInterface
     public interface ErrorCode {
 
-        /** Empty for none. */
+        /** Returns the error code, or an empty string on success. */
         String text();
     }
 
@@ -52,8 +52,8 @@ public final class Responses {
     }
 
     /**
-     * An object or a part of it. A length is always announced: a body that fails half-way then ends the connection, and
-     * can't be taken for a whole one (I10).
+     * Returns a response with an object or a range of it. It always has a Content-Length, so a body that fails midway
+     * closes the connection and cannot be mistaken for a complete one (I10).
      */
     public static HttpResponse object(ObjectInfo info, Optional<ByteRange> range, Source<ByteString, ?> bytes) {
         long length = range.map(ByteRange::length).orElse(info.size());
@@ -63,7 +63,7 @@ public final class Responses {
                 : response.withEntity(HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, length, bytes));
     }
 
-    /** The same of bytes in memory. */
+    /** Returns a response with an object or a range that is already in memory. */
     public static HttpResponse object(ObjectInfo info, Optional<ByteRange> range, ByteString bytes) {
         return head(info, range).withEntity(HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, bytes));
     }
@@ -82,9 +82,9 @@ public final class Responses {
     }
 
     /**
-     * A refusal because of a delete marker names it.
+     * Returns an error response. If a delete marker caused the error, the headers identify the marker.
      *
-     * @param object that was refused to a reader, of which the answer then speaks
+     * @param object the object that a failed read addressed, if known
      */
     public static HttpResponse error(FlareException error, RequestInfo asked, Optional<ObjectInfo> object) {
         ErrorMapping.S3Error mapped = ErrorMapping.of(error.fault());
@@ -107,7 +107,7 @@ public final class Responses {
                 : response;
     }
 
-    /** The same of what has no {@link Fault}. */
+    /** Returns an error response for a failure that has no {@link Fault}. */
     public static HttpResponse error(
             int status, String code, String message, Map<String, String> details, RequestInfo asked) {
         return xml(status, S3Xml.error(code, message, details, asked)).addAttribute(CODE, () -> code);

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rules for pages of other origins, over requests that are signed or, as preflights, are not. */
+/** Tests CORS rules with signed requests and unsigned preflight requests. */
 class CorsTest {
 
     private static final String RULES = """
@@ -74,7 +74,7 @@ class CorsTest {
         "/object, 0startend, GET, '', false",
         "/object, https://put.example, DELETE, '', true"
     })
-    void answersPreflightsByTheRules(String target, String origin, String method, String headers, boolean allowed)
+    void handlesPreflightsByTheRules(String target, String origin, String method, String headers, boolean allowed)
             throws IOException {
         rules(RULES);
         HttpResponse<String> response = headers.isEmpty()
@@ -99,7 +99,7 @@ class CorsTest {
     }
 
     @Test
-    void tellsAllThatTheRuleSays() throws IOException {
+    void returnsAllHeadersOfMatchingRule() throws IOException {
         rules(RULES);
         HttpResponse<String> response =
                 preflight("/object/k", "Origin", "startend", "Access-Control-Request-Method", "GET");
@@ -113,7 +113,7 @@ class CorsTest {
     }
 
     @Test
-    void refusesPreflightsThatAskNothing() throws IOException {
+    void rejectsIncompletePreflights() throws IOException {
         keep(Optional.empty());
         refused(preflight("/object"), 400, "BadRequest");
         refused(preflight("/object", "Origin", "a"), 400, "BadRequest");
@@ -126,7 +126,7 @@ class CorsTest {
     }
 
     @Test
-    void addsItsHeadersToAnswersAndRefusals() throws IOException {
+    void addsCorsHeadersToSuccessAndErrorResponses() throws IOException {
         rules(RULES);
         HttpResponse<String> denied = port.get("/object/k", "Origin", "foo.suffix");
         assertThat(denied.statusCode()).isEqualTo(403);
@@ -166,7 +166,7 @@ class CorsTest {
     }
 
     @Test
-    void keepsOneHundredRulesAndNoMore() {
+    void acceptsAtMost100Rules() {
         String rule = "<CORSRule><AllowedMethod>GET</AllowedMethod><AllowedOrigin>*</AllowedOrigin></CORSRule>";
         String hundred = "<CORSConfiguration>" + rule.repeat(100) + "</CORSConfiguration>";
         assertThat(CorsRules.parse(bytes(hundred)).rules()).hasSize(100);
@@ -176,7 +176,7 @@ class CorsTest {
         }
     }
 
-    /** Tools compare what they read with what they wrote; names of headers have no case for anybody else. */
+    /** Tools compare the configuration with what they wrote, but header names match regardless of case. */
     @Test
     void keepsTheSpellingOfHeadersAndMatchesThemWithoutCase() throws IOException {
         String rule = "<AllowedHeader>X-Amz-Meta-*</AllowedHeader>";

@@ -34,7 +34,7 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Documents, targets, headers and forms of S3 requests. */
+/** Fuzz targets for the documents, request targets, headers and forms of S3 requests. */
 public final class S3Targets {
 
     private static final Set<Class<? extends Exception>> REFUSALS = Set.of(FlareException.class);
@@ -174,7 +174,7 @@ public final class S3Targets {
                         .check(Map.of("key", "user/a", "acl", "public-read", "x-amz-meta-a", "b"), BUCKET, now));
     }
 
-    /** Its streams run elsewhere: an own small system, that ends with the process. */
+    /** A small actor system for the streams, which lives until the process exits. */
     private static final class Streams {
         static final ActorSystem<Void> SYSTEM = ActorSystem.create(
                 Behaviors.empty(),
@@ -184,7 +184,7 @@ public final class S3Targets {
         static final Materializer MATERIALIZER = Materializer.createMaterializer(SYSTEM);
     }
 
-    /** First byte: the size of the pieces that it comes in. */
+    /** The first input byte sets the size of the pieces in which the form arrives. */
     private static Target form() {
         ContentType type = ContentTypes.parse(FORM_TYPE);
         String form = FormUploadTest.form("key", "a/${filename}", "x-amz-meta-a", "b");

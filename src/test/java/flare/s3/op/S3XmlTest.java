@@ -43,8 +43,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Documents against golden files in {@code src/test/resources/flare/s3}: hand-written after the examples of the S3 API
- * reference (ListObjectsV2, ListObjects, REST error responses, POST Object), one element a line.
+ * Compares documents with the golden files in {@code src/test/resources/flare/s3}. The files follow the examples in the
+ * S3 API reference (ListObjectsV2, ListObjects, REST error responses, POST Object), with one element per line.
  */
 class S3XmlTest {
 
@@ -96,9 +96,9 @@ class S3XmlTest {
         assertGolden("post.xml", S3Xml.postResponse("/object/a%20b", "object", "a b", "e"));
     }
 
-    /** Whatever a key holds, a parser reads the document, and reads the key unless XML 1.0 can't hold it. */
+    /** The document parses for any key, and preserves the key unless XML 1.0 forbids its characters. */
     @Test
-    void everyKeyLeavesAsWellFormedXml() throws XMLStreamException {
+    void everyKeyYieldsWellFormedXml() throws XMLStreamException {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 500; i++) {
@@ -115,10 +115,10 @@ class S3XmlTest {
         }
     }
 
-    /** So that a listing's time and a HEAD's are one, and what was fetched once is not fetched again. */
+    /** Listings and HEAD must report the same time, or sync tools download objects again. */
     @ParameterizedTest
     @ValueSource(strings = {"2026-01-02T03:04:05Z", "2026-01-02T03:04:05.001Z", "2026-12-31T23:59:59.999Z"})
-    void tellsTheTimeThatLastModifiedTells(Instant stored) {
+    void timeMatchesLastModifiedHeader(Instant stored) {
         assertThat(XmlWriter.iso(stored)).endsWith(".000Z");
         assertThat(HttpDate.parse(HttpDate.format(stored))).contains(Instant.parse(XmlWriter.iso(stored)));
     }
@@ -131,7 +131,7 @@ class S3XmlTest {
     }
 
     @Test
-    void tokensComeBackAndAnythingElseIsRefused() {
+    void tokensRoundTripAndInvalidTokensAreRejected() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 500; i++) {

@@ -44,7 +44,7 @@ public class RouterTest {
 
     @ParameterizedTest
     @MethodSource("routes")
-    void refusesAParameterItDoesNotKnow(S3Route route) {
+    void rejectsUnknownParameters(S3Route route) {
         assertThatThrownBy(() -> routed(route, "torrent"))
                 .isInstanceOfSatisfying(
                         FlareException.class,
@@ -63,14 +63,14 @@ public class RouterTest {
         "PUT, /site/app.js?x-user=johndoe, PutObject",
         "DELETE, /site?X-User=johndoe, DeleteBucket",
     })
-    void takesNoNoticeOfWhatChangesNothing(String method, String target, String operation) {
+    void ignoresParametersWithoutEffect(String method, String target, String operation) {
         assertThat(Router.route(method, RawTarget.parse(target), Headers.of(Map.<String, String>of()), Optional.empty())
                         .name())
                 .isEqualTo(operation);
     }
 
     @Test
-    void noTwoRoutesOfALevelAreAlike() {
+    void routesOfALevelAreDistinct() {
         Set<List<Object>> seen = new HashSet<>();
         routes().forEach(route -> assertThat(seen.add(List.of(
                         route.getClass(),
@@ -101,7 +101,7 @@ public class RouterTest {
         "GET, /UPPER/k, INVALID_BUCKET_NAME",
         "GET, //k, INVALID_BUCKET_NAME",
     })
-    void refuses(String method, String target, Fault fault) {
+    void rejectsInvalidRequests(String method, String target, Fault fault) {
         assertThatThrownBy(() -> Router.route(
                         method, RawTarget.parse(target), Headers.of(Map.<String, String>of()), Optional.empty()))
                 .isInstanceOfSatisfying(
@@ -119,7 +119,7 @@ public class RouterTest {
         "GET, //a%2Fb/, GetObject, /a/b/",
         "PUT, /k?tagging, PutObjectTagging, k",
     })
-    void takesTheWholePathForTheKeyOfAHostsBucket(String method, String target, String operation, String key) {
+    void usesWholePathAsKeyForHostBucket(String method, String target, String operation, String key) {
         BucketName photos = new BucketName("photos");
         Operation routed = Router.route(
                 method, RawTarget.parse(target), Headers.of(Map.<String, String>of()), Optional.of(photos));

@@ -43,7 +43,7 @@ class ChunkedPayloadTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4096, 1 << 20})
-    void passesTheObjectOnAndTellsTheTrailers(int pieceBytes) {
+    void emitsDecodedDataAndTrailers(int pieceBytes) {
         for (Payload mode : List.of(Payload.SIGNED_CHUNKS_WITH_TRAILER, Payload.UNSIGNED_CHUNKS_WITH_TRAILER)) {
             ChunkedBodies.Upload upload = ChunkedBodies.upload(mode, OBJECT, 64 * 1024, TRAILERS);
             ChunkedPayload payload = payload(upload, pieceBytes);
@@ -54,7 +54,7 @@ class ChunkedPayloadTest {
     }
 
     @Test
-    void failsForASignatureThatDoesNotHoldAndTellsNoTrailers() {
+    void failsWithoutTrailersOnWrongSignature() {
         ChunkedBodies.Upload upload = ChunkedBodies.upload(Payload.SIGNED_CHUNKS, OBJECT, 64 * 1024, Map.of());
         byte[] forged = upload.body().clone();
         forged[forged.length / 2] ^= 1;
@@ -64,7 +64,7 @@ class ChunkedPayloadTest {
     }
 
     @Test
-    void failsForABodyThatEndsWellButTooEarly() {
+    void failsIfBodyCompletesTooEarly() {
         ChunkedBodies.Upload upload = ChunkedBodies.upload(Payload.SIGNED_CHUNKS, OBJECT, 64 * 1024, Map.of());
         byte[] cut = Arrays.copyOf(upload.body(), upload.body().length - 2);
         assertThat(faultOf(payload(upload.withBody(cut), 4096))).isEqualTo(Fault.INCOMPLETE_BODY);
@@ -80,7 +80,7 @@ class ChunkedPayloadTest {
     }
 
     private static ByteString collected(ChunkedPayload payload) {
-        // Joined once: concatenating 100,000 strings of a byte each would be the slow part.
+        // Join the pieces once, because concatenating 100,000 one-byte strings would dominate the test time.
         List<ByteString> pieces = payload.bytes()
                 .runFold(
                         new ArrayList<ByteString>(),

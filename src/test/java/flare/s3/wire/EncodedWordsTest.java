@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EncodedWordsTest {
 
-    /** What S3 answered, as LocalStack's tests recorded it (tests/aws/services/s3/test_s3.snapshot.json). */
+    /** S3's responses, as recorded by LocalStack's tests (tests/aws/services/s3/test_s3.snapshot.json). */
     @ParameterizedTest
     @CsvSource(
             delimiterString = " becomes ",
@@ -37,7 +37,7 @@ class EncodedWordsTest {
         assertThat(EncodedWords.answer(sent)).isEqualTo(answered);
     }
 
-    /** However a client says it, one text has one form, which comes back as itself. */
+    /** Every encoding of a text yields the same result, and encoding that result again does not change it. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -72,13 +72,13 @@ class EncodedWordsTest {
                 "=?UTF-8?B?DQo=?=",
                 "=?UTF-8?Q?=7F?=",
             })
-    void leavesWhatIsNoTextOfAHeaderAsItCame(String sent) {
+    void leavesInvalidEncodedWordsUnchanged(String sent) {
         assertThat(EncodedWords.answer(sent)).isEqualTo(sent);
     }
 
-    /** Where S3 cut this text is told in a report of a user of its SDK for iOS. */
+    /** The split positions come from a report by a user of the AWS SDK for iOS. */
     @Test
-    void cutsLongTextAsS3Does() {
+    void splitsLongTextAsS3Does() {
         String sent =
                 "Workout Completed: Congratulations!  You just completed the “Finding Vocal Freedom Workout”.  Make sure"
                         + " you drink some water, rest your voice, and review your lesson in your vocal journal.  Make comments"
@@ -91,7 +91,7 @@ class EncodedWordsTest {
                         + " =?UTF-8?Q?re_you_");
     }
 
-    /** Read by the rules of the RFC alone, every answer is the text that was stored. */
+    /** Decoding any response according to the RFC yields the stored text. */
     @Test
     void losesNothing() {
         long seed = Seed.VALUE;
@@ -110,7 +110,7 @@ class EncodedWordsTest {
         }
     }
 
-    /** Words only, with a space between them. */
+    /** Decodes a value that consists only of encoded words separated by spaces. */
     private static String read(String words) {
         return Stream.of(words.split(" "))
                 .map(word -> {

@@ -13,10 +13,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LockHeadersTest {
 
-    /** A program that waits until the time it was told must find the lock ended. */
+    /** A client that waits until the returned time must find that the retention has expired. */
     @ParameterizedTest
     @ValueSource(strings = {"2030-12-31T00:00:00Z", "2030-12-31T00:00:00.120Z", "2030-12-31T23:59:59.999Z"})
-    void tellsTheWholeTimeThatAVersionIsLockedUntil(String until) {
+    void returnsRetainUntilDateWithFullPrecision(String until) {
         Retention retention = new Retention(Mode.COMPLIANCE, Instant.parse(until));
 
         assertThat(LockHeaders.told(Optional.of(retention), Optional.empty()))

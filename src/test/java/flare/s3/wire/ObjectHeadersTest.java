@@ -24,7 +24,7 @@ class ObjectHeadersTest {
     }
 
     @Test
-    void takesTheLinesOfAListForOne() {
+    void joinsRepeatedListHeaders() {
         assertThat(stored("Content-Encoding: aws-chunked", "Content-Encoding: gzip"))
                 .isEqualTo(Map.of("content-encoding", "gzip"));
         assertThat(stored("Content-Encoding: gzip", "Content-Encoding: aws-chunked"))

@@ -19,7 +19,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** A body as its connection gives it: once. */
+/** Tests with a body that can be read only once, like the body of a real connection. */
 final class RequestBodyTest {
 
     private static final ActorTestKit KIT = ActorTestKit.create();
@@ -34,7 +34,7 @@ final class RequestBodyTest {
     }
 
     @Test
-    void aRefusalThatMeetsItsReaderReadsTheBodyOnce() throws Exception {
+    void readsBodyOnceWhenErrorRacesWithReader() throws Exception {
         for (int i = 0; i < 200; i++) {
             runs.set(0);
             RequestBody body = body(CompletableFuture.completedFuture(ByteString.fromString("12345")));
@@ -45,7 +45,7 @@ final class RequestBodyTest {
     }
 
     @Test
-    void anAnswerWaitsForTheRestOfASmallBody() throws Exception {
+    void responseWaitsForRestOfSmallBody() throws Exception {
         RequestBody body = body(arrives);
         CompletableFuture<?> settled = body.settle(MATERIALIZER).toCompletableFuture();
         var late = body.bytes().runWith(Sink.seq(), MATERIALIZER).toCompletableFuture();
@@ -58,7 +58,7 @@ final class RequestBodyTest {
     }
 
     @Test
-    void aBodyThatIsInTheWayOfOthersIsWaitedForAQuarterOfTheTime() {
+    void usesQuarterOfTimeoutUnderMemoryPressure() {
         assertThat(body(arrives, () -> true).bytes().runWith(Sink.seq(), MATERIALIZER))
                 .failsWithin(10, TimeUnit.SECONDS)
                 .withThrowableThat()

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The rows on signatures in the table of bad input, as far as they tell one fault from another. */
+/** Tests the error codes for the signature rows of the bad-input table. */
 class SignatureRefusalsTest {
 
     @ParameterizedTest
@@ -35,12 +35,12 @@ class SignatureRefusalsTest {
         "NOT_YET_VALID, 403, AccessDenied",
         "FORM_MALFORMED, 400, InvalidArgument"
     })
-    void answersAsS3Does(SignatureFault fault, int status, String code) {
+    void mapsToTheSameErrorsAsS3(SignatureFault fault, int status, String code) {
         assertThat(ErrorMapping.of(SignatureRefusals.fault(fault))).isEqualTo(new ErrorMapping.S3Error(status, code));
     }
 
     @Test
-    void answersNoFaultAsOurOwn() {
+    void mapsNoFaultToServerError() {
         assertThat(Arrays.stream(SignatureFault.values())
                         .map(fault ->
                                 ErrorMapping.of(SignatureRefusals.fault(fault)).status()))

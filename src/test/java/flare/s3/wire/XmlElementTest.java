@@ -52,13 +52,13 @@ class XmlElementTest {
     }
 
     @Test
-    void refusesBytesThatAreNotUtf8() {
+    void rejectsInvalidUtf8() {
         refused("<Delete>\u00fc</Delete>".getBytes(StandardCharsets.ISO_8859_1));
         refused("<Delete/>".getBytes(StandardCharsets.UTF_16));
     }
 
     @Test
-    void readsNoFileThatAnEntityNames(@TempDir Path directory) throws Exception {
+    void doesNotResolveExternalEntities(@TempDir Path directory) throws Exception {
         Path secret = Files.writeString(directory.resolve("secret"), "secret");
         String document = "<!DOCTYPE d [<!ENTITY x SYSTEM \"" + secret.toUri() + "\">]><Delete>&x;</Delete>";
         assertThatThrownBy(() -> parse(document))
@@ -67,7 +67,7 @@ class XmlElementTest {
     }
 
     @Test
-    void isBoundedInDepthAndElements() {
+    void limitsDepthAndElementCount() {
         assertThat(parse("<Delete>" + "<a>".repeat(31) + "</a>".repeat(31) + "</Delete>")
                         .name())
                 .isEqualTo("Delete");
@@ -80,7 +80,7 @@ class XmlElementTest {
     }
 
     @Test
-    void expandsNoBillionOfLaughs() {
+    void rejectsBillionLaughs() {
         StringBuilder document = new StringBuilder("<!DOCTYPE d [<!ENTITY a0 \"ha\">");
         for (int i = 1; i < 30; i++) {
             document.append("<!ENTITY a")
@@ -93,7 +93,7 @@ class XmlElementTest {
     }
 
     @Test
-    void neverFailsOtherThanByName() {
+    void failsOnlyWithMalformedXml() {
         Random random = new Random(7);
         byte[] good = "<?xml version=\"1.0\"?><Delete><Object><Key>a&lt;&#65;</Key></Object></Delete>"
                 .getBytes(StandardCharsets.UTF_8);
