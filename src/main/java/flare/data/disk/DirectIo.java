@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens the files of one file system for writes that go past the page cache (O_DIRECT), if it has such. */
+/** Opens files for direct I/O (O_DIRECT), which bypasses the page cache, if the file system supports it. */
 final class DirectIo {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectIo.class);
@@ -20,14 +20,14 @@ final class DirectIo {
 
     private volatile Known known = Known.NOTHING;
 
-    /** Some file systems let such a file be opened, and refuse its writes. */
+    /** Support is unknown until the first write, because some file systems allow the open but reject the writes. */
     private enum Known {
         NOTHING,
         IT_WORKS,
         IT_FAILS
     }
 
-    /** By name: the compiler warns of it, and a runtime may be without it. */
+    /** Looks up the option by reflection, because it causes a compiler warning and some runtimes lack it. */
     private static Optional<OpenOption> direct() {
         try {
             return Arrays.stream(Class.forName("com.sun.nio.file.ExtendedOpenOption")
@@ -41,14 +41,14 @@ final class DirectIo {
         }
     }
 
-    /** Empty where it can't be had, which says nothing of the disk: the file is then written as any other. */
+    /** Returns empty if direct I/O is unavailable. This is not a disk error; the caller uses buffered I/O instead. */
     Optional<FileChannel> open(Path file) {
         if (DIRECT.isEmpty() || known == Known.IT_FAILS) {
             return Optional.empty();
         }
         try {
             if (!isProven() && Disk.BLOCK_BYTES % Files.getFileStore(file).getBlockSize() != 0) {
-                throw new IOException("its blocks are not of " + Disk.BLOCK_BYTES + " bytes");
+                throw new IOException("the block size does not divide " + Disk.BLOCK_BYTES);
             }
             return Optional.of(
                     FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS, DIRECT.get()));
@@ -58,7 +58,7 @@ final class DirectIo {
         }
     }
 
-    /** Whether a write has gone this way: one that fails then says something of the disk. */
+    /** Returns true if a direct write has succeeded, so that later failures are real disk errors. */
     boolean isProven() {
         return known == Known.IT_WORKS;
     }
@@ -70,9 +70,7 @@ final class DirectIo {
     void refused(Exception why) {
         if (known == Known.NOTHING) {
             known = Known.IT_FAILS;
-            LOG.info(
-                    "large chunks go through the page cache, since a file system takes no direct writes: {}",
-                    why.getMessage());
+            LOG.info("Direct I/O is not supported; writing large chunks through the page cache: {}", why.getMessage());
         }
     }
 }

@@ -7,16 +7,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * A new file whose whole blocks go to the disk past the page cache, and its end through it. No block goes both ways. A sync is of
- * the file, whichever way its bytes went.
+ * A new file that writes whole blocks with direct I/O and the remainder through the page cache. No block is written
+ * both ways, and an fsync covers both.
  *
- * <p>A write past the cache waits for the disk. One that is far away, busy, or turns once for each write is better off with the
- * cache, which gives it all at once: the rest of the file goes there once some writes were slow.
+ * <p>Each direct write waits for the disk. Remote, busy and rotating disks do better with the page cache, which batches
+ * writes, so the rest of the file uses the cache after several slow writes.
  */
 final class DirectIoFile implements Disk.DiskFile {
 
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-    /** In a row: a single one may be a thread that had to wait for a processor. */
+    /** The number of consecutive slow writes that ends direct I/O. A single one may be a scheduling delay. */
     private static final int TOO_SLOW = 3;
 
     private final Disk.DiskFile plain;
@@ -56,7 +56,7 @@ final class DirectIoFile implements Disk.DiskFile {
             if (pastCache.isProven()) {
                 throw e;
             }
-            // If it is the disk that fails, this write or the sync says so.
+            // If the disk itself is failing, this write or the fsync will report it.
             plain.writeOver(bytes, length);
             pastCache.refused(e);
             slowWrites = TOO_SLOW;

@@ -13,15 +13,15 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The threads that wait for one disk, so that no other thread does. The queue has no bound of its own: each write and read
- * under way has at most one piece of work here, and those are bounded.
+ * The thread pool for one disk's blocking I/O. Its queue needs no limit, because each read or write in flight queues at
+ * most one task, and the number of reads and writes is limited.
  */
 public final class DiskThreads implements Executor, AutoCloseable {
 
     private static final long IDLE_SECONDS = 30;
     private static final long CLOSE_SECONDS = 30;
 
-    /** A disk that begins and ends nothing for so long, with all threads at work, counts as one that hangs. */
+    /** The disk is considered hung if all threads are busy and no task starts or finishes for this long. */
     private static final long STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Pool pool;
@@ -83,19 +83,19 @@ public final class DiskThreads implements Executor, AutoCloseable {
         return call(work, pool);
     }
 
-    /** For the writes that go into one pack, and so wait for each other anyway. */
+    /** Runs the work on the serial executor. Used for pack writes, which are serialized anyway. */
     public <T> CompletionStage<T> callInLane(Supplier<T> work) {
         return call(work, lane);
     }
 
-    /** As {@link SerialExecutor#behindOrNow}. */
+    /** See {@link SerialExecutor#behindOrNow}. */
     public void behindLaneOrNow(Runnable work) {
         lane.behindOrNow(work);
     }
 
     /**
-     * Past all that waits: a disk that is busy is not one that is dead. While the disk hangs, behind it, so that whoever asks
-     * gets no answer from a node that could do nothing.
+     * Runs the work ahead of the queue, so that a busy disk does not look dead. If the disk is hung, the work is queued
+     * normally, so that the node does not look healthy.
      */
     public <T> CompletionStage<T> callBeside(Supplier<T> work) {
         return call(work, pool.hangs() ? pool : beside);
@@ -110,14 +110,14 @@ public final class DiskThreads implements Executor, AutoCloseable {
         }
     }
 
-    /** Lets what is under way end. */
+    /** Waits for the queued tasks to finish. */
     @Override
     public void close() {
         beside.shutdown();
         pool.shutdown();
         try {
             if (!pool.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("the disk has not answered for " + CLOSE_SECONDS + " s");
+                throw new IllegalStateException("Disk operations did not finish within " + CLOSE_SECONDS + " s");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -17,20 +17,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A disk that is believed once: the first change it fails at, a sync above all, is its last. After a failed fsync the
- * kernel may have dropped the bytes and report success the next time, so nothing is ever tried again and every later
- * change is refused, while reads, which check what they read, go on (I8). A failed read is another matter, as a bad sector
- * is one copy's end and not the disk's; but too many of them are ({@link ReadFaults}).
+ * A disk that rejects all modifications after the first one fails (I8). After a failed fsync the kernel may drop the
+ * data and report success the next time, so nothing is retried. Reads continue, because they verify checksums. A read
+ * error affects only one copy, but too many read errors also fail the disk (see {@link ReadFaults}).
  *
- * <p>Changes throw {@link DataNodeException}: FULL when there is no space, which is no failure; REFUSED otherwise.
+ * <p>Modifications throw {@link DataNodeException}: FULL if there is no space, which does not fail the disk, and
+ * REFUSED otherwise.
  */
 public final class FailStopDisk implements Disk {
 
     private static final Logger LOG = LoggerFactory.getLogger(FailStopDisk.class);
-    /** With less than this left, a failed write is taken for a full disk whatever its message is. */
+    /** With less free space than this, any failed write is treated as a full disk, regardless of its message. */
     private static final long NO_SPACE_BYTES = 64 * 1024;
 
-    /** What can't be read in one such part of a file is one fault; packs hold many chunks, and may have several. */
+    /** Read errors within one region of this size count as one fault, so a large pack can have several faults. */
     private static final long FAULT_BYTES = 1024 * 1024;
 
     private final Disk disk;
@@ -50,7 +50,7 @@ public final class FailStopDisk implements Disk {
         this.errors = errors;
     }
 
-    /** Why nothing is accepted any more. */
+    /** Returns the reason why the disk has failed, if it has. */
     public Optional<String> failure() {
         return Optional.ofNullable(failure.get());
     }
@@ -58,14 +58,14 @@ public final class FailStopDisk implements Disk {
     public void refuseIfFailed() {
         String cause = failure.get();
         if (cause != null) {
-            throw new DataNodeException(Kind.REFUSED, "the disk of " + directory + " has failed: " + cause);
+            throw new DataNodeException(Kind.REFUSED, "The disk of " + directory + " has failed: " + cause);
         }
     }
 
-    /** Gives the disk up, for a reason found elsewhere. */
+    /** Marks the disk as failed. */
     public void fail(String cause) {
         if (failure.compareAndSet(null, cause)) {
-            LOG.error("disk of {} has failed, nothing more is written to it: {}", directory, cause);
+            LOG.error("The disk of {} has failed and is now read-only: {}", directory, cause);
         }
     }
 
@@ -98,7 +98,7 @@ public final class FailStopDisk implements Disk {
         return new LatchedFile(reading(file, () -> disk.open(file)), file);
     }
 
-    /** As {@link #open} for a file with many chunks: a disk that has lost one of those is given up. */
+    /** Opens a file that holds many chunks. Unlike {@link #open}, an I/O error here fails the whole disk. */
     public DiskFile openLarge(Path file) throws IOException {
         try {
             return open(file);
@@ -138,8 +138,8 @@ public final class FailStopDisk implements Disk {
                 if (disk.exists(from)) {
                     throw e;
                 }
-                // Somebody took the file away: that is its end and not the disk's.
-                throw new DataNodeException(Kind.REFUSED, "rename " + from + ": it is gone", e);
+                // Another process removed the file, which does not mean that the disk has failed.
+                throw new DataNodeException(Kind.REFUSED, "Cannot rename " + from + ": the file does not exist", e);
             }
         });
     }
@@ -150,7 +150,7 @@ public final class FailStopDisk implements Disk {
             try {
                 disk.delete(file);
             } catch (NoSuchFileException e) {
-                LOG.info("{} was deleted by somebody else", file);
+                LOG.info("{} was already deleted by another process", file);
             }
         });
     }
@@ -168,7 +168,7 @@ public final class FailStopDisk implements Disk {
         return disk.space(path);
     }
 
-    /** Free bytes; none if the disk does not tell. */
+    /** Returns the free space in bytes, or 0 if it cannot be determined. */
     public long usableBytes() {
         try {
             return disk.space(directory).usable();
@@ -200,13 +200,13 @@ public final class FailStopDisk implements Disk {
             return reading.run();
         } catch (IOException e) {
             if (isOfTheDisk(e) && readFaults.add(path.resolve(Long.toString(position / FAULT_BYTES)))) {
-                fail(readFaults + ", the last one " + path + ": " + e.getMessage());
+                fail(readFaults + ", most recently " + path + ": " + e.getMessage());
             }
             throw e;
         }
     }
 
-    /** Whether it says something of the disk, and not of one name on it or of this process. */
+    /** Returns true if the error indicates a disk problem, as opposed to a problem with one path or this process. */
     private boolean isOfTheDisk(IOException e) {
         return !(e instanceof NoSuchFileException
                 || e instanceof AccessDeniedException
@@ -214,7 +214,7 @@ public final class FailStopDisk implements Disk {
                 || isOfTheProcess(e));
     }
 
-    /** The process, not the disk, is short of something, or the store is being closed. */
+    /** Returns true if the process is out of file descriptors or the store is closing. */
     private boolean isOfTheProcess(IOException e) {
         return e instanceof ClosedChannelException || errors.isOutOfFiles(e);
     }
@@ -268,7 +268,7 @@ public final class FailStopDisk implements Disk {
 
         @Override
         public void writeOver(ByteBuffer bytes, long position) {
-            change("write over", path, () -> file.writeOver(bytes, position));
+            change("overwrite", path, () -> file.writeOver(bytes, position));
         }
 
         @Override

@@ -17,7 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.function.Consumer;
 
-/** The disk of this machine. */
+/** A {@link Disk} backed by the local file system. */
 public final class LocalDisk implements Disk {
 
     private final DirectIo pastCache = new DirectIo();
@@ -57,7 +57,7 @@ public final class LocalDisk implements Disk {
 
     @Override
     public DiskFile open(Path file) throws IOException {
-        // Asked before opening: to open a pipe would wait for its other end.
+        // Check the file type first, because opening a pipe would block.
         if (!Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
                 .isRegularFile()) {
             throw new IrregularFileException(file);

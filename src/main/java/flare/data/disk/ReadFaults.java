@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * The files of a disk that could not be read lately. One is a bad sector, and costs the copy in it; several in a short
- * time are a disk that goes.
+ * Counts the files that recently had read errors. A single error is probably a bad sector, but several in a short time
+ * indicate a failing disk.
  */
 public final class ReadFaults {
 
@@ -18,8 +18,8 @@ public final class ReadFaults {
     private final Map<Path, Long> failedAtNanos = new HashMap<>();
 
     /**
-     * @param limit so many different files within {@code window} are one too many
-     * @param nanos a monotonic clock, as {@link System#nanoTime}
+     * @param limit the number of distinct files with errors within {@code window} that fails the disk
+     * @param nanos a monotonic clock, such as {@link System#nanoTime}
      */
     public ReadFaults(int limit, Duration window, LongSupplier nanos) {
         this.limit = limit;
@@ -27,7 +27,7 @@ public final class ReadFaults {
         this.nanos = nanos;
     }
 
-    /** Whether this was one too many. A file that is asked for again and again counts once. */
+    /** Records a read error and returns true if the limit is reached. Repeated errors on one file count once. */
     public synchronized boolean add(Path file) {
         long now = nanos.getAsLong();
         failedAtNanos.values().removeIf(at -> now - at > window.toNanos());

@@ -7,12 +7,12 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs work in the order in which it came, one piece at a time, on a thread that it borrows while there is some. For many
- * small pieces that would each wake a thread of their own, which costs more than they do.
+ * Runs tasks one at a time in submission order, on a thread borrowed from another executor. This suits many small
+ * tasks, for which waking a separate thread would cost more than the task itself.
  */
 public final class SerialExecutor implements Executor {
 
-    /** After so many pieces the thread is given back: other work may be waiting for it. */
+    /** The number of tasks after which the thread is yielded, so that other work in the pool is not starved. */
     static final int AT_A_STRETCH = 256;
 
     private final Executor threads;
@@ -24,7 +24,7 @@ public final class SerialExecutor implements Executor {
         this.threads = threads;
     }
 
-    /** Throws what the threads throw when they take no more work. */
+    /** Queues a task. Throws if the underlying executor rejects it. */
     @Override
     public synchronized void execute(Runnable work) {
         if (!running) {
@@ -34,7 +34,7 @@ public final class SerialExecutor implements Executor {
         waiting.add(work);
     }
 
-    /** Called by work in this lane, it runs behind all that waits now; called elsewhere, at once on that thread. */
+    /** Queues the task if called from a task of this executor, and otherwise runs it on the calling thread. */
     public void behindOrNow(Runnable work) {
         if (Thread.currentThread().equals(borrowed)) {
             execute(work);
@@ -62,7 +62,7 @@ public final class SerialExecutor implements Executor {
         }
     }
 
-    /** False once the threads take no more: what waits is still done. */
+    /** Yields the thread. Returns false if the pool is shutting down, so that this thread must finish the queue. */
     private boolean gaveWay() {
         borrowed = null;
         try {

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells what an error of the system means. The JDK gives no code but only the text, which is in the language of the process. The
- * launcher sees to English; a JVM that embeds Flare may speak any language. An error that is provoked tells which, and the
- * system's own translations then tell the rest.
+ * Classifies operating system errors. The JDK exposes only the localized error text, not the error code. The launcher
+ * forces English, but a JVM that embeds Flare may use any locale. This class provokes a known error to detect the
+ * language, and then looks up the other texts in the system's translation catalogs.
  */
 public final class SystemErrors {
 
@@ -38,11 +38,11 @@ public final class SystemErrors {
             .flatMap(List::stream)
             .collect(Collectors.toUnmodifiableSet());
 
-    /** Where glibc has its translations, and where Ubuntu has them. */
+    /** The translation directories of glibc and of Ubuntu. */
     private static final List<Path> TRANSLATIONS =
             List.of(Path.of("/usr/share/locale"), Path.of("/usr/share/locale-langpack"));
 
-    /** Of a catalog of gettext, in the byte order of who wrote it. */
+    /** The magic number of a gettext catalog, which also reveals the catalog's byte order. */
     private static final int MAGIC = 0x950412DE;
 
     static final SystemErrors ENGLISH = new SystemErrors(List.of(Map.of()));
@@ -51,7 +51,7 @@ public final class SystemErrors {
     private final Set<String> outOfSpace;
     private final Set<String> damage;
 
-    /** @param translations from English; what is missing in one stays English */
+    /** @param translations maps from English to localized texts; a missing text stays in English */
     private SystemErrors(List<Map<String, String>> translations) {
         this.outOfFiles = translated(OUT_OF_FILES, translations);
         this.outOfSpace = translated(OUT_OF_SPACE, translations);
@@ -64,7 +64,9 @@ public final class SystemErrors {
         return texts;
     }
 
-    /** Found out once, at the first use: later there may be no file to open. */
+    /**
+     * Returns the instance for this process. It is created on first use, while file descriptors are still available.
+     */
     public static SystemErrors ofThisProcess() {
         return OfThisProcess.ERRORS;
     }
@@ -73,19 +75,19 @@ public final class SystemErrors {
         static final SystemErrors ERRORS = of(provoked(), TRANSLATIONS);
     }
 
-    /** What the system says to a directory that is opened for writing; English where it says nothing. */
+    /** Returns the system's error text for opening a directory for writing, or the English text if there is none. */
     private static String provoked() {
         try {
             Files.newByteChannel(Path.of("/"), StandardOpenOption.WRITE).close();
         } catch (FileSystemException e) {
             return e.getReason() == null ? DIRECTORY : e.getReason();
         } catch (IOException e) {
-            LOG.debug("The language of the system's errors is not known", e);
+            LOG.debug("Cannot detect the language of system error messages", e);
         }
         return DIRECTORY;
     }
 
-    /** @param directory what the system says of a directory that can't be written */
+    /** @param directory the system's localized text for "Is a directory" */
     static SystemErrors of(String directory, List<Path> catalogs) {
         if (directory.equals(DIRECTORY)) {
             return ENGLISH;
@@ -97,8 +99,9 @@ public final class SystemErrors {
                 .toList();
         if (spoken.isEmpty()) {
             LOG.warn(
-                    "This system reports errors in a language that Flare can't read ('{}'): a shortage of open files or an"
-                            + " exceeded quota would be taken for a failed disk. Start the JVM with LC_MESSAGES=C.",
+                    "System error messages are in an unrecognized language ('{}'). Running out of file "
+                            + "descriptors or exceeding a quota would be mistaken for a disk failure. Start the JVM "
+                            + "with LC_MESSAGES=C.",
                     directory);
         }
         return new SystemErrors(spoken);
@@ -113,13 +116,13 @@ public final class SystemErrors {
             languages.forEach(language -> found.add(language.resolve("LC_MESSAGES/libc.mo")));
             return found.build().filter(Files::isRegularFile);
         } catch (IOException e) {
-            LOG.debug("{} can't be listed", catalogs, e);
+            LOG.debug("Cannot list {}", catalogs, e);
             return Stream.empty();
         }
     }
 
     /**
-     * What a catalog has of the texts that matter; nothing if it is damaged.
+     * Returns the catalog's translations of the relevant texts, or an empty map if the catalog is corrupt.
      *
      * @see <a href="https://www.gnu.org/software/gettext/manual/html_node/MO-Files.html">The format of MO files</a>
      */
@@ -139,24 +142,24 @@ public final class SystemErrors {
             }
             return Map.copyOf(found);
         } catch (IOException | IndexOutOfBoundsException | NegativeArraySizeException e) {
-            LOG.debug("{} can't be read", catalog, e);
+            LOG.debug("Cannot read {}", catalog, e);
             return Map.of();
         }
     }
 
-    /** @param at where its length is, and behind that where its bytes are */
+    /** @param at the offset of the string's descriptor, which holds its length and then its offset */
     private static String text(ByteBuffer file, int at) {
         byte[] text = new byte[file.getInt(at)];
         file.get(file.getInt(at + 4), text);
         return new String(text, StandardCharsets.UTF_8);
     }
 
-    /** Whether the process, or the whole system, has as many files open as it may. */
+    /** Returns true if the process or the system has run out of file descriptors. */
     boolean isOutOfFiles(IOException error) {
         return says(error, outOfFiles);
     }
 
-    /** Whether the disk is full, or what this user may have of it. */
+    /** Returns true if the disk is full or the user's quota is exceeded. */
     boolean isOutOfSpace(IOException error) {
         return says(error, outOfSpace);
     }

@@ -1,4 +1,4 @@
-/** The disk: what can be done with files, its threads, and what is concluded from its errors. */
+/** Disk access: file operations, I/O threads and the handling of disk errors. */
 @NullMarked
 package flare.data.disk;
 

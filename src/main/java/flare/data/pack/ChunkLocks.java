@@ -10,18 +10,18 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Lets what stands under a chunk's id change once at a time. A claim is a stage and no lock: it ends on another thread than
- * it began, and nobody blocks a thread to wait for one.
+ * Asynchronous per-chunk locks that serialize changes to a chunk. A lock may be released on a different thread than the
+ * one that acquired it, and waiting for a lock never blocks a thread.
  */
 public final class ChunkLocks {
 
-    /** Of each chunk that is claimed, the end of the last claim that waits for it. */
+    /** For each locked chunk, a future that completes when the last queued holder releases the lock. */
     private final Map<ChunkId, CompletableFuture<Void>> last = new HashMap<>();
 
     /**
-     * Runs the work once all who claimed the chunk before are through; it has the chunk until its stage ends.
+     * Runs the work after all earlier holders have released the lock, and holds the lock until the work completes.
      *
-     * @param threads for work that had to wait; other work runs here and now
+     * @param threads runs the work if it had to wait for the lock; otherwise the work runs on the calling thread
      */
     public <T> CompletionStage<T> during(ChunkId chunk, Executor threads, Supplier<CompletionStage<T>> work) {
         CompletableFuture<Void> mine = new CompletableFuture<>();
@@ -34,7 +34,7 @@ public final class ChunkLocks {
         return result.whenComplete((done, failure) -> release(chunk, mine));
     }
 
-    /** Claims the chunk if nobody has it; what is returned gives it back. */
+    /** Acquires the chunk's lock if it is free, and returns an action that releases it. */
     Optional<Runnable> take(ChunkId chunk) {
         CompletableFuture<Void> mine = new CompletableFuture<>();
         synchronized (last) {

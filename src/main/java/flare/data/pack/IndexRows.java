@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorted rows that may fall back to any earlier moment at a crash, but never lose a part of a batch. An {@link IOException}
- * says nothing of what the rows hold: who gets one opens them anew.
+ * Sorted key-value storage for the pack index. A crash may roll it back to any earlier state, but batches are atomic.
+ * After an {@link IOException} the contents are unknown, and the caller must reopen the storage.
  */
 public interface IndexRows extends AutoCloseable {
 
@@ -16,16 +16,16 @@ public interface IndexRows extends AutoCloseable {
 
     byte @Nullable [] get(byte[] key) throws IOException;
 
-    /** All changes or none; a row without a value goes. */
+    /** Applies the changes atomically. A null value deletes the row. */
     void write(SortedMap<byte[], byte @Nullable []> changes) throws IOException;
 
-    /** Shows the rows from one key up to another in order, until the visitor has enough. */
+    /** Visits the rows in the range {@code [from, to)} in key order, until the visitor returns false. */
     void scan(byte[] from, byte[] to, Visitor visitor) throws IOException;
 
-    /** No crash takes back what was written before. */
+    /** Makes all earlier writes durable. */
     void flush() throws IOException;
 
-    /** Keeps what was not flushed only if it can. */
+    /** Closes the storage. Writes that were not flushed may be lost. */
     @Override
     void close();
 
@@ -50,16 +50,16 @@ public interface IndexRows extends AutoCloseable {
     }
 
     interface Visitor {
-        /** False: that was enough. */
+        /** Returns false to stop the scan. */
         boolean row(byte[] key, byte[] value);
     }
 
-    /** Where the rows of a data directory are. */
+    /** The location of a data directory's index. */
     interface Source {
 
         IndexRows open() throws IOException;
 
-        /** Has the next ones opened be none. */
+        /** Deletes the stored rows, so that the next {@link #open} returns an empty index. */
         void discard() throws IOException;
     }
 }

@@ -15,7 +15,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A pack that is being written, by one thread at a time. What a group leaves is durable, or can't be found any more. */
+/**
+ * A pack that is being written, by one thread at a time. Each group of records either becomes durable or is erased so
+ * that recovery cannot find it.
+ */
 final class OpenPack {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenPack.class);
@@ -37,7 +40,7 @@ final class OpenPack {
         this.file = file;
     }
 
-    /** A new pack, which is durable with its first group. */
+    /** Creates a pack. The file becomes durable together with its first group of records. */
     static OpenPack create(FailStopDisk disk, PackFolder folder, ReserveFile spare) throws IOException {
         long number = folder.next();
         PackFile format = folder.format(number);
@@ -67,9 +70,9 @@ final class OpenPack {
     }
 
     /**
-     * Appends the records of a group and makes them durable, all at once. If that fails none of them will ever count.
+     * Appends a group of records with a single fsync. If this fails, none of the records will ever become live.
      *
-     * @param buffer to gather in, larger than a record's header
+     * @param buffer a staging buffer that is larger than a record header
      */
     List<Located> append(List<PackWriter.PendingAppend> group, ByteBuffer buffer) throws IOException {
         List<Located> written = new ArrayList<>(group.size());
@@ -129,8 +132,9 @@ final class OpenPack {
     }
 
     /**
-     * Takes back what was not acknowledged, for want of room: a start would find it in the pack, when something else may long
-     * have come of its chunks. On a failed disk nothing is written any more, and nothing else can come before a start.
+     * Erases the records of a group that failed because the disk was full. Otherwise recovery would find them later,
+     * after their chunks may have been rewritten or deleted. This is unnecessary on a failed disk, because it accepts
+     * no further changes before a restart.
      */
     private void wipe(int from, List<Located> written) {
         if (disk.failure().isPresent()) {
@@ -147,12 +151,12 @@ final class OpenPack {
                 eraseHeaders(written);
             }
         } catch (IOException | DataNodeException e) {
-            disk.fail("what was written from " + from + " on to pack " + number() + " can't be taken back: "
-                    + e.getMessage());
+            disk.fail(
+                    "cannot erase the failed write at offset " + from + " of pack " + number() + ": " + e.getMessage());
         }
     }
 
-    /** Skips a record that the end of the file cuts off: a start never accepts it, and this pack does not grow any more. */
+    /** Zeroes the record headers. Skips a truncated last record, because recovery never accepts such a record. */
     private void eraseHeaders(List<Located> written) throws IOException {
         long size = file.size();
         boolean erased = false;
@@ -168,24 +172,27 @@ final class OpenPack {
         }
     }
 
-    /** Lists the records at the end of the pack, and closes it. Without room for that it stays as it is, and as good. */
+    /** Appends the table of contents and closes the pack. Returns false on failure, which leaves the pack valid. */
     boolean finish() {
         try (file) {
             write(file, format.ending(contents, end));
             file.sync();
             return true;
         } catch (IOException | DataNodeException e) {
-            LOG.info("pack {} ends without a list of its records: {}", number(), e.getMessage());
+            LOG.info(
+                    "Cannot write the table of contents of pack {}; the pack remains usable: {}",
+                    number(),
+                    e.getMessage());
             return false;
         }
     }
 
-    /** Lets go of a pack that gets nothing more; false if it never got anything, and is gone. */
+    /** Closes the pack without a table of contents. Returns false if the pack was empty and has been deleted. */
     boolean abandon() {
         try {
             file.close();
         } catch (IOException e) {
-            LOG.warn("pack {} is not closed: {}", number(), e.getMessage());
+            LOG.warn("Cannot close pack {}: {}", number(), e.getMessage());
         }
         if (synced == 0 && disk.failure().isEmpty()) {
             disk.delete(folder.path(number()));

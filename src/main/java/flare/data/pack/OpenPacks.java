@@ -11,7 +11,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The packs that are open for reading. None is closed under a reader, and those used last stay open. */
+/** An LRU cache of pack files that are open for reading. A file is never closed while a reader is using it. */
 final class OpenPacks implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenPacks.class);
@@ -19,7 +19,7 @@ final class OpenPacks implements Closeable {
 
     private final FailStopDisk disk;
     private final PackFolder folder;
-    /** The one used last comes last. */
+    /** The open packs, least recently used first. */
     private final Map<Long, Held> held = new LinkedHashMap<>(16, 0.75f, true);
 
     OpenPacks(FailStopDisk disk, PackFolder folder) {
@@ -30,7 +30,7 @@ final class OpenPacks implements Closeable {
     private static final class Held {
         final Disk.DiskFile file;
         int readers;
-        /** Closed by its last reader. */
+        /** True if the pack has left the cache, so that its last reader must close it. */
         boolean dropped;
 
         Held(Disk.DiskFile file) {
@@ -42,12 +42,12 @@ final class OpenPacks implements Closeable {
         T read(Disk.DiskFile file) throws IOException;
     }
 
-    /** Throws {@link java.nio.file.NoSuchFileException} if the pack is gone. */
+    /** Reads from a pack. Throws {@link java.nio.file.NoSuchFileException} if the pack no longer exists. */
     <T> T reading(long pack, Reading<T> reading) throws IOException {
         try {
             return once(pack, reading);
         } catch (ClosedChannelException e) {
-            // An interrupt of one reader closes a channel for all.
+            // Interrupting one reader closes the channel for all readers.
             drop(pack);
             return once(pack, reading);
         }
@@ -91,7 +91,7 @@ final class OpenPacks implements Closeable {
         }
     }
 
-    /** The pack's name is gone, or its channel: who reads it now may end. */
+    /** Evicts a pack that was deleted or whose channel was closed. Reads in progress can still finish. */
     synchronized void drop(long pack) {
         Held gone = held.remove(pack);
         if (gone != null) {
@@ -113,7 +113,7 @@ final class OpenPacks implements Closeable {
         try {
             file.file.close();
         } catch (IOException e) {
-            LOG.warn("a pack is not closed: {}", e.getMessage());
+            LOG.warn("Cannot close a pack: {}", e.getMessage());
         }
     }
 }

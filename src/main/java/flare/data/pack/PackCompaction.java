@@ -20,24 +20,25 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Frees what is ended, one pack at a time: all in it that counts is written again like any other record, and then the pack
- * goes. A crash anywhere leaves each copy where it was, or moved. Runs on one thread, which may wait.
+ * Frees the space of deleted copies, one pack at a time: the pack's live records are appended to another pack, and then
+ * the pack is removed. After a crash at any point, each copy exists in its old or its new location. Compaction runs on
+ * one thread, which may block.
  *
- * <p>What is left behind has an end on record, or another copy in its place. The absence of a row is no reason: an index
- * that has lost something must not cost a copy.
+ * <p>A copy is dropped only if it has a tombstone or another copy has replaced it. A missing index row is not enough,
+ * because an index that has lost rows must not cause the loss of a copy.
  *
- * <p>One instance is one run. A run terminates because it only considers the packs that existed when it began. Later runs leave
- * its output alone, because a pack's tombstones that are still needed count as live data, like its copies.
+ * <p>One instance is one run. A run terminates because it only considers the packs that existed when it began. Later
+ * runs leave its output alone, because a pack's tombstones that are still needed count as live data, like its copies.
  */
 final class PackCompaction {
 
-    /** Moved between two looks at whether to go on. */
+    /** The number of bytes to move between two checks of whether to continue. */
     private static final long STEP_BYTES = 1024 * 1024;
-    /** A pack is worth its while when less than this share of it counts. */
+    /** A pack is compacted when less than this fraction of it is live. */
     private static final double LIVE_SHARE = 0.5;
 
     private static final double LIVE_SHARE_WHEN_SHORT = 0.75;
-    /** So many small ones, which restarts leave, become one. */
+    /** Small packs, which restarts leave behind, are merged when there are at least this many. */
     private static final int SMALL_PACKS = 8;
 
     private static final double SMALL_SHARE = 0.25;
@@ -69,7 +70,7 @@ final class PackCompaction {
         this.candidates = Set.copyOf(packs.index.packs().keySet());
     }
 
-    /** Frees packs until none is worth the work, or until the pace ends the run. Ending early does no harm. */
+    /** Frees packs until no candidate is left or the throttle stops the run. Stopping early is safe. */
     void run(Pace pace) throws IOException {
         boolean freed;
         do {
@@ -95,7 +96,7 @@ final class PackCompaction {
             }
             long number = chosen.get();
             if (!packs.neededTombstones.containsKey(number)) {
-                // The index does not count tombstones. With them, the pack may not be chosen again.
+                // The index does not count tombstones. Once they are included, the pack may no longer qualify.
                 packs.neededTombstones.put(number, countNeededTombstones(records(number)));
             } else if (free(number, pace)) {
                 notYet.clear();
@@ -109,7 +110,7 @@ final class PackCompaction {
 
     interface Pace {
 
-        /** May wait. */
+        /** Reports progress, and may block to limit the rate. */
         void moved(long bytes);
 
         boolean isOver();
@@ -117,7 +118,7 @@ final class PackCompaction {
         /** Returns true if packs with a larger share of live data should be freed too. */
         boolean isShortOfSpace();
 
-        /** Whether so many bytes may be moved, and the disk has room for others, too. */
+        /** Returns true if moving this many bytes leaves enough free space for other writers. */
         boolean hasRoom(long bytes);
     }
 
@@ -172,7 +173,7 @@ final class PackCompaction {
                 .count();
     }
 
-    /** False if it must stay for now. */
+    /** Moves the pack's live records and removes the pack. Returns false if the pack cannot be removed yet. */
     private boolean free(long number, Pace pace) throws IOException {
         Tally tally = tally(number);
         Deque<Located> left = records(number);
@@ -189,7 +190,7 @@ final class PackCompaction {
         return isEmptied(number) && remove(number);
     }
 
-    /** Moves some of what is left; answers how many bytes. */
+    /** Moves the next batch of records and returns the number of bytes processed. */
     private long move(Deque<Located> left) {
         List<CompletableFuture<Boolean>> moving = new ArrayList<>();
         List<Located> taken = new ArrayList<>();
@@ -211,7 +212,7 @@ final class PackCompaction {
         for (int i = 0; i < taken.size(); i++) {
             finish(taken.get(i), moving.get(i));
         }
-        // With no claim of its own left, it can wait for others'.
+        // This thread holds no locks now, so it can wait for locks without risking a deadlock.
         for (Located record : claimed) {
             finish(record, claims.during(record.chunk(), threads, () -> move(record)));
             bytes += record.record().bytes();
@@ -225,7 +226,7 @@ final class PackCompaction {
         }
     }
 
-    /** Under the chunk's claim. False if the copy counts and is damaged. */
+    /** Moves one record while the caller holds the chunk's lock. Returns false if the copy is live but corrupt. */
     private CompletionStage<Boolean> move(Located located) {
         try {
             PackRecord record = located.record();
@@ -246,7 +247,7 @@ final class PackCompaction {
             PackedCopy copy = found.copy();
             if (copy == null) {
                 if (standing.isEmpty()) {
-                    // Nobody knows of it, so nobody misses it; but it may be the last one.
+                    // The index does not list this copy, but it may be the chunk's last one, so keep the pack.
                     packs.index.noteDamage(located.place().pack());
                 }
                 return ended.thenApply(done -> standing.isEmpty());
@@ -260,7 +261,7 @@ final class PackCompaction {
         }
     }
 
-    /** Whether the copy counts no more, on the word of an end or of another copy. */
+    /** Returns true if the copy is dead because it has a tombstone or another copy has replaced it. */
     private boolean isReplaced(Located located, Optional<Copy> standing) throws IOException {
         return packs.index.isEnded(located.place())
                 || standing.filter(copy -> !copy.place().equals(located.place())
@@ -268,7 +269,10 @@ final class PackCompaction {
                         .isPresent();
     }
 
-    /** What the record ends in another pack that exists: this must stay on record as long as that pack does. */
+    /**
+     * Returns the location that the record deletes, if that location is in another pack that still exists. Such a
+     * tombstone must be kept for as long as the other pack exists.
+     */
     private Optional<PackLocation> endOfAnother(Located located) {
         return located.record()
                 .ends()
@@ -276,14 +280,16 @@ final class PackCompaction {
                         && packs.index.packs().containsKey(place.pack()));
     }
 
-    /** The index may name a copy whose header can't be read, so that the search found no record. */
+    /**
+     * Quarantines copies that the index lists but the scan could not find, and returns true if no live copy is left.
+     */
     private boolean isEmptied(long number) throws IOException {
         if (liveCopies(number) > 0) {
             for (ChunkId chunk : packs.index.chunksIn(number)) {
                 store.setAside(chunk).toCompletableFuture().join();
             }
         }
-        // A tally may be too high where the index has lost rows.
+        // The live count may be too high if the index has lost rows.
         return liveCopies(number) == 0 || packs.index.chunksIn(number).isEmpty();
     }
 
@@ -295,7 +301,7 @@ final class PackCompaction {
         return packs.index.packs().getOrDefault(number, Tally.NEW);
     }
 
-    /** The pack's name is durably gone before its rows are: until then all that ends a place in it is kept. */
+    /** Removes the file durably before its index rows, because its tombstones are needed while the file exists. */
     private boolean remove(long number) throws IOException {
         packs.index.flush();
         if (tally(number).isDamaged()) {

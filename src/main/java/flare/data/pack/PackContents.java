@@ -9,24 +9,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The records of a pack: as its end lists them, or found one by one where it has no whole end.
+ * The records of a pack, read from its table of contents, or found by a scan if it has no valid table.
  *
- * <p>Of the latter, what was written last is the <i>tail</i>: whether it was ever durable can't be known. A copy in it counts
- * only if its data is right, too, as a torn one was never acknowledged, and must not end the copy that it was to replace.
+ * <p>In a scanned pack, the last group written is the <i>tail</i>, which may never have become durable. A copy in the
+ * tail is accepted only if its data is intact, because a torn copy was never acknowledged and must not delete the copy
+ * that it was meant to replace.
  *
- * @param records that count, in order
- * @param end where the last one ends
- * @param tail where the tail begins; {@code end} if there is none
- * @param isDamaged whether the disk could not read some of it
+ * @param records the valid records, in file order
+ * @param end the offset after the last record
+ * @param tail the offset of the tail, or {@code end} if there is no tail
+ * @param isDamaged true if part of the file was unreadable
  */
 record PackContents(List<Located> records, int end, int tail, boolean isClosed, boolean isDamaged) {
 
-    /** Read at once where there is no record, until the next one is found. */
+    /** The read size when searching a gap for the next record. */
     private static final int WINDOW_BYTES = 256 * 1024;
-    /** Read for one header, and passed over where the disk can't read. */
+    /** The read size for a single header, and the amount that is skipped after a read error. */
     private static final int SECTOR_BYTES = 4096;
 
-    /** @param from begin of a record; what lies before it is known, and durable. A pack that was closed is read whole. */
+    /** Reads the records from offset {@code from} on. A pack with a table of contents is always read completely. */
     static PackContents read(PackFile format, Disk.DiskFile file, int from) throws IOException {
         Optional<PackContents> listed = listed(format, file);
         return listed.isPresent() ? listed.get() : new Search(format, file).run(from);
@@ -48,13 +49,13 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
                 .map(records -> new PackContents(records, end, end, true, false));
     }
 
-    /** Empty if it can't be read, or ends early. */
+    /** Returns the bytes, or empty if they are unreadable or the file is too short. */
     private static Optional<ByteBuffer> read(Disk.DiskFile file, long position, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         return PackReader.fill(file, position, bytes) ? Optional.of(bytes.flip()) : Optional.empty();
     }
 
-    /** Goes from record to record, and over what is none to the next. */
+    /** A sequential scan that follows the records and skips invalid bytes between them. */
     private static final class Search {
 
         private final PackFile format;
@@ -97,7 +98,7 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
                         || PackReader.isWhole(format, file, located)) {
                     counting.add(located);
                 } else {
-                    // Torn, most likely. If it was the disk's fault, somebody may still want it.
+                    // Probably a torn write. If it is a read error instead, an operator may want to recover the data.
                     damaged |= at(located) + located.record().bytes() <= size
                             && read(file, at(located), located.record().bytes()).isEmpty();
                 }
@@ -113,7 +114,7 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
             return at >= windowAt && at + PackFile.RECORD_HEADER_BYTES <= windowAt + window.limit();
         }
 
-        /** Reads on from here; what little it takes, if the disk can't read much. */
+        /** Fills the window from the given offset. After a read error, retries with only one header. */
         private boolean look(long at, int wanted) throws IOException {
             for (int length : new int[] {wanted, PackFile.RECORD_HEADER_BYTES}) {
                 Optional<ByteBuffer> bytes = read(file, at, (int) Math.min(length, size - at));

@@ -20,26 +20,26 @@ import java.util.zip.CRC32C;
  * <pre>
  * header    "FLAREPAK"  version:4  zeros:4  cluster:16  number:8  salt:16  zeros:4  crc32c:4                  64 bytes
  * record    "FREC"  kind:1  zeros:3  blob:16  ordinal:4  length:4  generation:8
- *           ended pack:8  ended offset:4  synced:4  crc32c of the data:4  crc32c:4                            64 bytes
+ *           deleted pack:8  deleted offset:4  synced:4  crc32c of the data:4  crc32c:4                            64 bytes
  *           data, CRC32C of each 64 KiB block, zeros to a multiple of 64
  * …
- * contents  offset:4, and what the header of the record has from its kind to synced                           56 bytes each
+ * contents  offset:4, followed by the record header's fields from kind through synced                           56 bytes each
  * trailer   entries:4  zeros:4  contents at:8  crc32c of the contents:4  of the header:4  of the trailer so far:4  "PEND"
  * </pre>
  *
- * <p>A record's checksum takes in salt, pack and offset. So an object whose bytes look like a record is none, and neither is
- * a record that the disk put elsewhere. Contents and trailer come when the pack is closed; one without them is as good.
+ * <p>The header checksum covers the salt, pack number and offset, so neither user data that looks like a record nor
+ * a misdirected write is accepted. Contents and trailer are added on close; a pack is also valid without them.
  *
- * @param salt random, one for the data directory
+ * @param salt a random value that is shared by all packs of the data directory
  */
 record PackFile(UUID cluster, UUID salt, long number) {
 
-    /** The longest chunk that is packed: a longer one costs more than its file does. */
+    /** The maximum length of a packed chunk. For a longer chunk, the overhead of a separate file is small. */
     static final int MAX_LENGTH = 256 * 1024;
 
     static final int HEADER_BYTES = 64;
     static final int RECORD_HEADER_BYTES = 64;
-    /** Records begin at multiples of this. */
+    /** Records start at multiples of this value. */
     static final int ALIGNMENT = 64;
 
     static final int ENTRY_BYTES = 56;
@@ -52,10 +52,10 @@ record PackFile(UUID cluster, UUID salt, long number) {
     private static final byte COPY = 1;
     private static final byte END = 2;
     private static final int CRC_BYTES = Integer.BYTES;
-    /** Of a record's header: from its kind to {@code synced}. */
+    /** The part of a record header that the table of contents repeats: from the kind through {@code synced}. */
     private static final int LISTED_BYTES = ENTRY_BYTES - Integer.BYTES;
 
-    /** Bytes that a copy of so many bytes takes. */
+    /** Returns the size of the record for a copy of the given length. */
     static int copyBytes(int length) {
         int bytes = RECORD_HEADER_BYTES + length + BlockCrcs.blocks(length) * Integer.BYTES;
         return (bytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
@@ -85,7 +85,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
         into.putInt(crcAt(offset, into.duplicate().flip().position(from)));
     }
 
-    /** The record that begins at an offset; empty if none does. */
+    /** Decodes the record header at the given offset, or returns empty if there is no valid header. */
     Optional<PackRecord> decode(ByteBuffer bytes, int offset) {
         ByteBuffer header = bytes.slice(bytes.position(), RECORD_HEADER_BYTES);
         if (header.getInt(0) != RECORD_MAGIC
@@ -96,7 +96,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
         return decodeFrom(header.position(Integer.BYTES), header.getInt(RECORD_HEADER_BYTES - 2 * CRC_BYTES));
     }
 
-    /** @param bytes from the kind on */
+    /** Decodes a record header from a buffer that is positioned at the kind field. */
     private static Optional<PackRecord> decodeFrom(ByteBuffer bytes, int crc32c) {
         int kind = bytes.getInt() >>> 24;
         long session = bytes.getLong();
@@ -116,7 +116,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
                     synced,
                     crc32c));
         } catch (IllegalArgumentException e) {
-            // Its checksum is right, so a newer version wrote it: nothing that this one knows.
+            // The checksum is valid, so a newer version wrote this record in a format that this one cannot read.
             return Optional.empty();
         }
     }
@@ -131,14 +131,14 @@ record PackFile(UUID cluster, UUID salt, long number) {
         return (int) crc.getValue();
     }
 
-    /** What the contents say of a record that {@link #encode} has just put before the buffer's position. */
+    /** Adds a table of contents entry for the header that {@link #encode} has just written to the buffer. */
     static void list(int offset, ByteBuffer encoded, ByteArrayOutputStream contents) {
         ByteBuffer entry = ByteBuffer.allocate(ENTRY_BYTES).putInt(offset);
         entry.put(encoded.slice(encoded.position() - RECORD_HEADER_BYTES + Integer.BYTES, LISTED_BYTES));
         contents.write(entry.array(), 0, ENTRY_BYTES);
     }
 
-    /** Contents and trailer of a pack whose records end at {@code end}. */
+    /** Returns the table of contents and the trailer for a pack whose records end at {@code end}. */
     ByteBuffer ending(ByteArrayOutputStream contents, int end) {
         ByteBuffer bytes = ByteBuffer.allocate(contents.size() + TRAILER_BYTES).put(contents.toByteArray());
         int contentsCrc = crc32c(bytes.duplicate().flip());
@@ -149,7 +149,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
         return bytes.putInt(END_MAGIC).flip();
     }
 
-    /** Where the contents begin, if these are the last bytes of a pack of {@code size} bytes that was closed. */
+    /** Returns the offset of the table of contents, or empty if the trailer is not valid for a file of this size. */
     Optional<Integer> contentsAt(ByteBuffer trailer, long size) {
         int from = trailer.position();
         int entries = trailer.getInt(from);
@@ -163,7 +163,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
         return whole ? Optional.of((int) at) : Optional.empty();
     }
 
-    /** What contents and trailer list; empty if they are damaged. */
+    /** Decodes the table of contents, or returns empty if its checksum does not match. */
     Optional<List<Located>> contents(ByteBuffer ending) {
         int trailerAt = ending.limit() - TRAILER_BYTES;
         ByteBuffer contents = ending.slice(0, trailerAt);
@@ -190,7 +190,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
         return (int) crc.getValue();
     }
 
-    /** Whether what follows the table of blocks is as it was written. */
+    /** Returns true if the padding after the block checksums contains only zeros. */
     static boolean isPadding(byte[] record, int from) {
         return Arrays.equals(record, from, record.length, new byte[ALIGNMENT], 0, record.length - from);
     }

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory that the packs of a data node are in, each named by its number. No number is ever used twice: an end names
- * a place for good.
+ * The directory that holds a data node's packs, which are named by number. Numbers are never reused, because a
+ * tombstone refers to its location permanently.
  */
 final class PackFolder {
 
@@ -28,7 +28,7 @@ final class PackFolder {
     private final UUID salt;
     private final AtomicLong last;
 
-    /** @param above all numbers that were ever used are below it, or of packs in the directory */
+    /** @param above an upper bound for the numbers of all packs that have been removed from the directory */
     PackFolder(Disk disk, Path directory, UUID cluster, UUID salt, long above) throws IOException {
         this.disk = disk;
         this.directory = directory;
@@ -42,14 +42,14 @@ final class PackFolder {
         return directory.resolve(String.format("%0" + DIGITS + "x" + SUFFIX, number));
     }
 
-    /** Keeps a pack for an operator that has copies which can't be read. It is no pack any more once the directory is synced. */
+    /** Renames a pack with unreadable copies so that an operator can inspect it. The caller syncs the directory. */
     void setAside(long number) throws IOException {
         Path aside = directory.resolve(path(number).getFileName() + SET_ASIDE);
-        LOG.warn("pack {} has copies that can't be read: it is kept as {}", path(number), aside);
+        LOG.warn("Pack {} contains unreadable copies; quarantining it as {}", path(number), aside);
         disk.rename(path(number), aside);
     }
 
-    /** The number of the pack that has the name; empty for strangers. */
+    /** Parses the pack number from a file name, or returns empty if the file is not a pack. */
     static Optional<Long> number(String name) {
         if (!name.matches("[0-7][0-9a-f]{" + (DIGITS - 1) + "}\\" + SUFFIX)) {
             return Optional.empty();
@@ -57,7 +57,7 @@ final class PackFolder {
         return Optional.of(Long.parseLong(name, 0, DIGITS, 16));
     }
 
-    /** In order. */
+    /** Returns the numbers of all packs in ascending order. */
     List<Long> numbers() throws IOException {
         List<Long> numbers = new ArrayList<>();
         disk.list(directory, name -> number(name).ifPresent(numbers::add));
@@ -73,7 +73,7 @@ final class PackFolder {
         return last.incrementAndGet();
     }
 
-    /** Makes it durable which packs there are. */
+    /** Makes the creation and removal of packs durable. */
     void sync() throws IOException {
         disk.syncDirectory(directory);
     }

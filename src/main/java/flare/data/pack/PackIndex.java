@@ -17,13 +17,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the copies in packs are. A cache of what the packs say, and nothing more: it may fall back, and what is missing is
- * read from them again.
+ * Maps each packed chunk to its location. The index is only a cache of the packs: a crash may roll it back, and
+ * recovery then reads the missing records from the packs.
  *
  * <pre>
  * 'c' chunk id       generation:8  pack:8  offset:4  length:4
- * 'e' ended place    nothing
- * 'p' pack           mark:4  state:1  live copies:4  live bytes:8  ended bytes:8  damaged:1
+ * 'e' dead location  (empty)
+ * 'p' pack           mark:4  state:1  live copies:4  live bytes:8  dead bytes:8  damaged:1
  * </pre>
  */
 final class PackIndex implements AutoCloseable {
@@ -46,7 +46,7 @@ final class PackIndex implements AutoCloseable {
         });
     }
 
-    /** The copy of a chunk that counts. */
+    /** The live copy of a chunk. */
     record Copy(long generation, PackLocation place, int length) {
 
         static Copy of(Located located) {
@@ -70,13 +70,13 @@ final class PackIndex implements AutoCloseable {
                     .array();
         }
 
-        /** Whether this one counts, of two that no end tells apart. */
+        /** Returns true if this copy takes precedence over another one when neither has a tombstone. */
         private boolean isGreaterThan(Copy other) {
             return generation == other.generation ? place.compareTo(other.place) > 0 : generation > other.generation;
         }
     }
 
-    /** Whether a pack may still grow, and if not, whether it lists its records at its end. */
+    /** The state of a pack: still being written, complete without a table of contents, or complete with one. */
     enum State {
         OPEN(0),
         UNFINISHED(1),
@@ -94,10 +94,12 @@ final class PackIndex implements AutoCloseable {
     }
 
     /**
-     * @param mark what lies before it has been applied; what lies behind it, in a pack that is not open, is nothing
-     * @param liveBytes of copies that count
-     * @param endedBytes of copies that counted once
-     * @param isDamaged whether a copy here could not be read; an operator may find a way
+     * Statistics of one pack.
+     *
+     * @param mark the offset up to which records are indexed; later bytes are ignored unless the pack is open
+     * @param liveBytes the size of the live copies
+     * @param endedBytes the size of the deleted and replaced copies
+     * @param isDamaged true if a copy was unreadable, so that the pack must be kept for an operator
      */
     record Tally(int mark, State state, int liveCopies, long liveBytes, long endedBytes, boolean isDamaged) {
 
@@ -153,12 +155,12 @@ final class PackIndex implements AutoCloseable {
         return rows.get(key(place)) != null;
     }
 
-    /** All packs there are, by number. */
+    /** Returns the statistics of all packs, by pack number. */
     Map<Long, Tally> packs() {
         return packs;
     }
 
-    /** Has records count that have just become durable, up to {@code mark} of their pack. */
+    /** Indexes records that have just become durable, up to offset {@code mark} of their pack. */
     synchronized void apply(long pack, List<Located> records, int mark) throws IOException {
         Batch batch = new Batch();
         for (Located located : records) {
@@ -171,7 +173,7 @@ final class PackIndex implements AutoCloseable {
         batch.write();
     }
 
-    /** The first half of reading packs anew: all that their records end. Harmless if it is done twice, as is the second. */
+    /** Applies the tombstones of the records. This is the first pass of recovery; both passes are idempotent. */
     synchronized void applyEnds(Collection<Located> records) throws IOException {
         Batch batch = new Batch();
         for (Located located : records) {
@@ -181,7 +183,7 @@ final class PackIndex implements AutoCloseable {
         batch.write();
     }
 
-    /** The second half, once the ends in all packs have been applied. */
+    /** Applies the copies among the records. This second pass runs after the tombstones of all packs are applied. */
     synchronized void applyCopies(Collection<Located> records) throws IOException {
         Batch batch = new Batch();
         for (Located located : records) {
@@ -191,14 +193,14 @@ final class PackIndex implements AutoCloseable {
         batch.write();
     }
 
-    /** Nothing more will be written to the pack. */
+    /** Records that nothing more will be written to the pack. */
     synchronized void settle(long pack, int mark, State state) throws IOException {
         Batch batch = new Batch();
         batch.tallies.put(pack, batch.tally(pack).at(mark, state));
         batch.write();
     }
 
-    /** A copy in the pack could not be read: what is left of the pack is to be kept for an operator. */
+    /** Records that a copy in the pack is unreadable, so that compaction quarantines the pack. */
     synchronized void noteDamage(long pack) throws IOException {
         Batch batch = new Batch();
         batch.tallies.put(pack, batch.tally(pack).damaged());
@@ -206,7 +208,7 @@ final class PackIndex implements AutoCloseable {
         rows.flush();
     }
 
-    /** The pack is gone for good, and with it all that ended a place in it. Nothing names one any more, so nobody waits. */
+    /** Removes the rows of a deleted pack and of its tombstones. Needs no lock, because nothing refers to the pack. */
     void forget(long pack) throws IOException {
         List<byte[]> ended = new ArrayList<>();
         rows.scan(key(new PackLocation(pack, 0)), key(new PackLocation(pack + 1, 0)), (key, value) -> ended.add(key));
@@ -223,7 +225,7 @@ final class PackIndex implements AutoCloseable {
         packs.remove(pack);
     }
 
-    /** Up to {@code limit} chunks behind {@code after}, in order. */
+    /** Returns up to {@code limit} chunks after {@code after}, in id order. */
     List<ChunkId> page(Optional<ChunkId> after, int limit) throws IOException {
         List<ChunkId> page = new ArrayList<>();
         byte[] from = after.map(PackIndex::key).orElse(new byte[] {COPY});
@@ -239,7 +241,7 @@ final class PackIndex implements AutoCloseable {
         return page;
     }
 
-    /** Chunks whose copy the index places in a pack; looks at every row. */
+    /** Returns the chunks whose live copy is in the given pack. Scans the whole index. */
     List<ChunkId> chunksIn(long pack) throws IOException {
         List<ChunkId> chunks = new ArrayList<>();
         rows.scan(new byte[] {COPY}, new byte[] {COPY + 1}, (key, value) -> {
@@ -290,7 +292,7 @@ final class PackIndex implements AutoCloseable {
         return ByteBuffer.allocate(1 + Long.BYTES).put(PACK).putLong(pack).array();
     }
 
-    /** Changes that are written at once, and seen by those that come after them here. */
+    /** An atomic batch of changes whose reads see its own earlier writes. */
     private final class Batch {
 
         private final SortedMap<byte[], byte @Nullable []> changes = new TreeMap<>(IndexRows.ORDER);

@@ -25,7 +25,7 @@ final class PackLifecycle {
     private final Executor background;
 
     private volatile @Nullable PackSet current;
-    private volatile String notReady = "the packs are being read";
+    private volatile String notReady = "The packs are being loaded";
     private volatile boolean closing;
 
     /** The set whose index has failed and is still open. Guarded by this object. */
@@ -40,7 +40,7 @@ final class PackLifecycle {
 
     private record Failure(PackSet set, boolean isCorrupt) {}
 
-    /** @param background a single thread, which also makes all calls of {@link #start} */
+    /** @param background a single thread, which also makes all calls to {@link #start} */
     PackLifecycle(FailStopDisk disk, Packs.Home home, Opener opener, Executor background) {
         this.disk = disk;
         this.home = home;
@@ -74,7 +74,7 @@ final class PackLifecycle {
             current = opened[0];
             return true;
         } catch (IOException | DataNodeException e) {
-            notReady = "the packs can't be read: " + e.getMessage();
+            notReady = "Cannot read the packs: " + e.getMessage();
             LOG.warn("Cannot read the packs in {}: {}", home.directory(), e.getMessage());
             return false;
         }
@@ -101,7 +101,7 @@ final class PackLifecycle {
                 return;
             }
             failure = new Failure(set, cause instanceof IndexRows.FailedException index && index.isCorrupt());
-            notReady = "the packs are being read again: " + cause.getMessage();
+            notReady = "The packs are being reloaded: " + cause.getMessage();
             current = null;
         }
         LOG.warn("Reopening the packs in {}: {}", home.directory(), cause.getMessage());
@@ -120,7 +120,7 @@ final class PackLifecycle {
 
     /** Prevents further starts. */
     void beginClosing() {
-        notReady = "the store is closing";
+        notReady = "The store is closing";
         closing = true;
     }
 
@@ -128,7 +128,7 @@ final class PackLifecycle {
         return closing;
     }
 
-    /** Call this after the background thread has stopped. */
+    /** Closes the packs. Call this after the background thread has stopped. */
     void close() {
         PackSet last;
         synchronized (this) {

@@ -1,10 +1,10 @@
 package flare.data.pack;
 
 /**
- * How large a pack gets before another one is begun, and how fast packs are emptied.
+ * The maximum size of a pack, and the rate limit of compaction.
  *
- * @param records so that what is listed at its end takes little memory
- * @param movedBytesASecond by compaction at most, unless more is ended or space is short
+ * @param records the maximum number of records, which bounds the memory for the table of contents
+ * @param movedBytesASecond the compaction rate, which is exceeded to keep up with deletes or when the disk is full
  */
 public record PackLimits(int bytes, int records, long movedBytesASecond) {
 
@@ -13,16 +13,16 @@ public record PackLimits(int bytes, int records, long movedBytesASecond) {
     private static final int MIN_BYTES = 8 * 1024 * 1024;
     private static final int MAX_BYTES = 256 * 1024 * 1024;
     private static final int RECORDS = 65_536;
-    /** Compaction needs room for what it moves, and has the reserve alone when the disk is full. */
+    /** The reserve must hold several packs, because compaction has no other space to write to on a full disk. */
     private static final int PACKS_IN_RESERVE = 4;
 
     public PackLimits {
         if (bytes < 1 || bytes > MAX_BYTES || records < 1 || records > RECORDS || movedBytesASecond < 1) {
-            throw new IllegalArgumentException("a pack of " + bytes + " bytes and " + records + " records");
+            throw new IllegalArgumentException("Invalid pack limits: " + bytes + " bytes, " + records + " records");
         }
     }
 
-    /** For a disk with so many bytes kept free. */
+    /** Returns the limits for a disk with the given amount of reserved space. */
     public static PackLimits of(long reserveBytes) {
         return new PackLimits(
                 (int) Math.max(MIN_BYTES, Math.min(MAX_BYTES, reserveBytes / PACKS_IN_RESERVE)),

@@ -2,7 +2,7 @@ package flare.data.pack;
 
 import java.util.Comparator;
 
-/** Where a record lies: the number of its pack, and its offset there. No two records ever have the same place. */
+/** The pack number and offset of a record. A location is never reused. */
 public record PackLocation(long pack, int offset) implements Comparable<PackLocation> {
 
     private static final Comparator<PackLocation> ORDER =

@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Reads copies from packs, all of them checked: header, table, each block, and the bytes behind. */
+/** Reads copies from packs and verifies their header, block checksums, data and padding. */
 final class PackReader {
 
     private PackReader() {}
 
     /**
-     * Fills the buffer from a position on; false if the file ends before, or the disk can't read it. Another failure says
-     * nothing of the bytes, and is thrown.
+     * Fills the buffer from the given position. Returns false at the end of the file or after a read error. A closed
+     * channel is thrown instead, because it does not mean that the data is damaged.
      */
     static boolean fill(Disk.DiskFile file, long position, ByteBuffer into) throws IOException {
         try {
@@ -34,19 +34,19 @@ final class PackReader {
         }
     }
 
-    /** The copy at a place, or what is wrong with it. */
+    /** Reads and verifies the copy at the given location. */
     static Found read(PackFile format, Disk.DiskFile file, PackLocation place, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(PackFile.copyBytes(length));
         if (!fill(file, place.offset(), bytes)) {
-            return Found.damaged("it can't be read");
+            return Found.damaged("the record is unreadable");
         }
         Optional<PackRecord> header = format.decode(bytes.flip(), place.offset());
         if (header.isEmpty()) {
-            return Found.damaged("its header does not match its checksum");
+            return Found.damaged("header checksum mismatch");
         }
         PackRecord record = header.get();
         if (record.length() != length || !record.isCopy()) {
-            return new Found(record, null, "it has " + record.length() + " bytes, not " + length);
+            return new Found(record, null, "expected " + length + " bytes, found " + record.length());
         }
         byte[] content = bytes.array();
         int[] crcs = new int[BlockCrcs.blocks(length)];
@@ -57,7 +57,7 @@ final class PackReader {
         }
         BlockCrcs table = new BlockCrcs(crcs);
         if (table.fold(length) != record.crc32c()) {
-            return new Found(record, null, "its table does not fold to its checksum");
+            return new Found(record, null, "the block checksums do not match the chunk checksum");
         }
         CRC32C crc = new CRC32C();
         for (int block = 0; block < crcs.length; block++) {
@@ -65,11 +65,11 @@ final class PackReader {
             crc.reset();
             crc.update(content, PackFile.RECORD_HEADER_BYTES + from, Math.min(BlockCrcs.BLOCK_BYTES, length - from));
             if ((int) crc.getValue() != crcs[block]) {
-                return new Found(record, null, "block " + block + " does not match its checksum");
+                return new Found(record, null, "checksum mismatch in block " + block);
             }
         }
         if (!PackFile.isPadding(content, bytes.position())) {
-            return new Found(record, null, "it does not end as it should");
+            return new Found(record, null, "invalid padding");
         }
         return new Found(record, new PackedCopy(place, record, table, content), "");
     }
@@ -78,10 +78,7 @@ final class PackReader {
         return read(format, file, located.place(), located.record().length()).copy() != null;
     }
 
-    /**
-     * @param record what the header says, if that is right
-     * @param fault why there is no copy
-     */
+    /** The result of a read: the header if it is valid, and either the copy or the reason why it is corrupt. */
     record Found(@Nullable PackRecord record, @Nullable PackedCopy copy, String fault) {
 
         private static Found damaged(String fault) {

@@ -4,14 +4,14 @@ import flare.model.ChunkId;
 import java.util.Optional;
 
 /**
- * What the header of a record says.
+ * The header of a record in a pack.
  *
- * @param isCopy whether data follows; if not, the record only ends another one
- * @param length of the data, 0 without
- * @param generation of the copy; of an end, the FREED index
- * @param ends the copy of the same chunk that counts no more once this record does
- * @param synced how much of the pack was durable when this was written
- * @param crc32c of the data
+ * @param isCopy true if data follows, false if the record is a tombstone
+ * @param length the length of the data, or 0 for a tombstone
+ * @param generation the copy's generation; for a tombstone, the log index at which the chunk was freed
+ * @param ends the location of an earlier copy of the same chunk that this record deletes or replaces
+ * @param synced the number of bytes of the pack that were durable when this record was written
+ * @param crc32c the checksum of the data
  */
 record PackRecord(
         ChunkId chunk,
@@ -24,7 +24,8 @@ record PackRecord(
 
     PackRecord {
         if (length < 0 || length > PackFile.MAX_LENGTH || (!isCopy && (length > 0 || ends.isEmpty()))) {
-            throw new IllegalArgumentException(chunk + ": a record of " + length + " bytes, ending " + ends);
+            throw new IllegalArgumentException(
+                    "Invalid record for chunk " + chunk + ": length " + length + ", deletes " + ends);
         }
     }
 
@@ -36,12 +37,12 @@ record PackRecord(
         return new PackRecord(chunk, isCopy, length, generation, ends, nowSynced, crc32c);
     }
 
-    /** Bytes it takes in a pack. */
+    /** Returns the size of the record in the pack. */
     int bytes() {
         return isCopy ? PackFile.copyBytes(length) : PackFile.RECORD_HEADER_BYTES;
     }
 
-    /** A record and where it lies. */
+    /** A record together with its location. */
     record Located(PackLocation place, PackRecord record) {
 
         ChunkId chunk() {

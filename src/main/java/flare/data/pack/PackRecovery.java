@@ -17,15 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the index say what the packs say. Packs of an earlier life get nothing more; what of them the index has not seen is
- * read, and what may be in the page cache alone is written once more before it counts.
+ * Brings the index up to date with the packs at startup. Existing packs are never appended to again. Records that the
+ * index lacks are read from the packs, and data that may exist only in the page cache is rewritten before it is
+ * indexed.
  */
 final class PackRecovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(PackRecovery.class);
     private static final int PIECE_BYTES = 64 * 1024;
     private static final int SECTOR_BYTES = 4096;
-    /** Contents kept between the two looks at all new packs: those that a crash leaves. */
+    /** The number of records cached between the two passes. This covers the packs that a crash leaves open. */
     private static final int KEPT_RECORDS = 200_000;
 
     private final FailStopDisk disk;
@@ -41,7 +42,7 @@ final class PackRecovery {
         this.isOver = isOver;
     }
 
-    /** @param isOver whether the store is closing: what was read until then is read again at the next start */
+    /** @param isOver returns true if the store is closing; an aborted recovery is repeated at the next start */
     static PackIndex open(FailStopDisk disk, PackFolder folder, IndexRows.Source rows, BooleanSupplier isOver)
             throws IOException {
         try {
@@ -51,7 +52,7 @@ final class PackRecovery {
             if (isOver.getAsBoolean()) {
                 throw e;
             }
-            LOG.warn("the index of the packs is made anew: {}", e.getMessage());
+            LOG.warn("Rebuilding the pack index: {}", e.getMessage());
             rows.discard();
             return once(disk, folder, rows, isOver);
         }
@@ -110,31 +111,31 @@ final class PackRecovery {
         }
     }
 
-    /** A pack that the index has all records of. */
+    /** A pack whose records have all been indexed. */
     private record Applied(long number, int end, State state, boolean isDamaged) {}
 
     private Tally tally(long number) {
         return index.packs().getOrDefault(number, Tally.NEW);
     }
 
-    /** The directory may be a copy that is older than its index, or a pack may have been taken away. */
+    /** Fails if the index lists missing data, for example because the packs were restored from an older backup. */
     private void refuseIfBehind(List<Long> numbers, Set<Long> gone) throws IOException {
         for (long number : gone) {
             if (tally(number).liveCopies() > 0) {
-                throw new IOException("pack " + folder.path(number) + " is missing");
+                throw new IOException("Pack " + folder.path(number) + " is missing");
             }
         }
         for (long number : numbers) {
             if (disk.size(folder.path(number)) < tally(number).mark()
                     && tally(number).liveCopies() > 0) {
-                throw new IOException("pack " + folder.path(number) + " is shorter than it was");
+                throw new IOException("Pack " + folder.path(number) + " is shorter than its indexed length");
             }
         }
     }
 
     private PackContents read(long number) throws IOException {
         if (isOver.getAsBoolean()) {
-            throw new IOException("the store is closing");
+            throw new IOException("The store is closing");
         }
         try (Disk.DiskFile file = disk.open(folder.path(number))) {
             return PackContents.read(folder.format(number), file, tally(number).mark());
@@ -142,8 +143,8 @@ final class PackRecovery {
     }
 
     /**
-     * After a sync that failed, bytes may be in the page cache only, where a new sync finds nothing to write. So they are
-     * written over themselves; what can't be read stays as it is.
+     * Rewrites the pack's tail in place. After a failed fsync, data may exist only in the page cache and be marked
+     * clean, so that another fsync alone would not write it. Unreadable sectors are skipped.
      */
     private void renewTail(long number, PackContents contents) throws IOException {
         if (contents.isClosed()) {

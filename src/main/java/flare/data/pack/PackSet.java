@@ -3,14 +3,14 @@ package flare.data.pack;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The packs of one directory while they are open: what says where copies are, and the two that write. */
+/** The index, open files and two writers of a data directory's packs. */
 final class PackSet {
 
     final PackIndex index;
     final OpenPacks open;
-    /** For what comes. */
+    /** The writer for new records. */
     final PackWriter writer;
-    /** For what compaction moves: old data does not lie among new, and no write waits for it. */
+    /** The writer for compaction. It is separate so that old and new data do not mix and uploads do not wait for it. */
     final PackWriter mover;
     /**
      * For packs that compaction has read: an upper bound of their tombstones that name another existing pack. Kept between runs, so

@@ -19,15 +19,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends records to one pack after the other, with one sync for all that wait. A group forms while the one before it is
- * with the disk; nobody waits for company.
+ * Group commit for packs: all queued records are appended with a single fsync. The next group forms while the
+ * previous one is being written, so no timer delays a record.
  *
  * <pre>
- *   records ─► queue ─► group ─► write ─► sync ─► index ─► all who wait are told
+ *   records ─► queue ─► group ─► write ─► sync ─► index ─► acknowledge
  * </pre>
  *
- * <p>The order is what the whole store rests on: nothing counts before it is durable, and nobody hears of it before it
- * counts.
+ * <p>The store depends on this order (I8): a record is indexed only after it is durable, and acknowledged only after
+ * it is indexed.
  */
 final class PackWriter {
 
@@ -46,28 +46,28 @@ final class PackWriter {
     private final Deque<PendingAppend> queue = new ArrayDeque<>();
     private final List<CompletableFuture<Void>> closings = new ArrayList<>();
     private boolean writing;
-    /** Why nothing is taken any more. */
+    /** The error for new appends once the writer has stopped. */
     private @Nullable DataNodeException ended;
 
     private boolean indexHasFailed;
 
     private final CompletableFuture<Void> idle = new CompletableFuture<>();
 
-    /** What follows is used by the one thread that writes. */
+    /** The current pack. This field and the buffer are used only by the thread that is writing. */
     private @Nullable OpenPack pack;
 
     private @Nullable ByteBuffer buffer;
 
     /**
-     * Who writes the groups.
+     * The executors that write the groups.
      *
-     * @param disk those that come while another one is written
-     * @param first the one that comes when none is: the thread that brings a record, once it has brought all that it has, or
-     *     another one, so that more come meanwhile
+     * @param disk writes a group that formed while another group was being written
+     * @param first writes a group that arrives while the writer is idle; it may defer the write so that more records
+     *     can join
      */
     record Threads(Executor disk, Executor first) {}
 
-    /** @param indexFailed told once the index can't be written: what is durable is then read from the packs again */
+    /** @param indexFailed notified if the index cannot be updated, so that it can be recovered from the packs */
     PackWriter(
             FailStopDisk disk,
             PackFolder folder,
@@ -85,10 +85,10 @@ final class PackWriter {
         this.indexFailed = indexFailed;
     }
 
-    /** @param body what follows the header */
+    /** A queued record. The body holds the bytes that follow the header. */
     record PendingAppend(PackRecord record, ByteBuffer body, CompletableFuture<PackLocation> written) {}
 
-    /** Completes once the record is durable and counts. Until then it can't be given up. */
+    /** Appends a record, and completes once the record is durable and indexed. An append cannot be canceled. */
     CompletionStage<PackLocation> append(PackRecord record, ByteBuffer body) {
         PendingAppend order = new PendingAppend(record, body, new CompletableFuture<>());
         synchronized (queue) {
@@ -105,7 +105,7 @@ final class PackWriter {
         return order.written;
     }
 
-    /** Has what comes from now on go to another pack; completes once the one that is open now is closed. */
+    /** Closes the current pack, so that later records go to a new one. */
     CompletionStage<Void> closePack() {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         synchronized (queue) {
@@ -202,7 +202,7 @@ final class PackWriter {
         }
     }
 
-    /** The index may have failed while the group waited. */
+    /** Fails the group if the index failed while the group was queued. */
     private void refuseIfEnded() {
         synchronized (queue) {
             if (ended != null && indexHasFailed) {
@@ -218,7 +218,7 @@ final class PackWriter {
         return pack;
     }
 
-    /** After any failure the pack takes nothing more. */
+    /** Appends the group. After any failure the pack is abandoned, and the next group starts a new one. */
     private List<Located> append(OpenPack target, List<PendingAppend> group) throws IOException {
         if (buffer == null) {
             buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
@@ -266,10 +266,10 @@ final class PackWriter {
     private static DataNodeException asRefusal(Exception e) {
         return e instanceof DataNodeException known
                 ? known
-                : new DataNodeException(Kind.REFUSED, "a pack can't be written: " + e.getMessage(), e);
+                : new DataNodeException(Kind.REFUSED, "Cannot write to a pack: " + e.getMessage(), e);
     }
 
-    /** Takes nothing more; completes once nothing is under way. */
+    /** Rejects further appends, and completes once all queued appends have finished. */
     CompletionStage<Void> end(DataNodeException why) {
         synchronized (queue) {
             if (ended == null) {
@@ -282,7 +282,7 @@ final class PackWriter {
         return idle;
     }
 
-    /** Closes the open pack, so that the next start need not search it; after {@link #end}. */
+    /** Closes the current pack so that the next start does not have to scan it. Call this after {@link #end}. */
     void finish() {
         if (pack != null && disk.failure().isEmpty() && !indexHasFailed) {
             close(pack);

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.apache.pekko.util.ByteString;
 
-/** A small chunk as it goes into a pack: gathered and checksummed by whoever wrote it, not by the one who writes for all. */
+/** A small chunk that is ready to be appended. Callers checksum it, which keeps that work off the shared writer. */
 public final class PackedChunk {
 
-    /** The longest chunk that is packed. */
+    /** The maximum length of a packed chunk. */
     public static final int MAX_LENGTH = PackFile.MAX_LENGTH;
 
     private final ChunkId chunk;
@@ -21,7 +21,7 @@ public final class PackedChunk {
     private final BlockCrcs crcs;
     private final byte[] bytes;
 
-    /** @param bytes the whole record, with any header */
+    /** @param bytes the whole record; the contents of its header are ignored */
     PackedChunk(ChunkId chunk, long generation, int length, int crc32c, BlockCrcs crcs, byte[] bytes) {
         this.chunk = chunk;
         this.generation = generation;
@@ -31,7 +31,7 @@ public final class PackedChunk {
         this.bytes = bytes;
     }
 
-    /** @param pieces at most {@link #MAX_LENGTH} bytes */
+    /** @param pieces the data, at most {@link #MAX_LENGTH} bytes in total */
     public static PackedChunk of(ChunkId chunk, long generation, List<ByteString> pieces) {
         int length = pieces.stream().mapToInt(ByteString::size).sum();
         byte[] bytes = new byte[PackFile.copyBytes(length)];
@@ -70,7 +70,7 @@ public final class PackedChunk {
         return new PackRecord(chunk, true, length, generation, ends, 0, crc32c);
     }
 
-    /** What follows the header of its record. */
+    /** Returns the bytes that follow the record header. */
     ByteBuffer body() {
         return ByteBuffer.wrap(bytes, PackFile.RECORD_HEADER_BYTES, bytes.length - PackFile.RECORD_HEADER_BYTES);
     }

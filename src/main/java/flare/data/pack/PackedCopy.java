@@ -4,7 +4,7 @@ import flare.chunk.BlockCrcs;
 import flare.model.ChunkId;
 import org.apache.pekko.util.ByteString;
 
-/** A copy as it was read from its pack, whole and checked. */
+/** A copy that has been read from its pack and fully verified. */
 public final class PackedCopy {
 
     private final PackLocation place;
@@ -40,7 +40,7 @@ public final class PackedCopy {
         return crcs;
     }
 
-    /** Data from one block up to another, which is left out. */
+    /** Returns the data from {@code fromBlock} (inclusive) to {@code toBlock} (exclusive). */
     public ByteString bytes(int fromBlock, int toBlock) {
         int from = fromBlock * BlockCrcs.BLOCK_BYTES;
         int to = Math.min(length(), toBlock * BlockCrcs.BLOCK_BYTES);
@@ -51,7 +51,7 @@ public final class PackedCopy {
         return place;
     }
 
-    /** What follows the header, to be written again as it is. */
+    /** Returns the same data as a chunk that can be appended to another pack. */
     PackedChunk again() {
         return new PackedChunk(record.chunk(), record.generation(), record.length(), record.crc32c(), crcs, bytes);
     }

@@ -30,20 +30,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The chunks of one data directory that lie in packs. What stands under a chunk's id changes only under its claim, which
- * whoever calls {@link #write} or {@link #end} holds.
+ * The packed chunks of one data directory. Callers must hold the chunk's lock to {@link #write} or {@link #end} a copy.
  *
- * <p>While the packs are read, at a start or after the index has failed, everything here answers BUSY: never that there is no
- * copy, since repair would give up good ones.
+ * <p>While the packs are being loaded, at startup or after an index failure, all operations fail with BUSY. They never
+ * report a copy as missing at that time, because repair would then discard good copies.
  */
 public final class Packs implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Packs.class);
-    /** A start after a crash reads little, and is worth waiting for. */
+    /** The time that startup waits for the packs to load. Recovery after a crash normally finishes well within it. */
     private static final long START_SECONDS = 20;
 
     private static final int PACKS_OF_A_SPARE = 16;
-    /** Left free by compaction, which others need to end copies. */
+    /** Compaction leaves the pack size divided by this value free, so that deletes can still write tombstones. */
     private static final int LEFT_FREE = 4;
 
     private final FailStopDisk disk;
@@ -54,15 +53,15 @@ public final class Packs implements AutoCloseable {
     private final DiskThreads threads;
     private final Store store;
     private final OpenPacks open;
-    /** For what may take long: reading packs at a start, and compaction. */
+    /** The thread for long-running work: recovery and compaction. */
     private final DiskThreads own;
 
     private final CountDownLatch closing = new CountDownLatch(1);
     private final ReserveFile spare;
-    /** The compaction under way. */
+    /** The compaction run in progress, if any. */
     private final AtomicReference<@Nullable Run> compaction = new AtomicReference<>();
 
-    /** Bytes since compaction looked last: it keeps up with them. */
+    /** The bytes deleted since compaction last checked. The rate limit is raised by this amount to keep up. */
     private final AtomicLong justEnded = new AtomicLong();
 
     private final PackLifecycle lifecycle;
@@ -83,40 +82,41 @@ public final class Packs implements AutoCloseable {
     }
 
     /**
-     * @param directory exists
-     * @param salt of the data directory
-     * @param numbersAbove greater than the number of any pack that was ever here
+     * The location and settings of the packs.
+     *
+     * @param directory an existing directory
+     * @param numbersAbove a number greater than that of any pack that this directory has ever held
      */
     public record Home(
             Path directory, UUID cluster, UUID salt, long numbersAbove, PackLimits limits, IndexRows.Source rows) {}
 
-    /** What the packs need of the store that they are in. */
+    /** Callbacks into the chunk store that owns the packs. */
     public interface Store {
 
-        /** Moves a pack to the trash, durably there. */
+        /** Durably moves a pack to the trash. */
         void discard(Path pack);
 
-        /** Looks at the copy once more, and if it is damaged keeps it for an operator, and ends it. */
+        /** Verifies the copy again and, if it is corrupt, quarantines it and writes a tombstone. */
         CompletionStage<Void> setAside(ChunkId chunk);
 
-        /** Throws a refusal if the whole directory has gone from under the process. */
+        /** Throws if the data directory has disappeared, for example because the disk was unmounted. */
         void refuseIfGone();
 
-        /** Whether little space is left: packs are freed that would otherwise not be worth it. */
+        /** Returns true if free space is low, so that compaction should also free packs with more live data. */
         boolean isTight();
 
-        /** Whether nothing new is taken for want of space: compaction leaves others no share of the disk then. */
+        /** Returns true if the store rejects writes because it is full. Compaction is then not throttled. */
         boolean isFull();
     }
 
-    /** Opens the packs. If reading them takes long, it goes on behind the scenes. */
+    /** Opens the packs. If loading them takes too long, returns early and continues in the background. */
     public static Packs open(Home home, FailStopDisk disk, ChunkLocks claims, DiskThreads threads, Store store)
             throws IOException {
         Packs packs = new Packs(home, disk, claims, threads, store);
         CompletableFuture<Void> started = packs.own
                 .call(() -> {
                     packs.start();
-                    // Others may fill the disk before the first compaction.
+                    // Create the reserve file now, because the disk may fill up before the first compaction.
                     packs.spare.keep();
                     return (Void) null;
                 })
@@ -125,25 +125,25 @@ public final class Packs implements AutoCloseable {
             started.get(START_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             LOG.info(
-                    "the packs in {} are still being read: their chunks are to be had when that is done",
+                    "Still loading the packs in {}; their chunks are unavailable until loading finishes",
                     home.directory);
         } catch (ExecutionException e) {
-            LOG.warn("the packs in {} can't be read yet", home.directory, e.getCause());
+            LOG.warn("Cannot load the packs in {}; will retry", home.directory, e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         return packs;
     }
 
-    /** The number of the pack that has the name; empty for all else. */
+    /** Parses the pack number from a file name, or returns empty if the file is not a pack. */
     public static Optional<Long> number(String name) {
         return PackFolder.number(name);
     }
 
-    /** Where a copy stands that counts. */
+    /** The index entry of a live copy. */
     public record LiveRecord(ChunkId chunk, long generation, int length, PackLocation place) {}
 
-    /** Whether it takes chunks now. Those that come meanwhile are to be kept elsewhere. */
+    /** Returns true if the packs accept writes. Until they do, the store writes small chunks as separate files. */
     public boolean isReady() {
         return lifecycle.current() != null;
     }
@@ -153,7 +153,7 @@ public final class Packs implements AutoCloseable {
                 .map(copy -> new LiveRecord(chunk, copy.generation(), copy.length(), copy.place()));
     }
 
-    /** The copy of a chunk; empty if there is none. */
+    /** Reads and verifies the chunk's copy, or returns empty if there is none. */
     public Optional<PackedCopy> read(ChunkId chunk) throws CorruptChunkException {
         Optional<PackLocation> tried = Optional.empty();
         while (true) {
@@ -163,18 +163,18 @@ public final class Packs implements AutoCloseable {
             }
             if (standing.map(LiveRecord::place).equals(tried)) {
                 store.refuseIfGone();
-                throw isWrong(standing.get(), "the pack is gone");
+                throw isWrong(standing.get(), "the pack does not exist");
             }
             try {
                 return Optional.of(read(standing.get()));
             } catch (NoSuchFileException e) {
-                // It was moved, and its pack has gone, since the index was asked.
+                // Compaction moved the copy and removed its pack after the index lookup.
                 tried = standing.map(LiveRecord::place);
             }
         }
     }
 
-    /** Throws {@link NoSuchFileException} if the copy was moved meanwhile; never under the chunk's claim. */
+    /** Reads a copy. Throws {@link NoSuchFileException} if it has moved, which the chunk's lock prevents. */
     public PackedCopy read(LiveRecord standing) throws NoSuchFileException, CorruptChunkException {
         PackReader.Found found;
         try {
@@ -189,7 +189,7 @@ public final class Packs implements AutoCloseable {
         }
         PackRecord record = found.record();
         if (record != null && !record.chunk().equals(standing.chunk)) {
-            throw isWrong(standing, "chunk " + record.chunk() + " is there");
+            throw isWrong(standing, "that location holds chunk " + record.chunk());
         }
         PackedCopy copy = found.copy();
         if (copy == null) {
@@ -199,8 +199,8 @@ public final class Packs implements AutoCloseable {
     }
 
     /**
-     * Data and table of a copy that is damaged, with zeros for what can't be read. The pack is then kept when all else has left
-     * it: what the disk can't read today it may read with another cable.
+     * Returns the data and block checksums of a corrupt copy, with zeros in place of unreadable bytes. If any bytes are
+     * unreadable, compaction later quarantines the pack, because the read error may be temporary, such as a bad cable.
      */
     public ByteBuffer salvage(LiveRecord standing) {
         ByteBuffer record = ByteBuffer.allocate(PackFile.copyBytes(standing.length));
@@ -229,12 +229,12 @@ public final class Packs implements AutoCloseable {
         return record.slice(PackFile.RECORD_HEADER_BYTES, record.capacity() - PackFile.RECORD_HEADER_BYTES);
     }
 
-    /** Completes once the chunk is durable, and the copy that it replaces counts no more. */
+    /** Writes a chunk. Completes once the chunk is durable and the replaced copy is dead. */
     public CompletionStage<Void> write(PackedChunk chunk, Optional<LiveRecord> replaced) {
         return append(chunk.record(replaced.map(LiveRecord::place)), chunk.body(), replaced);
     }
 
-    /** Completes once it is durable that the copy counts no more. */
+    /** Deletes a copy. Completes once its tombstone is durable. */
     public CompletionStage<Void> end(LiveRecord standing, long freedIndex) {
         return append(
                 PackRecord.end(standing.chunk, freedIndex, standing.place),
@@ -252,7 +252,7 @@ public final class Packs implements AutoCloseable {
                 .thenAccept(place -> ended.ifPresent(gone -> justEnded.addAndGet(PackFile.copyBytes(gone.length))));
     }
 
-    /** Up to {@code limit} chunks behind {@code after}, in order. */
+    /** Returns up to {@code limit} chunks after {@code after}, in id order. */
     public List<ChunkId> page(Optional<ChunkId> after, int limit) {
         return asking(index -> index.page(after, limit));
     }
@@ -261,7 +261,7 @@ public final class Packs implements AutoCloseable {
         return asking(PackIndex::count);
     }
 
-    /** Taken by copies that count no more, until compaction frees it. */
+    /** Returns the space used by dead copies that compaction has not yet freed. */
     public long endedBytes() {
         PackSet now = lifecycle.current();
         return now == null
@@ -271,7 +271,7 @@ public final class Packs implements AutoCloseable {
                         .sum();
     }
 
-    /** Gives up the space that is kept for deletions on a full disk. */
+    /** Deletes the reserve file, so that deletes can proceed on a full disk. */
     public void giveSpare() {
         spare.give();
     }
@@ -293,21 +293,21 @@ public final class Packs implements AutoCloseable {
         }
     }
 
-    /** The index contradicts the packs, so it is rebuilt from them. */
+    /** Starts a rebuild of an index that contradicts the packs, and returns the BUSY error for the caller to throw. */
     private DataNodeException isWrong(LiveRecord standing, String why) {
         PackSet now = lifecycle.current();
         if (now != null) {
             lifecycle.failed(
                     now,
                     IndexRows.FailedException.corrupt(
-                            "the index has chunk " + standing.chunk + " in pack " + standing.place + ", but " + why));
+                            "The index lists chunk " + standing.chunk + " in pack " + standing.place + ", but " + why));
         }
         return lifecycle.busy();
     }
 
-    /** On the packs' own thread. What fails is tried again with the next compaction. */
+    /** Opens the packs on the background thread. A failure is retried before the next compaction. */
     private void start() {
-        // A full disk may be all that is wrong.
+        // The cause may be a full disk, so release the reserve and retry.
         if (!lifecycle.start() && spare.give()) {
             lifecycle.start();
         }
@@ -369,7 +369,7 @@ public final class Packs implements AutoCloseable {
         return mine.done;
     }
 
-    /** Frees all that is worth it, as fast as the disk can, also in the packs that are being written. */
+    /** Compacts without throttling. The packs that are being written are closed first, so that they are included. */
     public CompletionStage<Void> compactAll() {
         PackSet now = lifecycle.current();
         CompletionStage<Void> closed = now == null || endedBytes() == 0
@@ -387,14 +387,14 @@ public final class Packs implements AutoCloseable {
         try {
             new PackCompaction(now, folder, limits, claims, threads, store).run(new Steady(now, run));
         } catch (IOException | DataNodeException | CompletionException e) {
-            LOG.info("compaction of {} ends early: {}", folder, e.getMessage());
+            LOG.info("Compaction of {} stopped early: {}", folder, e.getMessage());
             if (FlareException.unwrap(e) instanceof IndexRows.FailedException failure) {
                 lifecycle.failed(now, failure);
             }
         }
     }
 
-    /** Leaves most of the disk to others, as long as there is room. */
+    /** Limits the rate of compaction in favor of client I/O, unless the disk is full. */
     private final class Steady implements PackCompaction.Pace {
 
         private final PackSet of;
@@ -419,7 +419,7 @@ public final class Packs implements AutoCloseable {
             try {
                 boolean closed = closing.await(
                         ahead * TimeUnit.SECONDS.toMicros(1) / limits.movedBytesASecond(), TimeUnit.MICROSECONDS);
-                LOG.trace("moved {} bytes, closed: {}", bytes, closed);
+                LOG.trace("Moved {} bytes, closed: {}", bytes, closed);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -438,7 +438,7 @@ public final class Packs implements AutoCloseable {
         }
     }
 
-    /** After all who use it. */
+    /** Closes the packs. Call this after all users have stopped. */
     @Override
     public void close() {
         lifecycle.beginClosing();

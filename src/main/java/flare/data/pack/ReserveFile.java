@@ -11,14 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Space that is given up when a deletion finds the disk full: it needs room for the record that ends the copy, and others may
- * have filled the disk to the last byte.
+ * A file that reserves disk space for deletes. A delete must write a tombstone, so on a completely full disk it first
+ * releases this space.
  */
 final class ReserveFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReserveFile.class);
     private static final int PIECE_BYTES = 64 * 1024;
-    /** Kept only where it is a small part of what is free. */
+    /** The file is created only if the free space is at least this many times its size. */
     private static final int TIMES_FREE = 8;
 
     private final FailStopDisk disk;
@@ -33,13 +33,13 @@ final class ReserveFile {
         this.bytes = bytes;
     }
 
-    /** Has the file be there, if there is room. */
+    /** Creates the reserve file if it is missing and there is enough free space. */
     synchronized void keep() {
         if (disk.failure().isPresent() || disk.exists(file) || disk.usableBytes() < (long) bytes * TIMES_FREE) {
             return;
         }
         try (Disk.DiskFile spare = disk.create(file)) {
-            // Random, or a file system that compresses keeps nothing.
+            // Write random data, because a compressing file system would not allocate space for zeros.
             SplittableRandom random = new SplittableRandom();
             byte[] piece = new byte[PIECE_BYTES];
             for (int left = bytes; left > 0; left -= PIECE_BYTES) {
@@ -51,12 +51,12 @@ final class ReserveFile {
             }
             spare.sync();
         } catch (IOException | DataNodeException e) {
-            LOG.info("no space is kept for deletions in {}: {}", directory, e.getMessage());
+            LOG.info("Cannot reserve space for deletes in {}: {}", directory, e.getMessage());
             give();
         }
     }
 
-    /** Answers whether there was any. */
+    /** Deletes the reserve file, and returns true if that freed any space. */
     synchronized boolean give() {
         if (disk.failure().isPresent() || !disk.exists(file)) {
             return false;

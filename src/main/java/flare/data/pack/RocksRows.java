@@ -32,20 +32,20 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Rows in RocksDB without its log: what was not flushed is read from the packs again. One column family, so that each flush
- * holds all changes up to one moment.
+ * Index rows in RocksDB. The write-ahead log is disabled, because recovery reads unflushed rows from the packs again.
+ * There is only one column family, so that each flush is a consistent point in time.
  */
 public final class RocksRows implements IndexRows {
 
     private static final double FILTER_BITS_PER_KEY = 10;
-    /** Of 30 bytes a row; a start after a crash reads what this holds from the packs again. */
+    /** The memtable size. At about 30 bytes per row, it bounds the number of records to recover after a crash. */
     private static final long WRITE_BUFFER_BYTES = 8L * 1024 * 1024;
 
-    /** Of the write buffer, for a filter of what is in it: each new chunk is looked for several times in vain. */
+    /** The memtable's share for a Bloom filter, which helps because each new chunk causes several lookup misses. */
     private static final double MEMORY_FILTER_SHARE = 0.02;
 
     private static final long CACHE_BYTES = 32L * 1024 * 1024;
-    /** A file in which this many of so many consecutive keys are deletes is compacted soon: an inventory must not wade. */
+    /** RocksDB compacts files with many deletes in a window of this many keys, which keeps inventory scans fast. */
     private static final long DELETES_WINDOW = 16_384;
 
     private static final long DELETES_TRIGGER = 8_192;
@@ -54,12 +54,12 @@ public final class RocksRows implements IndexRows {
     private final List<AbstractNativeReference> owned = new ArrayList<>();
     private final WriteOptions unlogged = own(new WriteOptions().setDisableWAL(true));
     private final RocksDB db;
-    /** RocksDB must not be asked while it closes, nor afterwards: that would end the process. */
+    /** Prevents calls into RocksDB during and after close, which would crash the JVM. */
     private final ReadWriteLock using = new ReentrantReadWriteLock();
 
     private boolean closed;
 
-    /** One for the disks of a process. */
+    /** The block cache, which all disks of the process share. */
     private static final class Shared {
         static final Cache CACHE = new LRUCache(CACHE_BYTES);
     }
@@ -99,9 +99,9 @@ public final class RocksRows implements IndexRows {
     }
 
     /**
-     * Rows in a directory that nothing else uses.
+     * Returns the index storage in a dedicated directory.
      *
-     * @param library where RocksDB's is unpacked, if this is the first of the process that needs it
+     * @param library the directory into which RocksDB's native library is unpacked if it is not loaded yet
      */
     public static Source in(Path directory, Path library) {
         return new Source() {
@@ -132,7 +132,7 @@ public final class RocksRows implements IndexRows {
 
     private static IOException failure(String what, RocksDBException e) {
         boolean corrupt = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
-        return new FailedException("the index of the packs failed to " + what + ": " + e.getMessage(), corrupt, e);
+        return new FailedException("Cannot " + what + " the pack index: " + e.getMessage(), corrupt, e);
     }
 
     private interface Use<T> {
@@ -143,7 +143,7 @@ public final class RocksRows implements IndexRows {
         using.readLock().lock();
         try {
             if (closed) {
-                throw new IOException("the index of the packs is closed");
+                throw new IOException("The pack index is closed");
             }
             return use.with(db);
         } catch (RocksDBException e) {
@@ -186,7 +186,7 @@ public final class RocksRows implements IndexRows {
                 while (found.isValid() && visitor.row(found.key(), found.value())) {
                     found.next();
                 }
-                // A damaged block ends an iterator as the last row does.
+                // Check the status, because a corrupt block ends the iteration in the same way as the last row.
                 found.status();
                 return true;
             }

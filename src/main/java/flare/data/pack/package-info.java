@@ -1,3 +1,3 @@
-/** Packs: small chunks kept together in append-only files, found by an index that is made anew from them. */
+/** Packs: append-only files that hold many small chunks, and an index that can be rebuilt from them. */
 @org.jspecify.annotations.NullMarked
 package flare.data.pack;
