@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Files and names that survive a power loss once a method returns. */
+/** File operations whose effects survive a power loss once the method returns. */
 public final class DurableFiles {
 
-    /** The limit of Linux for a chain of symbolic links. */
+    /** Linux's limit on the length of a chain of symbolic links. */
     private static final int MAX_LINKS = 40;
 
     private DurableFiles() {}
 
-    /** Replaces a file atomically. A symbolic link stays, and its target is replaced. */
+    /** Replaces a file atomically. If the file is a symbolic link, its target is replaced. */
     public static void replace(Path file, byte[] content) throws IOException {
         replaceTarget(file, content);
     }
@@ -68,13 +68,13 @@ public final class DurableFiles {
         rename(temporary, target);
     }
 
-    /** Both in one directory, which is synced. */
+    /** Renames a file atomically within one directory, and syncs that directory. */
     public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         sync(parent(to));
     }
 
-    /** A file's bytes, or a directory's names. */
+    /** Syncs a file's content or a directory's entries to disk. */
     public static void sync(Path path) throws IOException {
         StandardOpenOption mode = Files.isDirectory(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE;
         try (FileChannel channel = FileChannel.open(path, mode)) {
@@ -82,7 +82,7 @@ public final class DurableFiles {
         }
     }
 
-    /** Everything below {@code root} and itself; nothing if it does not exist. */
+    /** Syncs {@code root} and everything below it. Does nothing if it does not exist. */
     public static void syncTree(Path root) throws IOException {
         for (Path path : tree(root)) {
             sync(path);
@@ -95,7 +95,7 @@ public final class DurableFiles {
         }
     }
 
-    /** Regular files below {@code root}, in name order. */
+    /** Returns the regular files below {@code root}, sorted by path. */
     public static List<Path> files(Path root) throws IOException {
         return tree(root).stream().filter(Files::isRegularFile).sorted().toList();
     }
@@ -103,12 +103,12 @@ public final class DurableFiles {
     private static Path parent(Path path) {
         Path parent = path.toAbsolutePath().getParent();
         if (parent == null) {
-            throw new IllegalArgumentException(path + " has no directory");
+            throw new IllegalArgumentException(path + " has no parent directory");
         }
         return parent;
     }
 
-    /** Children before their directory. */
+    /** Lists a tree with children before their parent directory. */
     private static List<Path> tree(Path root) throws IOException {
         if (!Files.exists(root)) {
             return List.of();

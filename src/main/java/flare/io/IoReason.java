@@ -3,12 +3,12 @@ package flare.io;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 
-/** What a failure of input or output says to people. */
+/** Describes I/O errors for users. */
 public final class IoReason {
 
     private IoReason() {}
 
-    /** The JDK's message about a file is mostly its path alone: what is wrong with it, only the exception's name says. */
+    /** Includes the exception's class name for file system errors, because their message is often just the path. */
     public static String of(IOException failure) {
         String message = failure.getMessage();
         String name = failure.getClass().getSimpleName();

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A file that one caller in one process holds, until it is closed. Asked of this process first, and without opening the file:
- * closing any of a process's descriptors of a file gives up the POSIX locks the process has on it.
+ * An exclusive file lock that is held until it is closed. Locks held by this process are checked first, without opening
+ * the file, because closing any descriptor of a file releases all POSIX locks that the process has on it.
  */
 public final class LockFile implements Closeable {
 
@@ -25,7 +25,7 @@ public final class LockFile implements Closeable {
         this.channel = channel;
     }
 
-    /** Creates the file if there is none; empty if another holds it, in this process or another. */
+    /** Creates and locks the file. Returns empty if this or another process already holds the lock. */
     public static Optional<LockFile> tryAcquire(Path file) throws IOException {
         Path absolute = file.toAbsolutePath();
         Path parent = absolute.getParent();
@@ -56,7 +56,7 @@ public final class LockFile implements Closeable {
         }
     }
 
-    /** Closed twice it gives up nothing that another has taken since. */
+    /** Releases the lock. A second call does nothing, so it cannot release a lock that someone else has acquired. */
     @Override
     public synchronized void close() throws IOException {
         if (channel.isOpen()) {

@@ -19,7 +19,7 @@ public final class SecretFile {
 
     public static final String BYTE_ORDER_MARK = "\uFEFF";
 
-    /** More than any certificate chain: a wrong path must not fill the heap. */
+    /** Larger than any certificate chain. The limit keeps a wrong path from filling the heap. */
     private static final int MAX_BYTES = 1024 * 1024;
 
     private SecretFile() {}

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * IP addresses that share their first bits, in CIDR notation (RFC 4632 section 3.1): {@code 10.0.0.0/8}, {@code
- * 2001:db8::/32}; without a length one address. Bits behind the length don't matter.
+ * A block of IP addresses in CIDR notation (RFC 4632 section 3.1), such as {@code 10.0.0.0/8} or {@code 2001:db8::/32}.
+ * Without a prefix length it is a single address. Bits after the prefix are ignored.
  */
 public record AddressBlock(InetAddress address, int prefixBits) {
 
@@ -18,23 +18,23 @@ public record AddressBlock(InetAddress address, int prefixBits) {
 
     public AddressBlock {
         if (prefixBits < 0 || prefixBits > address.getAddress().length * Byte.SIZE) {
-            throw new IllegalArgumentException("no block of addresses: " + address.getHostAddress() + "/" + prefixBits);
+            throw new IllegalArgumentException("Invalid CIDR block: " + address.getHostAddress() + "/" + prefixBits);
         }
     }
 
-    /** Throws {@link IllegalArgumentException} for what is no block; asks no name server. */
+    /** Parses a CIDR block without a DNS lookup. Throws {@link IllegalArgumentException} if it is invalid. */
     public static AddressBlock parse(String text) {
         int slash = text.indexOf('/');
         String length = slash < 0 ? "" : text.substring(slash + 1);
         Optional<InetAddress> address = parseAddress(slash < 0 ? text : text.substring(0, slash));
         if (address.isEmpty() || (slash >= 0 && !LENGTH.matcher(length).matches())) {
-            throw new IllegalArgumentException("'" + text + "' is no block of addresses such as 10.0.0.0/8");
+            throw new IllegalArgumentException("'" + text + "' is not a CIDR block such as 10.0.0.0/8");
         }
         int addressBits = address.get().getAddress().length * Byte.SIZE;
         return new AddressBlock(address.get(), slash < 0 ? addressBits : Integer.parseInt(length));
     }
 
-    /** An IPv4 or IPv6 address; empty for all else. A mapped address ({@code ::ffff:10.0.0.1}) is the IPv4 one. */
+    /** Parses an IPv4 or IPv6 literal, or returns empty. {@code ::ffff:10.0.0.1} yields the IPv4 address. */
     public static Optional<InetAddress> parseAddress(String text) {
         if (!IPV4.matcher(text).matches() && !IPV6.matcher(text).matches()) {
             return Optional.empty();

@@ -3,8 +3,8 @@ package flare.model;
 import java.util.HexFormat;
 
 /**
- * Names a blob: the session that wrote it and that session's counter. Used by one upload attempt and never again (I1).
- * As text, 32 lower-case hex digits.
+ * The id of a blob: the session that wrote it and that session's counter. Each id is used by only one upload attempt
+ * (I1). Its text form is 32 lower-case hex digits.
  */
 public record BlobId(long session, long counter) implements Comparable<BlobId> {
 
@@ -12,14 +12,14 @@ public record BlobId(long session, long counter) implements Comparable<BlobId> {
 
     public BlobId {
         if (session < 0 || counter < 0) {
-            throw new IllegalArgumentException("blob id parts must not be negative: " + session + ", " + counter);
+            throw new IllegalArgumentException("Blob id parts must not be negative: " + session + ", " + counter);
         }
     }
 
-    /** Throws {@link IllegalArgumentException} unless {@code text} is 32 lower-case hex digits of two non-negative longs. */
+    /** Parses the text form. Throws {@link IllegalArgumentException} if it is invalid. */
     public static BlobId parse(String text) {
         if (text.length() != 32 || !text.chars().allMatch(BlobId::isHexDigit)) {
-            throw new IllegalArgumentException("a blob id is 32 lower-case hex digits");
+            throw new IllegalArgumentException("A blob id must be 32 lower-case hex digits");
         }
         return new BlobId(
                 Long.parseUnsignedLong(text.substring(0, 16), 16), Long.parseUnsignedLong(text.substring(16), 16));

@@ -10,9 +10,9 @@ import java.util.Optional;
 /**
  * A bucket with its configuration.
  *
- * @param owner empty: nobody in particular
- * @param documents as the edge gave them, which alone understands them
- * @param lock empty: its versions can't be locked
+ * @param owner the owner's canonical id, or empty if the bucket has no owner
+ * @param documents the configuration documents, which only the S3 layer parses
+ * @param lock empty if object lock is not enabled
  */
 public record BucketInfo(
         BucketId id,
@@ -29,7 +29,7 @@ public record BucketInfo(
         SUSPENDED
     }
 
-    /** Documents of a bucket's configuration, each with the feature level that brought it and the most bytes it may have. */
+    /** The kinds of bucket configuration documents, each with its feature level and maximum size. */
     public enum DocumentKind {
         POLICY(1, 20 * 1024),
         TAGGING(1, 32 * 1024),
@@ -38,9 +38,9 @@ public record BucketInfo(
         PUBLIC_ACCESS_BLOCK(1, 1024),
         ACL(1, 20 * 1024),
         REQUEST_PAYMENT(1, 1024),
-        /** Present: no object is stored unencrypted; the state machine sees to that. */
+        /** While this document exists, the state machine rejects unencrypted objects. */
         ENCRYPTION(4, 1024),
-        /** Room for what comes later: each kind is gated by the edge, the state machine keeps bytes. */
+        /** Reserved for future use. The S3 layer validates each document; the state machine only stores bytes. */
         OTHER(1, 64 * 1024);
 
         private final int since;
@@ -51,7 +51,7 @@ public record BucketInfo(
             this.maxBytes = maxBytes;
         }
 
-        /** The feature level that brought it: older versions of Flare can't read what names it. */
+        /** Returns the feature level that introduced this kind. Older versions of Flare cannot read it. */
         public int since() {
             return since;
         }
@@ -61,7 +61,7 @@ public record BucketInfo(
         }
     }
 
-    /** Bytes compared by content. */
+    /** An immutable byte array that is compared by content. */
     public static final class Document {
         private final byte[] bytes;
 
@@ -89,7 +89,7 @@ public record BucketInfo(
         }
     }
 
-    /** Without object lock. */
+    /** Creates a bucket without object lock. */
     public BucketInfo(
             BucketId id,
             BucketName name,

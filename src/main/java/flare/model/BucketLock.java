@@ -8,23 +8,23 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Of a bucket whose versions can be locked. It stays one for ever, and keeps versions.
+ * A bucket's object lock configuration. Once it is enabled, neither object lock nor versioning can be disabled.
  *
- * @param defaultRetention how long versions are retained that are written without a word about it
+ * @param defaultRetention applies to new versions that do not specify a retention
  */
 public record BucketLock(Optional<DefaultRetention> defaultRetention) {
 
     public static final int MAX_DAYS = 36_500;
     public static final int MAX_YEARS = 100;
 
-    /** In days or in years, one of the two. */
+    /** A retention period in either days or years. */
     public record DefaultRetention(Mode mode, int days, int years) {
 
         public DefaultRetention {
             Objects.requireNonNull(mode);
             if ((days > 0) == (years > 0) || days < 0 || years < 0 || days > MAX_DAYS || years > MAX_YEARS) {
-                throw new IllegalArgumentException("a default retention has 1 to " + MAX_DAYS + " days or 1 to "
-                        + MAX_YEARS + " years, not " + days + " days and " + years + " years");
+                throw new IllegalArgumentException("The default retention must be 1 to " + MAX_DAYS + " days or 1 to "
+                        + MAX_YEARS + " years, but is " + days + " days and " + years + " years");
             }
         }
 

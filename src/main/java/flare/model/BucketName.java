@@ -20,12 +20,11 @@ public record BucketName(String value) {
         if (!isValid(value)) {
             throw new FlareException(
                             Fault.INVALID_BUCKET_NAME,
-                            "'" + value + "' is not a bucket name: 3 to 63 characters of a-z, 0-9, '.' and '-' are")
+                            "Invalid bucket name '" + value + "': use 3 to 63 characters from a-z, 0-9, '.' and '-'")
                     .with("BucketName", value);
         }
     }
 
-    /** Whether a bucket can have the name. */
     public static boolean isValid(String value) {
         return value.length() >= MIN_LENGTH
                 && value.length() <= MAX_LENGTH

@@ -3,10 +3,10 @@ package flare.model;
 import java.util.Optional;
 
 /**
- * A bucket as a request names it. Once the request was authorised by what the bucket says, it is that very bucket and no other,
- * whoever has the name by now (I5).
+ * The bucket that a request refers to. If the request was authorized against a bucket's configuration, it applies only
+ * to that bucket, even if another bucket has taken over the name since then (I5).
  *
- * @param authorized empty where nothing depended on the bucket: the one that has the name is meant
+ * @param authorized empty if authorization did not depend on the bucket; then the name alone identifies it
  */
 public record BucketRef(BucketName name, Optional<BucketInfo> authorized) {
 
@@ -22,7 +22,6 @@ public record BucketRef(BucketName name, Optional<BucketInfo> authorized) {
         return authorized.map(BucketInfo::id);
     }
 
-    /** The name, as messages say it. */
     @Override
     public String toString() {
         return name.toString();

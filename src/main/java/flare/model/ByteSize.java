@@ -10,7 +10,7 @@ public record ByteSize(long bytes) {
 
     public ByteSize {
         if (bytes < 0) {
-            throw new IllegalArgumentException("a size is not negative: " + bytes);
+            throw new IllegalArgumentException("A size must not be negative: " + bytes);
         }
     }
 
@@ -22,7 +22,7 @@ public record ByteSize(long bytes) {
         return Math.toIntExact(bytes);
     }
 
-    /** For people: in the largest unit of which there is one, such as 1.5 MiB. */
+    /** Formats the size in the largest unit that fits, such as "1.5 MiB". */
     public String format() {
         double value = bytes;
         int unit = 0;

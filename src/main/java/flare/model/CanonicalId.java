@@ -3,15 +3,15 @@ package flare.model;
 import java.util.HexFormat;
 import java.util.Random;
 
-/** Names a user for ever, as S3's canonical user id does: what is somebody's carries it. Not a secret. */
+/** A user's permanent id, like S3's canonical user id. Buckets and objects store it as their owner. Not a secret. */
 public record CanonicalId(String value) implements Comparable<CanonicalId> {
 
     public static final int LENGTH = 64;
 
     public CanonicalId {
         if (!isValid(value)) {
-            throw new IllegalArgumentException("the canonical id '" + value + "' is not allowed: " + LENGTH
-                    + " lower-case hexadecimal digits are");
+            throw new IllegalArgumentException(
+                    "Invalid canonical id '" + value + "': expected " + LENGTH + " lower-case hexadecimal digits");
         }
     }
 

@@ -3,16 +3,16 @@ package flare.model;
 import java.util.Objects;
 
 /**
- * A checksum that is kept with an object or a part and sent back.
+ * A checksum that is stored with an object or a part and returned to clients.
  *
- * @param value base64; of a composite one with the {@code -N} that tells the number of its parts
+ * @param value in base64; a composite checksum ends with {@code -N}, the number of parts
  */
 public record Checksum(ChecksumAlgorithm algorithm, String value, Type type) {
 
-    /** The longest: SHA-512 in base64, and a hyphen with a number of parts. */
+    /** Fits the longest value: SHA-512 in base64, followed by a hyphen and the number of parts. */
     public static final int MAX_VALUE_LENGTH = 96;
 
-    /** Over the whole object's bytes, or over the checksums of its parts. */
+    /** A checksum covers either the bytes of the whole object or the checksums of its parts. */
     public enum Type {
         FULL_OBJECT,
         COMPOSITE
@@ -23,7 +23,7 @@ public record Checksum(ChecksumAlgorithm algorithm, String value, Type type) {
         Objects.requireNonNull(type);
         if (value.isEmpty() || value.length() > MAX_VALUE_LENGTH) {
             throw new FlareException(
-                    Fault.INVALID_ARGUMENT, "a checksum of " + value.length() + " characters is not allowed");
+                    Fault.INVALID_ARGUMENT, "Invalid checksum length: " + value.length() + " characters");
         }
     }
 }

@@ -1,6 +1,6 @@
 package flare.model;
 
-/** The checksums that S3 knows, by its names, each with the feature level that brought it. */
+/** The checksum algorithms of S3, each with the feature level that introduced it. */
 public enum ChecksumAlgorithm {
     CRC32(1, 4),
     CRC32C(1, 4),
@@ -21,17 +21,17 @@ public enum ChecksumAlgorithm {
         this.bytes = bytes;
     }
 
-    /** The feature level that brought it: older versions of Flare can't read what names it. */
+    /** Returns the feature level that introduced this algorithm. Older versions of Flare cannot read it. */
     public int since() {
         return since;
     }
 
-    /** Length of its value. */
+    /** Returns the length of a checksum in bytes. */
     public int bytes() {
         return bytes;
     }
 
-    /** Of a CRC, that of joined parts follows from those of the parts. */
+    /** Returns true for a CRC. The CRC of an object can be computed from the CRCs of its parts. */
     public boolean isCrc() {
         return this == CRC32 || this == CRC32C || this == CRC64NVME;
     }

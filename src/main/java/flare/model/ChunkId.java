@@ -2,7 +2,7 @@ package flare.model;
 
 import java.util.Comparator;
 
-/** The {@code ordinal}-th chunk of a blob, counted from 0. As text, {@code {blob}/{ordinal}}. */
+/** The id of a chunk: its blob and its zero-based position in it. The text form is {@code {blob}/{ordinal}}. */
 public record ChunkId(BlobId blob, int ordinal) implements Comparable<ChunkId> {
 
     private static final Comparator<ChunkId> ORDER =
@@ -10,7 +10,7 @@ public record ChunkId(BlobId blob, int ordinal) implements Comparable<ChunkId> {
 
     public ChunkId {
         if (ordinal < 0) {
-            throw new IllegalArgumentException("chunk ordinal must not be negative: " + ordinal);
+            throw new IllegalArgumentException("Chunk ordinal must not be negative: " + ordinal);
         }
     }
 

@@ -3,17 +3,17 @@ package flare.model;
 import java.util.List;
 
 /**
- * What the metadata records of one chunk.
+ * The metadata of one chunk.
  *
- * @param length bytes
+ * @param length in bytes
  * @param crc32c of the whole chunk, computed by the API node from the client's bytes
- * @param nodes where its copies are; empty when every copy is gone
+ * @param nodes the nodes that hold a copy; empty if all copies are lost
  */
 public record ChunkRecord(ChunkId id, long length, int crc32c, List<NodeId> nodes) {
 
     public ChunkRecord {
         if (length < 1) {
-            throw new IllegalArgumentException("chunk " + id + " has length " + length);
+            throw new IllegalArgumentException("Chunk " + id + " has the invalid length " + length);
         }
         nodes = List.copyOf(nodes);
     }

@@ -1,44 +1,45 @@
 package flare.model;
 
 /**
- * How many bytes plain ones come to once they are encrypted, and where among those they are. Bytes are encrypted in pieces, each
- * with a tag behind it that shows whether it was changed, so that a range is read without the rest. A piece with its tag is as long
- * as a checksummed block of a chunk: neither ever lies across a border of the other.
+ * Converts sizes and offsets between plaintext and ciphertext. Data is encrypted in frames that each end with an
+ * authentication tag, so that a range can be decrypted on its own. A frame is exactly as long as a checksummed block of
+ * a chunk, so their boundaries line up.
  */
 public final class CiphertextSize {
 
-    /** Of each piece but the last. */
+    /** The size of every frame except the last, including its tag. */
     public static final int FRAME_BYTES = 64 * 1024;
 
     public static final int TAG_BYTES = 16;
-    /** Those of them that are plain ones. */
+    /** The number of plaintext bytes in a full frame. */
     public static final int PLAIN_FRAME_BYTES = FRAME_BYTES - TAG_BYTES;
 
     private CiphertextSize() {}
 
-    /** What so many plain bytes come to; none come to none. */
+    /** Returns the ciphertext size for a plaintext size. Empty plaintext has empty ciphertext. */
     public static long of(long plainBytes) {
         return plainBytes + TAG_BYTES * ((plainBytes + PLAIN_FRAME_BYTES - 1) / PLAIN_FRAME_BYTES);
     }
 
-    /** Plain bytes before the piece that an encrypted byte is in. */
+    /** Returns the number of plaintext bytes before the frame that contains the given ciphertext offset. */
     public static long plainBefore(long offset) {
         return offset / FRAME_BYTES * PLAIN_FRAME_BYTES;
     }
 
-    /** Number of the piece, from 0 on, that a plain byte is in. */
+    /** Returns the zero-based index of the frame that contains the given plaintext offset. */
     public static long frameOf(long plainOffset) {
         return plainOffset / PLAIN_FRAME_BYTES;
     }
 
     /**
-     * The whole pieces that hold a range, as encrypted bytes.
+     * Returns the ciphertext range of the whole frames that cover a plaintext range.
      *
-     * @param plainBytes of all that was encrypted together
+     * @param plainBytes the total size of the plaintext
      */
     public static ByteRange framesOf(ByteRange plain, long plainBytes) {
         if (plain.end() > plainBytes) {
-            throw new IllegalArgumentException(plain + " of " + plainBytes + " bytes");
+            throw new IllegalArgumentException(
+                    "Range ends at " + plain.end() + ", but the plaintext has " + plainBytes + " bytes");
         }
         long from = frameOf(plain.offset()) * FRAME_BYTES;
         long until = Math.min((frameOf(plain.end() - 1) + 1) * FRAME_BYTES, of(plainBytes));

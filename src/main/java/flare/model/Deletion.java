@@ -4,11 +4,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a delete did.
+ * The result of a delete.
  *
- * @param removed whether a version or a marker went, or an object that was there is now hidden by a marker
- * @param versionId of the marker that was made, or of the version or marker that was asked for by its id
- * @param deleteMarker whether that is a delete marker
+ * @param removed true if a version or delete marker was removed, or if a new delete marker hides an existing object
+ * @param versionId the id of the new delete marker, or the version id that the request named
+ * @param deleteMarker true if {@code versionId} refers to a delete marker
  */
 public record Deletion(boolean removed, Optional<VersionId> versionId, boolean deleteMarker) {
 

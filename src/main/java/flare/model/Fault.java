@@ -3,11 +3,11 @@ package flare.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything Flare refuses or fails with, as its users would name it. The core knows no HTTP status and no S3 code:
- * one class at the edge maps each constant, exhaustively.
+ * The errors that Flare reports. The core does not use HTTP statuses or S3 error codes; one class in the S3 layer maps
+ * every constant to them.
  */
 public enum Fault {
-    // What was asked for is not there.
+    // The requested resource does not exist.
     NO_SUCH_BUCKET,
     NO_SUCH_KEY,
     NO_SUCH_NODE,
@@ -30,7 +30,7 @@ public enum Fault {
     NO_SUCH_CONFIGURATION,
     NO_VERSION_LOCK,
 
-    // The request contradicts the state.
+    // The request conflicts with the current state.
     PRECONDITION_FAILED,
     NOT_MODIFIED,
     RANGE_NOT_SATISFIABLE,
@@ -45,10 +45,10 @@ public enum Fault {
     CONFLICT,
     INVALID_BUCKET_STATE(3, CONFLICT),
     QUOTA_EXCEEDED(3, LIMIT_EXCEEDED),
-    /** The bucket's objects are to be encrypted, and this one is not. */
+    /** The bucket requires encryption, but the object is not encrypted. */
     ENCRYPTION_WANTED(4, CONFLICT),
 
-    // The request is malformed, or past a limit.
+    // The request is malformed or exceeds a limit.
     INVALID_ARGUMENT,
     INVALID_REQUEST,
     INVALID_URI,
@@ -85,7 +85,7 @@ public enum Fault {
     TOO_MANY_TAGS,
     MISSING_SECURITY_HEADER,
 
-    // The request is not signed as it says.
+    // Authentication failed.
     MALFORMED_AUTHORIZATION,
     MALFORMED_PRESIGNED_URL,
     UNKNOWN_ACCESS_KEY,
@@ -93,15 +93,15 @@ public enum Fault {
     SIGNATURE_MISMATCH,
     TIME_SKEWED,
 
-    // The store can't, now.
+    // The server cannot handle the request at the moment.
     SLOW_DOWN,
     UNAVAILABLE,
     INSUFFICIENT_STORAGE,
 
-    // Bytes that are not what the record says, on every copy.
+    // No copy of the data matches its recorded checksum.
     DATA_DAMAGED,
 
-    // A bug, or a machine that fails in a way nobody foresaw.
+    // A bug or an unexpected system failure.
     INTERNAL;
 
     private final int since;
@@ -112,10 +112,10 @@ public enum Fault {
     }
 
     /**
-     * One that the state machine answers and older versions of Flare can't read.
+     * Defines a fault that the state machine can return but older versions of Flare cannot decode.
      *
-     * @param since the feature level that brings it
-     * @param fallback what clusters below that level are answered in its place
+     * @param since the feature level that introduced the fault
+     * @param fallback the fault to return in clusters below that level
      */
     Fault(int since, @Nullable Fault fallback) {
         this.since = since;
@@ -126,7 +126,7 @@ public enum Fault {
         return since;
     }
 
-    /** What a cluster of this feature level is answered. */
+    /** Returns the fault to report in a cluster at the given feature level. */
     public Fault at(int featureLevel) {
         return featureLevel >= since || fallback == null ? this : fallback.at(featureLevel);
     }

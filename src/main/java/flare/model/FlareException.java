@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** A refusal or failure that a caller can handle: its {@link Fault}, and a sentence naming the thing and the values. */
+/** An expected error that callers can handle. It carries a {@link Fault} and a message with the relevant values. */
 public final class FlareException extends RuntimeException {
 
     private final Fault fault;
@@ -31,12 +31,12 @@ public final class FlareException extends RuntimeException {
         this.deleteMarker = deleteMarker;
     }
 
-    /** Refuses because what was asked for is a delete marker. */
+    /** Creates an error for a request that found a delete marker instead of an object. */
     public static FlareException ofDeleteMarker(Fault fault, String message, VersionId marker) {
         return new FlareException(fault, message, null, marker);
     }
 
-    /** Refuses the value of a parameter, header or element. */
+    /** Creates an error for an invalid parameter, header or XML element. */
     public static FlareException ofArgument(String name, String value, String message) {
         return new FlareException(Fault.INVALID_ARGUMENT, message)
                 .with("ArgumentName", name)
@@ -44,10 +44,10 @@ public final class FlareException extends RuntimeException {
     }
 
     /**
-     * Adds a value that clients may act on, beside the sentence for people. For whoever makes the refusal, before it is thrown. What
-     * comes from the log has none of them.
+     * Adds a machine-readable detail to the error response. Call it before throwing. Errors that the state machine
+     * returns through the Raft log carry no details.
      *
-     * @param name as S3's error documents call it
+     * @param name the element name in S3's error document
      */
     public FlareException with(String name, Object value) {
         Map<String, String> extended = new LinkedHashMap<>(details);
@@ -81,7 +81,7 @@ public final class FlareException extends RuntimeException {
     private Optional<String> replacementMessage() {
         Optional<String> fixed = switch (fault) {
             case INTERNAL, DATA_DAMAGED, NO_SUCH_NODE ->
-                Optional.of("The server met an error of its own; its log tells more");
+                Optional.of("The server encountered an internal error. Its log has the cause.");
             case UNAVAILABLE ->
                 Optional.of(
                         "The server cannot reach its data or metadata now. Try again later; its log has the cause.");
@@ -93,7 +93,7 @@ public final class FlareException extends RuntimeException {
         return shownToClients ? Optional.empty() : fixed;
     }
 
-    /** The failure itself, without the wrapping that stages put around it. */
+    /** Returns the cause inside any {@link CompletionException} or {@link ExecutionException} wrappers. */
     public static Throwable unwrap(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)
@@ -103,7 +103,7 @@ public final class FlareException extends RuntimeException {
         return cause;
     }
 
-    /** What the failure began with says, or is. */
+    /** Returns the message of the root cause, or its class name if it has no message. */
     public static String rootMessage(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {
@@ -112,12 +112,12 @@ public final class FlareException extends RuntimeException {
         return root.getMessage() == null ? root.toString() : root.getMessage();
     }
 
-    /** The delete marker that stands where an object was asked for. */
+    /** Returns the delete marker that the request found instead of an object. */
     public Optional<VersionId> deleteMarker() {
         return Optional.ofNullable(deleteMarker);
     }
 
-    /** What {@link #with} added, in that order. */
+    /** Returns the details added by {@link #with}, in insertion order. */
     public Map<String, String> details() {
         return Collections.unmodifiableMap(details);
     }

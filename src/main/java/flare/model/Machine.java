@@ -4,10 +4,10 @@ import java.net.URI;
 import java.util.Locale;
 
 /**
- * Where a process runs, as its URL names it: what has one name fails together. No name is looked up: that may take long,
- * and what has another name than loopback's is meant to be elsewhere.
+ * The machine that a process runs on, identified by the host in its URL. Processes on one machine are assumed to fail
+ * together. Host names are not resolved, because DNS can be slow; any non-loopback name counts as a separate machine.
  *
- * @param host empty for this machine, whichever of loopback's names the URL has
+ * @param host empty for any loopback address
  */
 public record Machine(String host) {
 

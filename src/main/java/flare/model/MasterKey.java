@@ -4,12 +4,12 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * A key of the cluster's that wraps the keys of objects, itself wrapped by a key that is in no metadata but in a file of each API
- * process.
+ * A cluster-wide key that wraps the keys of objects. It is itself wrapped by a file key, which every API node keeps in
+ * a file outside the metadata.
  *
- * @param id which objects name it by
- * @param fileKey fingerprint of the key that opens it
- * @param wrapped hexadecimal
+ * @param id the id by which objects refer to this key
+ * @param fileKey the fingerprint of the file key that unwraps it
+ * @param wrapped the wrapped key in hexadecimal
  */
 public record MasterKey(String id, String fileKey, String wrapped, Instant created) {
 
@@ -17,10 +17,10 @@ public record MasterKey(String id, String fileKey, String wrapped, Instant creat
 
     public MasterKey {
         if (id.isEmpty() || id.length() > MAX_ID_LENGTH || fileKey.isEmpty() || fileKey.length() > MAX_ID_LENGTH) {
-            throw new IllegalArgumentException("master key '" + id + "' under '" + fileKey + "'");
+            throw new IllegalArgumentException("Invalid master key id '" + id + "' or file key '" + fileKey + "'");
         }
         if (wrapped.length() != 2 * WrappedKey.BYTES) {
-            throw new IllegalArgumentException("master key " + id + " in " + wrapped.length() + " digits");
+            throw new IllegalArgumentException("Master key " + id + " has the invalid length " + wrapped.length());
         }
         created = Instant.ofEpochMilli(Objects.requireNonNull(created).toEpochMilli());
     }

@@ -1,11 +1,11 @@
 package flare.model;
 
-/** A data node's number in the node map: given once, never reused. */
+/** A data node's number in the node map. Numbers are never reused. */
 public record NodeId(int value) implements Comparable<NodeId> {
 
     public NodeId {
         if (value < 1) {
-            throw new IllegalArgumentException("node id must be positive: " + value);
+            throw new IllegalArgumentException("Node id must be positive: " + value);
         }
     }
 

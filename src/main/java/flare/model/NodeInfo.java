@@ -5,11 +5,11 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * A data node as the node map records it. The UUID is its identity, the URL an attribute.
+ * A data node's entry in the node map. The UUID identifies the node; its URL can change.
  *
- * @param zone failure domain; copies of one chunk prefer distinct zones
- * @param weight share of new chunks relative to other nodes, above 0
- * @param incarnation highest start count the node has been seen with; an older one is a restored disk
+ * @param zone the failure domain; copies of a chunk are placed in different zones if possible
+ * @param weight the node's share of new chunks relative to other nodes; must be positive
+ * @param incarnation the highest start count seen from the node; a lower count means that its disk was restored
  */
 public record NodeInfo(NodeId id, UUID uuid, URI url, String zone, double weight, long incarnation, NodeState state) {
 
@@ -17,7 +17,7 @@ public record NodeInfo(NodeId id, UUID uuid, URI url, String zone, double weight
         Objects.requireNonNull(uuid);
         Objects.requireNonNull(url);
         if (!(weight > 0) || Double.isInfinite(weight)) {
-            throw new IllegalArgumentException("node weight must be a positive number: " + weight);
+            throw new IllegalArgumentException("Node weight must be a positive number: " + weight);
         }
     }
 }

@@ -1,13 +1,13 @@
 package flare.model;
 
-/** A data node's state in the node map, changed by commands only. */
+/** A data node's state in the node map. Only metadata commands change it. */
 public enum NodeState {
-    /** Takes new copies and serves. */
+    /** The node serves reads and accepts new copies. */
     ACTIVE,
-    /** Serves, takes no new copies; its copies are being moved away. */
+    /** The node serves reads but accepts no new copies. Its copies are being moved to other nodes. */
     DRAINING,
-    /** Its copies count as gone. */
+    /** The node's copies are considered lost. */
     LOST,
-    /** Left the cluster; its id and UUID are never used again. */
+    /** The node has left the cluster. Its id and UUID are never reused. */
     REMOVED
 }

@@ -6,11 +6,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a client says of an object beside its bytes, kept as it was given.
+ * The headers and user metadata of an object, stored as the client sent them.
  *
- * @param headers the representation headers that are stored and sent back (Cache-Control, Content-Disposition,
- *     Content-Encoding, Content-Language, Expires), lower-case names
- * @param userMetadata {@code x-amz-meta-*} without the prefix, lower-case names
+ * @param headers Cache-Control, Content-Disposition, Content-Encoding, Content-Language and Expires, by lower-case name
+ * @param userMetadata the {@code x-amz-meta-*} headers, by lower-case name without the prefix
  */
 public record ObjectAttributes(
         Optional<String> contentType, Map<String, String> headers, Map<String, String> userMetadata) {

@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What is kept with a version beside its bytes and headers.
+ * The optional properties of an object version other than its headers.
  *
- * @param tags up to {@link #MAX_TAGS}, by key
- * @param owner who wrote it; empty: nobody in particular
- * @param acl name of the canned ACL it was written with
- * @param encryption the key that its bytes are encrypted with; empty: it was not asked for
+ * @param tags at most {@link #MAX_TAGS} tags
+ * @param owner the canonical id of the writer, if any
+ * @param acl the name of the canned ACL that the version was written with
+ * @param encryption the wrapped data key, or empty if the version is not encrypted
  */
 public record ObjectExtras(
         Map<String, String> tags,
@@ -38,7 +38,7 @@ public record ObjectExtras(
         Objects.requireNonNull(encryption);
     }
 
-    /** Without a lock. */
+    /** Creates properties without object lock or encryption. */
     public ObjectExtras(
             Map<String, String> tags, Optional<Checksum> checksum, Optional<String> owner, Optional<String> acl) {
         this(tags, checksum, owner, acl, VersionLock.NONE, Optional.empty());

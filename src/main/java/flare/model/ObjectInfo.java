@@ -4,13 +4,13 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * One version of an object without its bytes, or a delete marker.
+ * The metadata of an object version or a delete marker.
  *
- * @param version internal version, unique and rising: log index and place in the entry of the command that made it
- * @param size bytes
+ * @param version the unique, increasing internal version: the log index and position of the command that created it
+ * @param size in bytes
  * @param etag without quotes
- * @param lastModified millisecond precision
- * @param parts number of parts it was made of; 0 if it was put whole
+ * @param lastModified with millisecond precision
+ * @param parts the number of parts, or 0 if the object is not from a multipart upload
  */
 public record ObjectInfo(
         ObjectKey key,
@@ -30,16 +30,16 @@ public record ObjectInfo(
         Objects.requireNonNull(extras);
         Objects.requireNonNull(mark);
         if (size < 0 || parts < 0) {
-            throw new IllegalArgumentException("object " + key + " has size " + size + " and " + parts + " parts");
+            throw new IllegalArgumentException(
+                    "Object " + key + " has an invalid size or part count: " + size + ", " + parts);
         }
     }
 
-    /** The same version said otherwise. */
     public ObjectInfo with(ObjectAttributes other) {
         return new ObjectInfo(key, version, size, etag, lastModified, other, extras, mark, parts);
     }
 
-    /** An object put whole into a bucket without versioning, with nothing more to say of it. */
+    /** Creates a single-part object without extras in an unversioned bucket. */
     public ObjectInfo(
             ObjectKey key, long version, long size, String etag, Instant lastModified, ObjectAttributes attributes) {
         this(key, version, size, etag, lastModified, attributes, ObjectExtras.NONE, VersionMark.ONLY, 0);
@@ -57,14 +57,14 @@ public record ObjectInfo(
         return new ObjectInfo(key, version, size, etag, lastModified, attributes, extras, other, parts);
     }
 
-    /** The same version in a bucket that has versioning, or had: its id is told even if it is null. */
+    /** Returns a copy whose version id is shown to clients even if it is null, as in a bucket with versioning. */
     public ObjectInfo withVisibleId() {
         return mark.idVisible()
                 ? this
                 : withMark(new VersionMark(mark.id(), mark.latest(), mark.deleteMarker(), true, mark.rulesRevision()));
     }
 
-    /** The same version in a bucket whose lifecycle rules have this number; 0: it has none. */
+    /** Returns a copy with the given revision of the bucket's lifecycle rules; 0 means no rules. */
     public ObjectInfo withRulesRevision(long rules) {
         return mark.rulesRevision() == rules
                 ? this

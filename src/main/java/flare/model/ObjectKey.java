@@ -6,7 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * An object's key: 1 to 1,024 bytes of UTF-8 without NUL, opaque, ordered by its bytes (I3). Never becomes a path.
+ * An object's key: 1 to 1,024 bytes of UTF-8 without NUL. Keys are opaque, are ordered by their bytes, and are never
+ * used as file paths (I3).
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/object-keys.html">Object key naming</a>
  */
@@ -20,23 +21,22 @@ public final class ObjectKey implements Comparable<ObjectKey> {
         this.utf8 = utf8;
     }
 
-    /** Throws {@link FlareException} with KEY_TOO_LONG past 1,024 bytes, INVALID_URI for what is no UTF-8 or holds a NUL. */
+    /** Throws {@link FlareException} with KEY_TOO_LONG, or with INVALID_URI for invalid UTF-8 or a NUL. */
     public static ObjectKey of(byte[] bytes) {
         if (bytes.length == 0) {
-            throw new FlareException(Fault.INVALID_ARGUMENT, "an object key has at least one byte");
+            throw new FlareException(Fault.INVALID_ARGUMENT, "The object key must not be empty");
         }
         if (bytes.length > MAX_BYTES) {
             throw new FlareException(
-                    Fault.KEY_TOO_LONG,
-                    "the key has " + bytes.length + " bytes, at most " + MAX_BYTES + " are allowed");
+                    Fault.KEY_TOO_LONG, "The key is " + bytes.length + " bytes long; the maximum is " + MAX_BYTES);
         }
         if (!isUtf8WithoutNul(bytes)) {
-            throw new FlareException(Fault.INVALID_URI, "the key is not UTF-8 text without NUL");
+            throw new FlareException(Fault.INVALID_URI, "The key must be valid UTF-8 without NUL characters");
         }
         return new ObjectKey(bytes.clone());
     }
 
-    /** A lone surrogate in {@code text} is refused like malformed UTF-8. */
+    /** Rejects an unpaired surrogate in the same way as malformed UTF-8. */
     public static ObjectKey of(String text) {
         try {
             ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(java.nio.CharBuffer.wrap(text));
@@ -44,7 +44,7 @@ public final class ObjectKey implements Comparable<ObjectKey> {
             encoded.get(bytes);
             return of(bytes);
         } catch (CharacterCodingException e) {
-            throw new FlareException(Fault.INVALID_URI, "the key is not UTF-8 text without NUL", e);
+            throw new FlareException(Fault.INVALID_URI, "The key must be valid UTF-8 without NUL characters", e);
         }
     }
 
@@ -62,7 +62,6 @@ public final class ObjectKey implements Comparable<ObjectKey> {
         }
     }
 
-    /** A copy of the bytes. */
     public byte[] bytes() {
         return utf8.clone();
     }

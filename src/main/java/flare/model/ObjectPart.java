@@ -4,17 +4,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One part of an object that was uploaded in parts.
+ * One part of a completed multipart object.
  *
- * @param number as it was uploaded
- * @param offset of its first byte in the object
+ * @param number the part number used in the upload
+ * @param offset the position of the part's first byte in the object
  */
 public record ObjectPart(int number, long offset, long size, Optional<Checksum> checksum) {
 
     /**
-     * The part of that number; an object that was put whole is its own first. Throws {@link FlareException} with NO_SUCH_PART.
+     * Finds a part by number, or throws {@link FlareException} with NO_SUCH_PART. A single-part object is its own part
+     * 1.
      *
-     * @param known those of the object, or some of them
+     * @param known all or some of the object's parts
      */
     public static ObjectPart of(ObjectInfo object, int number, List<ObjectPart> known) {
         if (object.parts() == 0 && number == 1) {
@@ -25,19 +26,22 @@ public record ObjectPart(int number, long offset, long size, Optional<Checksum> 
                 .findFirst()
                 .orElseThrow(() -> new FlareException(
                                 Fault.NO_SUCH_PART,
-                                object.key() + " has no part " + number + ": it was made of "
+                                "Object " + object.key() + " has no part " + number + "; its part count is "
                                         + Math.max(1, object.parts()))
                         .with("PartNumberRequested", number)
                         .with("ActualPartCount", Math.max(1, object.parts())));
     }
 
-    /** Its bytes; empty: all of an empty object. Throws {@link FlareException} with RANGE_NOT_SATISFIABLE if it is empty. */
+    /**
+     * Returns the part's byte range, or empty if the whole object is empty. Throws {@link FlareException} with
+     * RANGE_NOT_SATISFIABLE if only this part is empty.
+     */
     public Optional<ByteRange> rangeIn(ObjectInfo object) {
         if (object.size() == 0) {
             return Optional.empty();
         } else if (size == 0) {
             throw new FlareException(
-                    Fault.RANGE_NOT_SATISFIABLE, "part " + number + " of " + object.key() + " is empty");
+                    Fault.RANGE_NOT_SATISFIABLE, "Part " + number + " of " + object.key() + " is empty");
         }
         return Optional.of(new ByteRange(offset, size));
     }

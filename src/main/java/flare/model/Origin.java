@@ -4,12 +4,12 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a request came from, as far as it can be believed: what policies call {@code aws:SourceIp} and {@code
- * aws:SecureTransport}.
+ * The source of a request, taken from the connection or from a trusted proxy. Policies see it as {@code aws:SourceIp}
+ * and {@code aws:SecureTransport}.
  *
- * @param address null where a trusted proxy does not tell
- * @param secure whether the client's own connection was encrypted, to us or to a trusted proxy
- * @param tlsVersion such as {@code 1.3}; null without TLS, and where a proxy terminated it
+ * @param address null if a trusted proxy did not forward the client's address
+ * @param secure true if the client used TLS to connect to Flare or to a trusted proxy
+ * @param tlsVersion such as {@code 1.3}; null without TLS or if a proxy terminated it
  */
 public record Origin(
         @Nullable InetAddress address,
@@ -20,7 +20,7 @@ public record Origin(
         this(address, secure, null);
     }
 
-    /** The address alone, with RFC 7239's word for none. */
+    /** Returns the address, or "unknown" as in RFC 7239. */
     @Override
     public String toString() {
         return address == null ? "unknown" : address.getHostAddress();

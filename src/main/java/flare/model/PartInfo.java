@@ -5,9 +5,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * One part of an upload that is open.
+ * One part of a multipart upload in progress.
  *
- * @param version internal, unique: of two uploads of one part each has its own
+ * @param version a unique internal version that distinguishes repeated uploads of the same part number
  * @param etag without quotes
  */
 public record PartInfo(

@@ -6,8 +6,8 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Percent-encoding (RFC 3986 section 2.1) of UTF-8 text. Of a path only {@code %XX} is special; in a query {@code +} is a space, as
- * forms and S3 have it.
+ * Percent-encoding (RFC 3986 section 2.1) of UTF-8 text. In a path only {@code %XX} is special. In a query {@code +}
+ * also means a space, as in HTML forms and S3.
  */
 public final class PercentCode {
 
@@ -15,18 +15,17 @@ public final class PercentCode {
 
     private PercentCode() {}
 
-    // ---- exact: for what is acted on
-    // -------------------------------------------------------------------------------------
+    // Strict methods, for values that a request acts on.
 
     /**
-     * The text of a path. Throws {@link FlareException} with INVALID_URI for a broken escape, a NUL, bytes that are not UTF-8, and
-     * characters that no request target may hold.
+     * Decodes a path. Throws {@link FlareException} with INVALID_URI for a malformed escape, a NUL, invalid UTF-8, or a
+     * character that is not allowed in a request target.
      */
     public static String decodePath(String raw) {
         return utf8(decode(validate(raw), false));
     }
 
-    /** The text of a query's name or value. Throws as {@link #decodePath}. */
+    /** Decodes a query parameter's name or value. Throws like {@link #decodePath}. */
     public static String decodeQuery(String raw) {
         return utf8(decode(validate(raw), true));
     }
@@ -41,31 +40,30 @@ public final class PercentCode {
         return encode(text.getBytes(StandardCharsets.UTF_8), false);
     }
 
-    // ---- total, as signatures want it: what is no escape stands for itself, and is refused where requests are read
-    // -------
+    // Lenient methods, for signatures. They treat malformed escapes as literal text; request parsing rejects those.
 
-    /** The path of the key that this path names, spelled in the one way that S3's {@code UriEncode} has. */
+    /** Re-encodes a path in the canonical form of SigV4's {@code UriEncode}. */
     public static String canonicalizePath(String raw) {
         return encode(decode(raw.getBytes(StandardCharsets.UTF_8), false), true);
     }
 
-    /** The same of a query's name or value. */
+    /** Re-encodes a query parameter's name or value in the canonical form. */
     public static String canonicalizeQuery(String raw) {
         return encode(decode(raw.getBytes(StandardCharsets.UTF_8), true), false);
     }
 
-    /** The text of a query's name or value, with something in the place of what is none. */
+    /** Decodes a query parameter's name or value, replacing invalid UTF-8 with U+FFFD. */
     public static String decodeQueryLeniently(String raw) {
         return new String(decode(raw.getBytes(StandardCharsets.UTF_8), true), StandardCharsets.UTF_8);
     }
 
-    /** ASCII in which each {@code %} begins an escape. */
+    /** Checks that the text is printable ASCII with well-formed escapes, and returns its bytes. */
     private static byte[] validate(String raw) {
         for (int i = 0; i < raw.length(); i++) {
             char c = raw.charAt(i);
             if (c <= ' ' || c >= 0x7F) {
                 throw new FlareException(
-                        Fault.INVALID_URI, "character " + (int) c + " must be percent-encoded in a request target");
+                        Fault.INVALID_URI, "Character " + (int) c + " must be percent-encoded in the request URI");
             }
         }
         byte[] bytes = raw.getBytes(StandardCharsets.US_ASCII);
@@ -74,7 +72,7 @@ public final class PercentCode {
             if (octet < 0) {
                 throw new FlareException(Fault.INVALID_URI, "'%' is not followed by two hex digits at position " + i);
             } else if (octet == 0) {
-                throw new FlareException(Fault.INVALID_URI, "the request target holds a NUL at position " + i);
+                throw new FlareException(Fault.INVALID_URI, "The request URI contains a NUL at position " + i);
             }
         }
         return bytes;
@@ -94,7 +92,7 @@ public final class PercentCode {
         return bytes.toByteArray();
     }
 
-    /** What the escape stands for; -1 if it is none. */
+    /** Returns the byte value of the escape at the given position, or -1 if it is malformed. */
     private static int octet(byte[] raw, int percent) {
         if (percent + 2 >= raw.length) {
             return -1;
@@ -137,7 +135,7 @@ public final class PercentCode {
                     .decode(ByteBuffer.wrap(bytes))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new FlareException(Fault.INVALID_URI, "the request target is not UTF-8 text", e);
+            throw new FlareException(Fault.INVALID_URI, "The request URI is not valid UTF-8", e);
         }
     }
 }

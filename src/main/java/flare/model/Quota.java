@@ -4,10 +4,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The most that a bucket may hold. Older versions, delete markers and parts of open uploads count, for they take space like all else.
+ * A bucket's quota. Noncurrent versions, delete markers and parts of incomplete uploads count toward it, because they
+ * use space too.
  *
- * @param maxBytes empty: as many as fit
- * @param maxObjects with their older versions and delete markers; empty: any number
+ * @param maxBytes empty for no limit
+ * @param maxObjects includes noncurrent versions and delete markers; empty for no limit
  */
 public record Quota(Optional<Long> maxBytes, Optional<Long> maxObjects) {
 
@@ -16,7 +17,7 @@ public record Quota(Optional<Long> maxBytes, Optional<Long> maxObjects) {
     public Quota {
         Stream.of(maxBytes, maxObjects).flatMap(Optional::stream).forEach(max -> {
             if (max < 1) {
-                throw new IllegalArgumentException("a quota is at least 1, not " + max);
+                throw new IllegalArgumentException("A quota must be at least 1, but is " + max);
             }
         });
     }

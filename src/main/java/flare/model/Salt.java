@@ -3,7 +3,7 @@ package flare.model;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 
-/** 128 random bits that no other has. No secret: what is made of it needs a key as well. */
+/** A unique 128-bit random value for key derivation. It is not a secret. */
 public record Salt(long high, long low) {
 
     private static final HexFormat HEX = HexFormat.of();

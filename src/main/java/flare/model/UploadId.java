@@ -3,9 +3,9 @@ package flare.model;
 import java.util.regex.Pattern;
 
 /**
- * A multipart upload; clients see sixteen hex digits.
+ * The id of a multipart upload. Clients see it as 16 hex digits.
  *
- * @param number unique and rising: log index and place in the entry of the command that made it
+ * @param number unique and increasing: the log index and position of the command that created the upload
  */
 public record UploadId(long number) implements Comparable<UploadId> {
 
@@ -13,15 +13,15 @@ public record UploadId(long number) implements Comparable<UploadId> {
 
     public UploadId {
         if (number < 1) {
-            throw new IllegalArgumentException("upload " + number);
+            throw new IllegalArgumentException("Upload id must be positive: " + number);
         }
     }
 
-    /** Throws {@link FlareException} with NO_SUCH_UPLOAD for what no upload is ever called. */
+    /** Throws {@link FlareException} with NO_SUCH_UPLOAD if the text is not a valid upload id. */
     public static UploadId parse(String text) {
         long number = TEXT.matcher(text).matches() ? Long.parseLong(text, 16) : 0;
         if (number == 0) {
-            throw new FlareException(Fault.NO_SUCH_UPLOAD, "there is no upload '" + text + "'");
+            throw new FlareException(Fault.NO_SUCH_UPLOAD, "The upload '" + text + "' does not exist");
         }
         return new UploadId(number);
     }

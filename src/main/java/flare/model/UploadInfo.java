@@ -5,9 +5,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A multipart upload that is open: what the object will be.
+ * A multipart upload in progress, with the properties that the completed object will have.
  *
- * @param algorithm of the object's checksum, if one was chosen at its beginning
+ * @param algorithm the object's checksum algorithm, if the client chose one when it created the upload
  */
 public record UploadInfo(
         UploadId id,

@@ -2,7 +2,7 @@ package flare.model;
 
 import java.util.Objects;
 
-/** An upload as it is asked for: of this key, in this bucket, or it is not there. */
+/** The upload that a request refers to. Bucket, key and id must all match. */
 public record UploadRef(BucketId bucket, ObjectKey key, UploadId id) {
 
     public UploadRef {

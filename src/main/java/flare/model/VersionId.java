@@ -3,10 +3,10 @@ package flare.model;
 import java.util.regex.Pattern;
 
 /**
- * A version as clients name it: {@code null} for what was written while its bucket had versioning off or suspended, else
- * sixteen hex digits of the internal version, which tell them nothing.
+ * The version id that clients see. It is {@code null} for versions written while versioning was off or suspended, and
+ * otherwise the internal version as 16 opaque hex digits.
  *
- * @param number the internal version; 0 for the null version
+ * @param number the internal version, or 0 for the null version
  */
 public record VersionId(long number) {
 
@@ -17,17 +17,17 @@ public record VersionId(long number) {
 
     public VersionId {
         if (number < 0) {
-            throw new IllegalArgumentException("version " + number);
+            throw new IllegalArgumentException("Version id must not be negative: " + number);
         }
     }
 
-    /** Throws {@link FlareException} with INVALID_ARGUMENT for what no version is ever called. */
+    /** Throws {@link FlareException} with INVALID_ARGUMENT if the text is not a valid version id. */
     public static VersionId parse(String text) {
         if (text.equals(NULL_TEXT)) {
             return NULL;
         }
         if (!TEXT.matcher(text).matches()) {
-            throw FlareException.ofArgument("versionId", text, "'" + text + "' is not a version id");
+            throw FlareException.ofArgument("versionId", text, "Invalid version id '" + text + "'");
         }
         return new VersionId(Long.parseLong(text, 16));
     }

@@ -5,23 +5,22 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What keeps a version from being deleted: a retention until its time has come, a legal hold until it is taken off.
- * Either is enough.
+ * The object lock state of a version. Either an unexpired retention or a legal hold prevents deletion.
  *
- * @param legalHold empty: nobody ever said
+ * @param legalHold empty if a legal hold was never set
  */
 public record VersionLock(Optional<Retention> retention, Optional<Boolean> legalHold) {
 
     public static final VersionLock NONE = new VersionLock(Optional.empty(), Optional.empty());
 
     public enum Mode {
-        /** Whoever has the right to may lift it before its time. */
+        /** Users with the bypass permission can shorten or remove the retention. */
         GOVERNANCE,
-        /** Nobody may: the time can only be put off. */
+        /** The retention can only be extended. */
         COMPLIANCE
     }
 
-    /** @param until to the millisecond, as it is kept */
+    /** A retention period. Its end is truncated to milliseconds, the precision that is stored. */
     public record Retention(Mode mode, Instant until) {
 
         public Retention {
@@ -29,12 +28,12 @@ public record VersionLock(Optional<Retention> retention, Optional<Boolean> legal
             until = Instant.ofEpochMilli(until.toEpochMilli());
         }
 
-        /** @param bypass whether who asks has, and uses, the right to lift governance */
+        /** Returns true if the retention has not expired and is not bypassed. */
         boolean isActive(Instant now, boolean bypass) {
             return until.isAfter(now) && !(bypass && mode == Mode.GOVERNANCE);
         }
 
-        /** Whether it may take the place of this one while this one holds: it gives up nothing. */
+        /** Returns true if {@code next} has the same mode and does not end earlier. */
         boolean isExtendedBy(Optional<Retention> next) {
             return next.filter(other -> other.mode == mode && !other.until.isBefore(until))
                     .isPresent();
@@ -54,13 +53,13 @@ public record VersionLock(Optional<Retention> retention, Optional<Boolean> legal
         return equals(NONE);
     }
 
-    /** Whether the version must stay. */
+    /** Returns true if the version is locked. {@code bypass} means that the caller bypasses governance mode. */
     public boolean preventsDeletion(Instant now, boolean bypass) {
         return hasLegalHold()
                 || retention.filter(one -> one.isActive(now, bypass)).isPresent();
     }
 
-    /** Whether the retention may become another one, or none. A legal hold has no say in it. */
+    /** Returns true if the retention may be replaced or removed. A legal hold does not affect this. */
     public boolean allowsRetentionChange(Optional<Retention> next, Instant now, boolean bypass) {
         return retention
                 .filter(one -> one.isActive(now, bypass) && !one.isExtendedBy(next))

@@ -3,17 +3,17 @@ package flare.model;
 import java.util.Objects;
 
 /**
- * A version's place among those of its key.
+ * The versioning state of an object version.
  *
- * @param id as clients name it
- * @param latest whether it is the key's newest
- * @param deleteMarker whether it says that the key is deleted; it has no bytes then
- * @param idVisible whether readers are told the id: that of a null version only if its bucket has versioning, or had
- * @param rulesRevision the number of its bucket's lifecycle rules, by which it may expire; 0: there are none
+ * @param id the version id that clients see
+ * @param latest true for the key's current version
+ * @param deleteMarker true for a delete marker, which has no data
+ * @param idVisible true if responses include the id; a null id is included only if versioning was ever enabled
+ * @param rulesRevision the revision of the bucket's lifecycle rules, or 0 if it has none
  */
 public record VersionMark(VersionId id, boolean latest, boolean deleteMarker, boolean idVisible, long rulesRevision) {
 
-    /** What a bucket that never had versioning has of each key. */
+    /** The state of every object in a bucket that never had versioning. */
     public static final VersionMark ONLY = new VersionMark(VersionId.NULL, true, false);
 
     public VersionMark {

@@ -4,21 +4,19 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * The random key that bytes are encrypted with, itself encrypted ("wrapped") with another one. To give bytes another owner of their
- * key it is enough to wrap it anew.
- *
- * <p>Compared by content. Its text holds no byte of it.
+ * A random data key, encrypted ("wrapped") with another key. Changing the outer key only requires wrapping the data key
+ * again. Instances are compared by content, and {@link #toString} reveals no key material.
  */
 public final class WrappedKey {
 
-    /** Of AES key wrap (RFC 3394), for 256 bits. */
+    /** The size of a 256-bit key after AES key wrap (RFC 3394). */
     public static final int BYTES = 40;
 
-    /** Who has the key that opens it. */
+    /** The source of the wrapping key. */
     public enum Mode {
-        /** The cluster, by a master key. */
+        /** One of the cluster's master keys. */
         SSE_S3,
-        /** The client, who sends it with each request. */
+        /** A key that the client sends with each request. */
         SSE_C
     }
 
@@ -26,11 +24,11 @@ public final class WrappedKey {
     private final String masterKey;
     private final byte[] wrapped;
 
-    /** @param masterKey the master key's id; empty for a client's key */
+    /** @param masterKey the master key's id, or empty for SSE-C */
     public WrappedKey(Mode mode, String masterKey, byte[] wrapped) {
         if (wrapped.length != BYTES || masterKey.isEmpty() != (mode == Mode.SSE_C)) {
-            throw new IllegalArgumentException(
-                    "a key of mode " + mode + " in " + wrapped.length + " bytes, wrapped by '" + masterKey + "'");
+            throw new IllegalArgumentException("Invalid wrapped key: mode " + mode + ", " + wrapped.length
+                    + " bytes, master key '" + masterKey + "'");
         }
         this.mode = mode;
         this.masterKey = masterKey;
@@ -64,6 +62,6 @@ public final class WrappedKey {
 
     @Override
     public String toString() {
-        return mode == Mode.SSE_C ? "a key of the client's" : "a key under master key " + masterKey;
+        return mode == Mode.SSE_C ? "SSE-C key" : "key wrapped by master key " + masterKey;
     }
 }

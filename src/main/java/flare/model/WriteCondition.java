@@ -3,8 +3,8 @@ package flare.model;
 import java.util.List;
 
 /**
- * What must hold of the current version for a write to take effect; decided in the log, when the command applies (I4).
- * Both lists empty: no condition. An ETag of {@code *} stands for any existing version.
+ * The precondition of a write, which the state machine checks against the current version when it applies the command
+ * (I4). Two empty lists mean no condition. The ETag {@code *} matches any existing version.
  *
  * @param ifMatch the current ETag must be one of these (RFC 9110 section 13.1.1)
  * @param ifNoneMatch the current ETag must be none of these (RFC 9110 section 13.1.2)

@@ -1,4 +1,4 @@
-/** The domain's values: names, ids, records. JDK only; everything may use them. */
+/** Value types of the domain: names, ids and records. They depend only on the JDK, and any package may use them. */
 @NullMarked
 package flare.model;
 

@@ -175,7 +175,7 @@ class OpenUploadsTest {
                 "older-than | 1d | older-than = 1d is not allowed: a number of seconds is",
                 "older-than | -1 | older-than = -1 is not allowed: a number of seconds is",
                 "id | nonsense | there is no upload",
-                "bucket | NO | is not a bucket name",
+                "bucket | NO | Invalid bucket name",
                 "key | k | there is no parameter",
             })
     void refusesParametersThatSayNothing(String name, String value, String sentence) {

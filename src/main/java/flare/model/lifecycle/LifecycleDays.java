@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Midnights, from which on what is due goes. They are those of UTC while a day has 24 hours.
+ * Day arithmetic for lifecycle rules, which take effect at midnight UTC.
  *
- * @param length of a day; shorter ones are for tests
+ * @param length the length of a day; only tests use less than 24 hours
  */
 public record LifecycleDays(Duration length) {
 
@@ -14,21 +14,22 @@ public record LifecycleDays(Duration length) {
 
     public LifecycleDays {
         if (length.toMillis() < 1) {
-            throw new IllegalArgumentException("a day of " + length);
+            throw new IllegalArgumentException(
+                    "A lifecycle day must be at least 1 ms, but is " + length.toNanos() + " ns");
         }
     }
 
-    /** The last midnight that was, or is now. */
+    /** Returns the latest midnight at or before {@code now}. */
     public Instant midnight(Instant now) {
         return Instant.ofEpochMilli(now.toEpochMilli() - Math.floorMod(now.toEpochMilli(), length.toMillis()));
     }
 
-    /** The first midnight after so many whole days. What happened at midnight waits for the next one: no day is cut short. */
+    /** Returns the first midnight after the given number of full days. A time of exactly midnight is rounded up too. */
     public Instant after(Instant from, int days) {
         return Instant.ofEpochMilli(midnight(from).toEpochMilli() + Math.multiplyExact(days + 1L, length.toMillis()));
     }
 
-    /** What happened before that, and nothing else, is due at the midnight after so many days: {@link #after} turned round. */
+    /** The inverse of {@link #after}: exactly the times before the result are due at the given midnight. */
     public Instant dueBefore(Instant midnight, int days) {
         return Instant.ofEpochMilli(midnight.toEpochMilli() - Math.multiplyExact((long) days, length.toMillis()));
     }

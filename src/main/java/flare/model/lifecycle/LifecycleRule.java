@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a bucket does with old versions and uploads of its own accord. Says one thing at least.
+ * A lifecycle rule, which expires versions or aborts uploads automatically. It has at least one action.
  *
- * @param id unique in its bucket
- * @param enabled else it only stands there
- * @param expiredMarkersDisabled true if the client wrote {@code ExpiredObjectDeleteMarker = false}. That is the default and has no effect,
- *     but clients compare the rule they read with the rule they wrote
+ * @param id unique within the bucket
+ * @param enabled false if the rule is stored but not applied
+ * @param expiredMarkersDisabled true if the client wrote {@code ExpiredObjectDeleteMarker = false}. That is the default
+ *     and has no effect, but clients compare the rule they read with the rule they wrote
  */
 public record LifecycleRule(
         String id,
@@ -30,18 +30,20 @@ public record LifecycleRule(
 
     public static final int MAX_ID_LENGTH = 255;
 
-    /** How the filter was written: clients compare what they get with what they sent. */
+    /**
+     * The XML form of the filter. It is preserved because clients compare the rule they read with the one they wrote.
+     */
     public enum Form {
-        /** A prefix without a filter around it, as rules had it first. */
+        /** The legacy form: a {@code Prefix} element without an enclosing {@code Filter}. */
         BARE_PREFIX,
         SINGLE,
         AND
     }
 
     /**
-     * Which versions and uploads are meant: those that fit all there is in it.
+     * Selects the versions and uploads that match all of its conditions.
      *
-     * @param prefix empty: none was written, which means the same as an empty one
+     * @param prefix empty if the client sent none, which matches like an empty prefix
      * @param tags the tags that a version must have, in the order in which the client wrote them
      */
     public record Filter(
@@ -79,14 +81,14 @@ public record LifecycleRule(
         }
     }
 
-    /** When a key's newest version goes; exactly one of the three. */
+    /** The expiration of current versions. Exactly one of the three components is set. */
     public record Expiration(Optional<Integer> days, Optional<Instant> date, boolean expiredMarkers) {
 
         public Expiration {
             int specified = (days.isPresent() ? 1 : 0) + (date.isPresent() ? 1 : 0) + (expiredMarkers ? 1 : 0);
             if (specified != 1 || days.filter(number -> number < 1).isPresent()) {
                 throw new IllegalArgumentException(
-                        "an expiration has either days, at least 1, or a date, or is of delete markers");
+                        "An expiration needs exactly one of Days (at least 1), Date and ExpiredObjectDeleteMarker");
             }
         }
 
@@ -96,10 +98,10 @@ public record LifecycleRule(
     }
 
     /**
-     * When versions go that are not their key's newest.
+     * The expiration of noncurrent versions.
      *
-     * @param days since the next newer one came; empty: as soon as there are enough newer ones
-     * @param newerKept so many of them stay, the newest, whatever their age
+     * @param days counted from when the version became noncurrent; if empty, only {@code newerKept} applies
+     * @param newerKept the number of newest noncurrent versions to keep regardless of age
      */
     public record Noncurrent(Optional<Integer> days, Optional<Integer> newerKept) {
 
@@ -110,8 +112,7 @@ public record LifecycleRule(
                     newerKept.map(number -> number >= 1 && number <= MAX_KEPT).orElse(days.isPresent());
             if (!valid || days.filter(number -> number < 1).isPresent()) {
                 throw new IllegalArgumentException(
-                        "noncurrent versions stay for at least 1 day, or at least 1 and at most " + MAX_KEPT
-                                + " of them do");
+                        "NoncurrentDays must be at least 1, and NewerNoncurrentVersions must be 1 to " + MAX_KEPT);
             }
         }
     }
@@ -120,7 +121,8 @@ public record LifecycleRule(
         Objects.requireNonNull(filter);
         boolean hasAction = expiration.isPresent() || noncurrent.isPresent() || abortUploadsAfterDays.isPresent();
         if (!hasAction || abortUploadsAfterDays.filter(number -> number < 1).isPresent()) {
-            throw new IllegalArgumentException("rule " + id + " does nothing, or aborts uploads after no day");
+            throw new IllegalArgumentException(
+                    "Rule " + id + " has no action, or its DaysAfterInitiation is less than 1");
         }
     }
 

@@ -15,16 +15,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A bucket's lifecycle rules, and what they say of one version or upload. Where several fit, the earliest midnight counts. Knows
- * no clock and no state.
+ * A bucket's lifecycle rules. Computes when a version or upload expires, without reading a clock or any state. If
+ * several rules match, the earliest time wins.
  *
- * @param minimumSize what a client said of the least size for transitions, which there are none of: it wants to hear it again
+ * @param minimumSize the client's minimum object size for transitions. Flare has no transitions and only returns it
  */
 public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
 
     public static final int MAX_RULES = 1000;
 
-    /** Unless a client said otherwise. */
+    /** The value of {@link #minimumSize} if the client sent none. */
     public static final String DEFAULT_MINIMUM_SIZE = "all_storage_classes_128K";
 
     public LifecycleRules {
@@ -33,7 +33,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
         Set<String> ids = new HashSet<>();
         for (LifecycleRule rule : rules) {
             if (!ids.add(rule.id())) {
-                throw new IllegalArgumentException("two rules have the id " + rule.id());
+                throw new IllegalArgumentException("Duplicate rule id " + rule.id());
             }
         }
     }
@@ -47,7 +47,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
         return new LifecycleRules(rules.stream().map(LifecycleRule::normalized).toList(), minimumSize);
     }
 
-    /** What rules look at. */
+    /** The properties of a version that rules depend on. */
     public record Version(ObjectKey key, long size, Map<String, String> tags, Instant written) {
 
         public static Version of(ObjectInfo info) {
@@ -55,7 +55,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
         }
     }
 
-    /** That something goes, when, and by which rule. */
+    /** An expiration time and the rule that causes it. */
     public record Due(Instant at, LifecycleRule rule) {}
 
     private Stream<LifecycleRule> enabled() {
@@ -66,7 +66,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
         return all.min(Comparator.comparing(Due::at));
     }
 
-    /** When an object goes that is its key's newest version. */
+    /** Returns when a current version expires. */
     public Optional<Due> ofCurrent(Version version, LifecycleDays days) {
         return earliest(enabled()
                 .filter(rule -> rule.filter().matches(version.key(), version.size(), version.tags()))
@@ -77,7 +77,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
                         .stream()));
     }
 
-    /** A date that has passed goes on counting: what is written after it goes at the next midnight. */
+    /** A date in the past still applies: a version written after it expires at the next midnight. */
     private static Optional<Instant> at(Expiration expiration, Instant written, LifecycleDays days) {
         if (expiration.date().isPresent()) {
             Instant next = days.after(written, 0);
@@ -87,7 +87,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
         return expiration.days().map(number -> days.after(written, number));
     }
 
-    /** When a delete marker goes that is the last of its key. It has no tags and no size by which a rule could find it. */
+    /** Returns when a delete marker without any older versions is removed. Tag and size filters never match it. */
     public Optional<Due> ofExpiredMarker(ObjectKey key, Instant written, LifecycleDays days) {
         return earliest(enabled()
                 .filter(rule -> rule.filter().matches(key)
@@ -103,10 +103,10 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
     }
 
     /**
-     * When a version goes that is not its key's newest.
+     * Returns when a noncurrent version expires.
      *
-     * @param since when the next newer one came
-     * @param newer how many others are between it and the newest; delete markers don't count
+     * @param since the time at which it became noncurrent
+     * @param newer the number of newer noncurrent versions, not counting delete markers
      */
     public Optional<Due> ofNoncurrent(Version version, Instant since, int newer, LifecycleDays days) {
         return earliest(enabled()
@@ -118,7 +118,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
                         .stream()));
     }
 
-    /** When an upload that nobody finishes is given up; empty: no rule is about it. */
+    /** Returns when an incomplete upload is aborted, or empty if no rule applies. */
     public Optional<Due> ofUpload(ObjectKey key, Instant initiated, LifecycleDays days) {
         return earliest(enabled()
                 .filter(rule -> rule.filter().matches(key))
@@ -129,7 +129,7 @@ public record LifecycleRules(List<LifecycleRule> rules, String minimumSize) {
                                 .stream()));
     }
 
-    /** The most versions behind the newest that a rule keeps; 0 where none counts them. */
+    /** Returns the largest number of noncurrent versions that any rule keeps, or 0 if no rule sets one. */
     public int maxNewerKept() {
         return enabled()
                 .flatMap(rule -> rule.noncurrent().flatMap(Noncurrent::newerKept).stream())

@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When versions were written that became due between two midnights. Each number of days that a rule names is one window, as wide as
- * the time since the last look: so each midnight a day's versions are read for each such number, and never all.
+ * Computes the ranges of write times whose versions became due between two midnights. Each day count in a rule yields
+ * one window, as wide as the time since the last run. A daily run therefore reads one day's versions per day count
+ * instead of scanning the whole bucket.
  */
 public final class LifecycleWindows {
 
-    /** Versions written from the one time on and before the other. */
+    /** A range of write times. The start is inclusive and the end is exclusive. */
     public record Window(long fromMillis, long toMillis) {
 
         private boolean isEmpty() {
@@ -24,9 +25,9 @@ public final class LifecycleWindows {
     private LifecycleWindows() {}
 
     /**
-     * In order, and apart from each other.
+     * Returns sorted, non-overlapping windows.
      *
-     * @param handled the midnight up to which these very rules have been acted on; empty: never
+     * @param handled the last midnight for which these same rules were applied, or empty if they never were
      */
     public static List<Window> of(
             LifecycleRules rules, Optional<Instant> handled, Instant midnight, LifecycleDays days) {
@@ -36,7 +37,7 @@ public final class LifecycleWindows {
                 rule.expiration().ifPresent(expiration -> windows.add(of(expiration, handled, midnight, days)));
                 rule.noncurrent().ifPresent(noncurrent -> {
                     windows.add(of(noncurrent.days().orElse(0), handled, midnight, days));
-                    // One version more may push out another that is old enough since long.
+                    // A new version can push an old one over the limit, even if the old one reached its age long ago.
                     noncurrent.newerKept().ifPresent(kept -> windows.add(of(0, handled, midnight, days)));
                 });
             }
