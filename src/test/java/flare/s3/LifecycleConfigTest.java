@@ -213,9 +213,9 @@ class LifecycleConfigTest {
         HttpResponse<String> response = put(valid + rule("third", ALL, zeroDays));
         refused(response, 400, "InvalidArgument");
         assertThat(response.body())
-                .contains("Lifecycle rule3 (ID 'third'): Days must be", "<ArgumentName>Days</ArgumentName>");
-        assertThat(put(valid + rule("", ALL, zeroDays)).body()).contains("Lifecycle rule3: Days must be");
-        assertThat(put(valid + "<Rule>logs/</Rule>").body()).contains("Lifecycle rule3: The element Rule");
+                .contains("Lifecycle rule 3 (ID 'third'): Days must be", "<ArgumentName>Days</ArgumentName>");
+        assertThat(put(valid + rule("", ALL, zeroDays)).body()).contains("Lifecycle rule 3: Days must be");
+        assertThat(put(valid + "<Rule>logs/</Rule>").body()).contains("Lifecycle rule 3: The element Rule");
     }
 
     @ParameterizedTest
@@ -235,7 +235,7 @@ class LifecycleConfigTest {
         HttpResponse<String> response = put(rule("a", ALL, DAYS) + rule("imported", ALL, action));
         refused(response, 400, "MalformedXML");
         assertThat(response.body())
-                .contains("Lifecycle rule2 (ID 'imported'): " + element + " is a MinIO extension", remedy);
+                .contains("Lifecycle rule 2 (ID 'imported'): " + element + " is a MinIO extension", remedy);
     }
 
     @Test
