@@ -1,9 +1,9 @@
 /**
- * Everything the page asks this server, but for S3 (see s3.js). Addresses are relative, so that the console works below any path.
+ * Client for all server calls except S3 (see s3.js). URLs are relative, so the console works under any path prefix.
  */
 
 /**
- * @typedef {object} Me who is logged in, and what this server offers
+ * @typedef {object} Me the current user, and the features of this server
  * @property {"open" | "key"} login
  * @property {string} name
  * @property {string} accessKey
@@ -14,8 +14,8 @@
  * @property {string} cluster
  */
 
-/** What the server refused, in its own sentence. */
-export class Refused extends Error {
+/** An error response, with the server's message. */
+export class ServerError extends Error {
   /**
    * @param {number} status
    * @param {string} message
@@ -29,14 +29,14 @@ export class Refused extends Error {
   }
 }
 
-/** No answer: the network, or a server that is away. */
+/** The request got no response, because the network or the server is down. */
 export class Unreachable extends Error {
   constructor() {
-    super('The server does not answer.');
+    super('The server is not responding.');
   }
 }
 
-/** Tells the frame about logins that ended, and others that began: "login", "other". */
+/** Fires "login" when the session has expired, and "other" when a different user has logged in. */
 export const events = new EventTarget();
 
 /** @type {Me | null} */
@@ -45,7 +45,7 @@ let current = null;
 /** @returns {Me} */
 export function me() {
   if (current === null) {
-    throw new Error('asked before the login');
+    throw new Error('Not logged in yet');
   }
   return current;
 }
@@ -55,21 +55,21 @@ export function has(feature) {
   return me().features.includes(feature);
 }
 
-/** What every request that changes something carries: the server compares it with the login. */
+/** Returns the header that every modifying request must carry. The server checks it against the session. */
 export function ownHeaders() {
   return { 'X-Flare-Console': current?.accessKey ?? '' };
 }
 
 /**
- * Looks whether a refusal is about the login, for the whole page then says so. 409 has many meanings: another login is one.
+ * Fires an event if an error status concerns the session. A 409 can have other causes, so the current user is checked.
  * @param {number} status
  */
 export async function noticeStatus(status) {
   if (current !== null && status === 401) {
     events.dispatchEvent(new Event('login'));
   } else if (current !== null && status === 409) {
-    const answer = await fetch('me', { cache: 'no-store' }).catch(() => null);
-    if (answer?.ok && (await answer.json()).accessKey !== current.accessKey) {
+    const response = await fetch('me', { cache: 'no-store' }).catch(() => null);
+    if (response?.ok && (await response.json()).accessKey !== current.accessKey) {
       events.dispatchEvent(new Event('other'));
     }
   }
@@ -97,28 +97,28 @@ export async function send(path, { method = 'GET', json, text, signal } = {}) {
     throw new Unreachable();
   }
   if (!response.ok) {
-    const refused = await refusal(response);
+    const error = await toError(response);
     void noticeStatus(response.status);
-    throw refused;
+    throw error;
   }
   return response;
 }
 
 /** @param {Response} response */
-async function refusal(response) {
+async function toError(response) {
   const retryAfter = Number(response.headers.get('Retry-After')) || 0;
   const text = await response.text().catch(() => '');
   let sentence = '';
   try {
     sentence = String(JSON.parse(text).error ?? '');
   } catch {
-    // A proxy in between answers with pages of its own.
+    // A proxy may return its own error page instead of JSON.
   }
-  return new Refused(response.status, sentence || `The server answered with status ${response.status}.`, { retryAfter });
+  return new ServerError(response.status, sentence || `The server returned status ${response.status}.`, { retryAfter });
 }
 
 /**
- * @param {string} path below /admin/, with its query
+ * @param {string} path relative to /admin/, with its query
  * @param {{ method?: string, json?: unknown, text?: string, signal?: AbortSignal }} [options]
  */
 export async function admin(path, options) {
@@ -127,8 +127,8 @@ export async function admin(path, options) {
 }
 
 /**
- * The lines of an answer that tells how far it is, each as it comes.
- * @param {string} path below /admin/
+ * Yields the JSON lines of a streamed progress response as they arrive.
+ * @param {string} path relative to /admin/
  * @param {AbortSignal} signal
  */
 export async function* adminLines(path, signal) {
@@ -150,13 +150,13 @@ export async function* adminLines(path, signal) {
   }
 }
 
-/** @returns {Promise<Me | null>} null: a login is needed */
+/** @returns {Promise<Me | null>} null if the user must log in */
 export async function whoAmI() {
   try {
     const response = await send('me');
     current = await response.json();
   } catch (failure) {
-    if (!(failure instanceof Refused && failure.status === 401)) {
+    if (!(failure instanceof ServerError && failure.status === 401)) {
       throw failure;
     }
     current = null;
@@ -175,7 +175,7 @@ export async function logout() {
 }
 
 /**
- * A link that lets anybody read one object for a while.
+ * Creates a presigned URL for downloading one object.
  * @param {{ bucket: string, key: string, version?: string, seconds: number }} wanted
  * @returns {Promise<string>}
  */
@@ -184,7 +184,7 @@ export async function share(wanted) {
   return (await response.json()).url;
 }
 
-/** Where S3 clients reach this server: as a setting says, or else as links to objects begin. */
+/** Returns the S3 endpoint: the configured public URL, or else the origin of a presigned URL. */
 export async function endpoint() {
   const known = me().publicUrl;
   if (known !== null) {

@@ -1,12 +1,12 @@
-/** The frame: who is logged in, where one can go, and the screen that the address names. */
+/** The application shell: current user, navigation, and the screen that the URL selects. */
 import { html, nothing } from 'lit';
 import { events, logout, me, whoAmI } from './api.js';
 import { count } from './format.js';
-import { trouble } from './parts/blocks.js';
+import { errorNote } from './parts/blocks.js';
 import { icon } from './parts/icon.js';
 import { menuButton } from './parts/menu.js';
 import { Part } from './parts/part.js';
-import { tell } from './parts/toast.js';
+import { toast } from './parts/toast.js';
 import './parts/uploads-list.js';
 import { go, link, parse } from './routes.js';
 import { uploads } from './uploads.js';
@@ -68,24 +68,24 @@ const PLACES = [
   { name: 'buckets', label: 'Buckets', icon: 'bucket', administrators: false },
   { name: 'users', label: 'Users', icon: 'users', administrators: true },
   { name: 'nodes', label: 'Nodes', icon: 'nodes', administrators: true },
-  { name: 'work', label: 'Work', icon: 'work', administrators: true },
+  { name: 'work', label: 'Jobs', icon: 'work', administrators: true },
 ];
 
 const THEMES = /** @type {const} */ ([
-  ['light dark', 'Colours of the system'],
-  ['light', 'Light colours'],
-  ['dark', 'Dark colours'],
+  ['light dark', 'System theme'],
+  ['light', 'Light theme'],
+  ['dark', 'Dark theme'],
 ]);
 
 class Console extends Part {
   static properties = { who: { state: true }, route: { state: true }, failure: { state: true }, other: { state: true } };
 
-  /** undefined: not known yet; null: nobody is logged in. @type {import('./api.js').Me | null | undefined} */
+  /** Undefined while loading, and null if nobody is logged in. @type {import('./api.js').Me | null | undefined} */
   who = undefined;
   route = parse(location.hash);
   /** @type {unknown} */
   failure = undefined;
-  /** Whether another user logged in, in another tab. */
+  /** True if a different user has logged in from another tab. */
   other = false;
 
   connectedCallback() {
@@ -131,7 +131,7 @@ class Console extends Part {
   }
 
   async leave() {
-    if (uploads.open > 0 && !window.confirm(`${count(uploads.open, 'upload')} would stop. Log out?`)) {
+    if (uploads.open > 0 && !window.confirm(`${count(uploads.open, 'upload')} will be interrupted. Log out anyway?`)) {
       return;
     }
     await logout();
@@ -140,17 +140,17 @@ class Console extends Part {
 
   render() {
     if (this.who === undefined) {
-      return html`<main>${trouble(this.failure)}</main>`;
+      return html`<main>${errorNote(this.failure)}</main>`;
     }
     if (this.who === null) {
       void import('./screens/login.js');
       return html`<main><flare-login @done=${this.begin}></flare-login></main>`;
     }
-    void this.screen.load().catch(() => tell('This part of the console could not be loaded. Reload the page.'));
-    return html`<a class="skip" href="#main" @click=${this.skip}>Skip to the content</a>
+    void this.screen.load().catch(() => toast('This part of the console could not be loaded. Reload the page.'));
+    return html`<a class="skip" href="#main" @click=${this.skip}>Skip to content</a>
       <header class="side">
         <a class="brand" href="#/"><img src="icon.svg" alt="" />Flare</a>
-        <nav class="places" aria-label="Places">${this.places()}</nav>
+        <nav class="places" aria-label="Main">${this.places()}</nav>
         <div class="who">${this.account(this.who)}</div>
       </header>
       <main id="main" tabindex="-1">${this.other ? this.warning() : nothing} ${this.screen.show(this.route)}</main>
@@ -172,23 +172,23 @@ class Console extends Part {
 
   /** @param {import('./api.js').Me} who */
   account(who) {
-    const name = who.login === 'open' ? 'Open server' : who.name;
+    const name = who.login === 'open' ? 'No authentication' : who.name;
     /** @returns {import('./parts/menu.js').Choice[]} */
     const choices = () => [
       ...THEMES.map(([theme, label]) => ({
         label,
         icon: /** @type {import('./parts/icon.js').IconName} */ (theme === currentTheme() ? 'check' : 'settings'),
-        does: () => setTheme(theme),
+        onAction: () => setTheme(theme),
       })),
-      ...(who.login === 'open' ? [] : [{ label: 'Log out', icon: /** @type {const} */ ('close'), does: () => void this.leave() }]),
+      ...(who.login === 'open' ? [] : [{ label: 'Log out', icon: /** @type {const} */ ('close'), onAction: () => void this.leave() }]),
     ];
-    return menuButton(`${name}: colours and login`, choices, html`${icon('user')}<span>${name}</span>`, 'quiet');
+    return menuButton(`${name}: theme and account`, choices, html`${icon('user')}<span>${name}</span>`, 'quiet');
   }
 
   warning() {
     return html`<div class="note warn" role="alert">
       ${icon('alert')}
-      <div>Another user has logged in since this page was opened. Reload it to go on as that user.</div>
+      <div>Another user has logged in since this page was opened. Reload the page to continue as that user.</div>
       <button class="button" @click=${() => location.reload()}>Reload</button>
     </div>`;
   }

@@ -1,4 +1,4 @@
-/** Reads pieces of files and answers with their checksums, so that the page stays quick meanwhile. */
+/** Web worker that computes checksums of file slices, so that the page stays responsive. */
 import { crc32c, encoded } from './crc32c.js';
 
 const STEP_BYTES = 4 * 1024 * 1024;

@@ -1,11 +1,11 @@
-/** Checksums of pieces of files, computed beside the page. */
+/** Computes checksums of file slices in a web worker. */
 
-/** The one address that this page may load a worker from. */
+/** Trusted Types policy that allows only the checksum worker's URL. */
 const trustedTypes = /** @type {any} */ (globalThis).trustedTypes;
 const policy = trustedTypes?.createPolicy('flare-worker', {
   createScriptURL: (/** @type {string} */ url) => {
     if (url !== WORKER) {
-      throw new TypeError(`${url} is no worker of the console`);
+      throw new TypeError(`${url} is not a console worker`);
     }
     return url;
   },
@@ -18,29 +18,29 @@ let last = 0;
 /** @type {Map<number, { resolve: (checksum: string) => void, reject: (failure: Error) => void }>} */
 const waiting = new Map();
 
-function begun() {
-  const made = new Worker(policy ? policy.createScriptURL(WORKER) : WORKER, { type: 'module' });
-  made.onmessage = ({ data: { id, checksum, error } }) => {
-    const asked = waiting.get(id);
+function startWorker() {
+  const created = new Worker(policy ? policy.createScriptURL(WORKER) : WORKER, { type: 'module' });
+  created.onmessage = ({ data: { id, checksum, error } }) => {
+    const pending = waiting.get(id);
     waiting.delete(id);
     if (error) {
-      asked?.reject(new UnreadableFile(error));
+      pending?.reject(new UnreadableFile(error));
     } else {
-      asked?.resolve(checksum);
+      pending?.resolve(checksum);
     }
   };
-  return made;
+  return created;
 }
 
 export class UnreadableFile extends Error {}
 
 /**
- * CRC-32C of the bytes, as a header has it.
+ * Returns the CRC-32C of the bytes, encoded for the S3 checksum header.
  * @param {Blob} piece
  * @returns {Promise<string>}
  */
 export function checksum(piece) {
-  worker ??= begun();
+  worker ??= startWorker();
   const id = ++last;
   worker.postMessage({ id, piece });
   return new Promise((resolve, reject) => waiting.set(id, { resolve, reject }));

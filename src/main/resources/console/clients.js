@@ -1,4 +1,4 @@
-/** What clients need to know of this server: the texts of "flare client-config". */
+/** Client configuration templates. They must match the output of "flare client-config". */
 
 /**
  * @typedef {object} Server
@@ -6,10 +6,10 @@
  * @property {string} region
  * @property {string} accessKey
  * @property {string} secretKey
- * @property {string} bucket of the examples
+ * @property {string} bucket the bucket used in the examples
  */
 
-/** As it is if that is safe, else in single quotes. @param {string} word */
+/** Quotes a word for the shell if necessary. @param {string} word */
 const shell = (word) => (/^[A-Za-z0-9_./:=+@%-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
 /** @param {string} text */

@@ -1,8 +1,8 @@
-/** CRC-32C (Castagnoli), eight bytes at a time, as S3's x-amz-checksum-crc32c has it. */
+/** CRC-32C (Castagnoli) for the x-amz-checksum-crc32c header, computed eight bytes at a time. */
 
 const POLYNOMIAL = 0x82f63b78;
 
-/** Table n tells what a byte does to the sum n bytes later. */
+/** Table n holds the effect of a byte on the checksum n bytes later. */
 const TABLES = Array.from({ length: 8 }, () => new Uint32Array(256));
 for (let byte = 0; byte < 256; byte++) {
   let sum = byte;
@@ -21,7 +21,7 @@ const [T0, T1, T2, T3, T4, T5, T6, T7] = TABLES;
 
 /**
  * @param {Uint8Array} bytes
- * @param {number} [before] the sum of the bytes before these
+ * @param {number} [before] the checksum of the preceding bytes
  */
 export function crc32c(bytes, before = 0) {
   let sum = ~before;
@@ -44,7 +44,7 @@ export function crc32c(bytes, before = 0) {
   return ~sum >>> 0;
 }
 
-/** The header's text: base64 of the four bytes, highest first. @param {number} sum */
+/** Encodes a checksum as S3 expects it: big-endian, in base64. @param {number} sum */
 export function encoded(sum) {
   return btoa(String.fromCharCode(sum >>> 24, (sum >>> 16) & 255, (sum >>> 8) & 255, sum & 255));
 }

@@ -1,17 +1,17 @@
-/** Deleting much: what there is to delete is read a page at a time, whether to count it or to delete it. */
+/** Bulk deletion. Keys are listed one page at a time, both for counting and for deleting. */
 import { deleteObjects, listObjects, listVersions } from './objects.js';
 
 /**
- * @typedef {object} Doomed
+ * @typedef {object} Selection
  * @property {string} bucket
- * @property {string[]} keys objects; folders with all that is in them end with "/"; '' is the whole bucket
- * @property {boolean} versions also older versions and delete markers: nothing is left then
+ * @property {string[]} keys object keys; a key that ends with "/" selects a whole folder, and '' the whole bucket
+ * @property {boolean} versions true to delete older versions and delete markers too
  */
 
 /** @typedef {{ key: string, version?: string }[]} Batch at most 1,000 */
 
 /**
- * @param {Doomed} doomed
+ * @param {Selection} selection
  * @param {AbortSignal} signal
  * @returns {AsyncGenerator<Batch>}
  */
@@ -30,7 +30,7 @@ export async function* batches({ bucket, keys, versions }, signal) {
 /**
  * @param {string} bucket
  * @param {string} prefix
- * @param {{ versions: boolean, exact: boolean }} which exact: only the object of that very name
+ * @param {{ versions: boolean, exact: boolean }} which exact: match only the object with exactly this key
  * @param {AbortSignal} signal
  * @returns {AsyncGenerator<Batch>}
  */
@@ -51,20 +51,20 @@ async function* below(bucket, prefix, { versions, exact }, signal) {
 }
 
 /**
- * @param {Doomed} doomed
+ * @param {Selection} selection
  * @param {AbortSignal} signal
- * @param {(deleted: number) => void} tell
- * @returns {Promise<{ key: string, message: string }[]>} what could not be deleted
+ * @param {(deleted: number) => void} onProgress
+ * @returns {Promise<{ key: string, message: string }[]>} the objects that could not be deleted
  */
-export async function destroy(doomed, signal, tell) {
+export async function deleteAll(selection, signal, onProgress) {
   let deleted = 0;
   const left = [];
-  for await (const batch of batches(doomed, signal)) {
+  for await (const batch of batches(selection, signal)) {
     if (batch.length > 0) {
-      const refused = await deleteObjects(doomed.bucket, batch, signal);
-      left.push(...refused);
-      deleted += batch.length - refused.length;
-      tell(deleted);
+      const error = await deleteObjects(selection.bucket, batch, signal);
+      left.push(...error);
+      deleted += batch.length - error.length;
+      onProgress(deleted);
     }
   }
   return left;

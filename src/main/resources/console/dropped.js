@@ -1,10 +1,10 @@
-/** The files of what people drop or pick, with folders and all that is in them. Names stay as the system gives them. */
+/** Collects dropped or selected files, including the contents of folders. Names are not normalized. */
 
 /** @typedef {{ file: File, path: string }} Found */
 
 /** @param {DataTransfer} transfer @returns {Promise<Found[]>} */
 export async function dropped(transfer) {
-  // All at once: the list is empty as soon as the event is over.
+  // Read all entries synchronously, because the browser clears the list when the event handler returns.
   const entries = [...transfer.items].map((item) => item.webkitGetAsEntry()).filter((entry) => entry !== null);
   const found = await Promise.all(entries.map((entry) => within(entry, '')));
   return found.flat();
@@ -25,7 +25,7 @@ async function within(entry, folder) {
   /** @type {Found[]} */
   const found = [];
   for (;;) {
-    /** @type {FileSystemEntry[]} some at a time, until there are none */
+    /** @type {FileSystemEntry[]} the next batch, which is empty at the end */
     const some = await new Promise((resolve, reject) => reader.readEntries(resolve, reject));
     if (some.length === 0) {
       return found;

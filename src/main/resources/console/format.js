@@ -1,4 +1,4 @@
-/** Figures, sizes and times as people read them. */
+/** Formats numbers, sizes and times for display. */
 
 const NUMBER = new Intl.NumberFormat('en');
 const DATE = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
@@ -12,7 +12,7 @@ export const number = (value) => NUMBER.format(value);
 /** @param {number} value @param {string} one @param {string} [many] */
 export const count = (value, one, many = `${one}s`) => `${number(value)} ${value === 1 ? one : many}`;
 
-/** @param {number} bytes below 0: not known */
+/** @param {number} bytes negative if unknown */
 export function size(bytes) {
   if (bytes < 0) {
     return '?';
@@ -29,7 +29,7 @@ export function size(bytes) {
 /** @param {string} iso */
 export const date = (iso) => (iso ? DATE.format(new Date(iso)) : '');
 
-/** With seconds, to tell versions apart. @param {string} iso */
+/** Formats a time with seconds, so that versions can be distinguished. @param {string} iso */
 export const moment = (iso) => MOMENT.format(new Date(iso));
 
 /** @param {string} iso */
@@ -47,7 +47,7 @@ export function ago(iso) {
 
 /** @param {number} seconds */
 export function duration(seconds) {
-  // Rounded to minutes, less than two would be off by up to a third.
+  // Below two minutes, rounding to minutes would be wrong by up to a third.
   if (seconds < 120) {
     return `${Math.ceil(seconds)} s`;
   }
@@ -59,15 +59,15 @@ export function duration(seconds) {
   return hours < 48 ? `${hours} h ${minutes % 60} min` : `${Math.round(hours / 24)} days`;
 }
 
-/** The last part of a key, with its slash if it is a folder's. @param {string} key */
+/** Returns the last segment of a key. A folder keeps its trailing slash. @param {string} key */
 export const lastPart = (key) => key.slice(key.lastIndexOf('/', key.length - 2) + 1);
 
-/** The folder that a key is in; empty at the top. @param {string} key */
+/** Returns the parent folder of a key, or an empty string at the top level. @param {string} key */
 export const folderOf = (key) => key.slice(0, key.lastIndexOf('/', key.length - 2) + 1);
 
-/** What went wrong, as a sentence. @param {unknown} failure */
+/** Formats an error as a capitalized sentence. @param {unknown} failure */
 export function sentence(failure) {
-  const words = failure instanceof Error ? failure.message : String(failure);
-  const whole = words.charAt(0).toUpperCase() + words.slice(1);
+  const description = failure instanceof Error ? failure.message : String(failure);
+  const whole = description.charAt(0).toUpperCase() + description.slice(1);
   return /[.!?…]$/.test(whole) ? whole : `${whole}.`;
 }

@@ -1,25 +1,25 @@
-/** What of a cluster's status needs somebody, worst first. */
+/** Extracts the problems that need an operator's attention from the cluster status, most severe first. */
 import { count, duration } from './format.js';
 
-/** @typedef {{ kind: "bad" | "warn" | "", title: string, words: string, href?: string }} Concern */
+/** @typedef {{ kind: "bad" | "warn" | "", title: string, description: string, href?: string }} Concern */
 
-/** Names of background work, as people would say them. */
+/** Display names of the background workers. */
 export const WORKERS = /** @type {Record<string, string>} */ ({
-  heal: 'Making missing copies',
-  reclaim: 'Freeing space of deleted objects',
-  'orphan-sweep': 'Removing leftovers of failed writes',
+  heal: 'Healing missing copies',
+  reclaim: 'Reclaiming space from deleted objects',
+  'orphan-sweep': 'Removing orphaned chunks',
   rebalance: 'Rebalancing',
   scrub: 'Scrubbing',
   lifecycle: 'Applying lifecycle rules',
-  policy: 'Applying the number of copies',
-  space: 'Counting space',
+  policy: 'Applying the configured number of copies',
+  space: 'Calculating space usage',
   upgrade: 'Finishing an upgrade',
-  'upload-expiry': 'Ending abandoned uploads',
-  'session-expiry': 'Ending sessions of stopped servers',
-  'node-watch': 'Watching data nodes',
-  'node-sync': 'Looking for data nodes',
-  'return-watch': 'Checking nodes that came back',
-  'start-check': 'Checking data after a start',
+  'upload-expiry': 'Aborting abandoned uploads',
+  'session-expiry': 'Expiring sessions of stopped servers',
+  'node-watch': 'Monitoring data nodes',
+  'node-sync': 'Discovering data nodes',
+  'return-watch': 'Checking nodes that reconnected',
+  'start-check': 'Checking data after a restart',
 });
 
 /**
@@ -29,24 +29,24 @@ export const WORKERS = /** @type {Record<string, string>} */ ({
 export function concerns(status) {
   /** @type {Concern[]} */
   const found = [];
-  for (const words of new Set([status.problem, ...status.obstacles].filter(Boolean))) {
-    found.push({ kind: 'bad', title: 'This server can’t do all of its work', words });
+  for (const description of new Set([status.problem, ...status.obstacles].filter(Boolean))) {
+    found.push({ kind: 'bad', title: 'This server is not fully operational', description });
   }
   for (const node of status.nodes) {
     found.push(...ofNode(node));
   }
   for (const worker of status.workers.filter((/** @type {any} */ each) => each.alarm)) {
-    found.push({ kind: 'bad', title: WORKERS[worker.name] ?? worker.name, words: worker.alarm, href: '#/work' });
+    found.push({ kind: 'bad', title: WORKERS[worker.name] ?? worker.name, description: worker.alarm, href: '#/work' });
   }
-  for (const words of status.warnings) {
-    found.push({ kind: 'warn', title: 'At risk', words });
+  for (const description of status.warnings) {
+    found.push({ kind: 'warn', title: 'At risk', description });
   }
   if (status.certificate?.problem || status.certificate?.expired) {
-    const words = status.certificate.problem ?? 'Clients refuse to connect until there is a new one.';
+    const description = status.certificate.problem ?? 'Clients cannot connect until the certificate is renewed.';
     found.push({
       kind: 'bad',
-      title: status.certificate.expired ? 'The certificate has expired' : 'The new certificate is not used',
-      words,
+      title: status.certificate.expired ? 'The certificate has expired' : 'The new certificate could not be loaded',
+      description,
     });
   }
   return found.sort((one, other) => rank(one) - rank(other));
@@ -64,18 +64,18 @@ function ofNode(node) {
       {
         kind: 'bad',
         title: `${name} is lost`,
-        words: `It held ${count(node.copies, 'chunk')}. They are rebuilt from copies on other nodes.`,
+        description: `It held ${count(node.copies, 'chunk')}. They are rebuilt from copies on other nodes.`,
         href,
       },
     ];
   }
   if (node.state === 'active' && !node.usable) {
-    return [{ kind: 'bad', title: `${name} takes no new data`, words: node.reason ?? '', href }];
+    return [{ kind: 'bad', title: `${name} is not accepting writes`, description: node.reason ?? '', href }];
   }
-  return node.stuck ? [{ kind: 'warn', title: `${name} can’t be emptied`, words: node.stuck, href }] : [];
+  return node.stuck ? [{ kind: 'warn', title: `${name} cannot be drained`, description: node.stuck, href }] : [];
 }
 
-/** Repair, as a sentence; empty when every chunk has its copies. @param {any} status */
+/** Describes the healing progress. Returns an empty string if no copies are missing. @param {any} status */
 export function repair(status) {
   const lacking = status.counts?.repairs ?? 0;
   if (lacking === 0) {
@@ -83,5 +83,5 @@ export function repair(status) {
   }
   const heal = status.workers.find((/** @type {any} */ worker) => worker.name === 'heal');
   const left = heal?.secondsLeft === null || heal === undefined ? '' : `, about ${duration(heal.secondsLeft)} left`;
-  return `${count(lacking, 'piece')} of data ${lacking === 1 ? 'has' : 'have'} too few copies. New ones are being made${left}.`;
+  return `${count(lacking, 'chunk')} ${lacking === 1 ? 'has' : 'have'} too few copies. Healing is in progress${left}.`;
 }

@@ -1,6 +1,6 @@
 /**
- * Remembers uploads in parts beyond a reload, so that the page can ask for their files again: a browser may not open them by itself.
- * The server has the parts; here are only names and sizes.
+ * Remembers multipart uploads across a reload. A browser cannot reopen a file, so the page asks the user to select it again.
+ * Only keys and sizes are stored here; the uploaded parts are on the server.
  */
 import { me } from './api.js';
 
@@ -25,12 +25,12 @@ function put({ bucket, key }, more) {
 export const interrupted = {
   /**
    * @param {import('./uploads.js').Upload} upload
-   * @returns {() => void} to be called when it is no longer under way
+   * @returns {() => void} a function to call when the upload has stopped
    */
   remember({ bucket, key, file }) {
     put({ bucket, key }, [{ bucket, key, size: file.size }]);
     let release = () => {};
-    // Says to other tabs that it is under way here.
+    // The lock shows other tabs that this tab is running the upload.
     void navigator.locks?.request(lock({ bucket, key }), { ifAvailable: true }, () => {
       return new Promise((resolve) => {
         release = () => resolve(undefined);
@@ -44,7 +44,7 @@ export const interrupted = {
     put(upload, []);
   },
 
-  /** Those that no tab goes on with. */
+  /** Returns the remembered uploads that no tab is running. */
   async list() {
     const locks = await navigator.locks?.query();
     const held = new Set(locks?.held?.map((each) => each.name));

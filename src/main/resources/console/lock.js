@@ -1,5 +1,5 @@
 /** The retention and the legal hold of an object version. */
-import { Refused } from './api.js';
+import { ServerError } from './api.js';
 import { putXml } from './metadata.js';
 import { s3, text } from './s3.js';
 
@@ -42,7 +42,7 @@ async function readPart({ bucket, key, version }, part) {
   try {
     return (await s3('GET', bucket, key, { query: { [part]: '', versionId: version } })).xml?.documentElement ?? null;
   } catch (failure) {
-    const code = failure instanceof Refused ? failure.code : '';
+    const code = failure instanceof ServerError ? failure.code : '';
     if (code === 'NoSuchObjectLockConfiguration') {
       return null;
     }

@@ -1,4 +1,4 @@
-/** Tags, and the headers that an object keeps of its own. */
+/** Reads and writes the tags and metadata of objects. */
 import { checksumOf } from './crc32c.js';
 import { copyObject } from './objects.js';
 import { children, escaped, s3, text } from './s3.js';
@@ -7,7 +7,7 @@ import { children, escaped, s3, text } from './s3.js';
 
 const USER = 'x-amz-meta-';
 
-/** Headers that S3 keeps with an object, beside its type. */
+/** Standard headers that S3 stores with an object, in addition to Content-Type. */
 export const KEPT = [
   'cache-control',
   'content-disposition',
@@ -21,14 +21,14 @@ export const KEPT = [
 const RENAMED = ['cache-control', 'content-disposition'];
 
 /**
- * @typedef {object} Facts
+ * @typedef {object} ObjectInfo
  * @property {number} size
  * @property {string} type
  * @property {string} modified
  * @property {string} etag
- * @property {string} version empty or "null" where the bucket keeps none
- * @property {string} checksum with its algorithm; empty where there is none
- * @property {Pair[]} metadata without type
+ * @property {string} version empty or "null" in a bucket without versioning
+ * @property {string} checksum the algorithm and the value; empty if the object has no checksum
+ * @property {Pair[]} metadata excluding Content-Type
  */
 
 /**
@@ -36,23 +36,23 @@ const RENAMED = ['cache-control', 'content-disposition'];
  * @param {string} key
  * @param {string | undefined} version
  * @param {AbortSignal} [signal]
- * @returns {Promise<Facts>}
+ * @returns {Promise<ObjectInfo>}
  */
 export async function facts(bucket, key, version, signal) {
   const headers = { 'x-amz-checksum-mode': 'ENABLED' };
-  const answer = await s3('HEAD', bucket, key, { query: { versionId: version }, headers, signal });
-  // Some stored headers come by other names, so that they don't act on this page; what has the usual name is the console's own.
-  const all = answer
+  const response = await s3('HEAD', bucket, key, { query: { versionId: version }, headers, signal });
+  // The server renames some stored headers so that they don't affect this page. The original names hold the console's own values.
+  const all = response
     .headers()
     .filter(([name]) => !RENAMED.includes(name))
     .map(([name, value]) => ({ name: name.replace(/^x-flare-/, ''), value }));
   const sum = all.find((each) => /^x-amz-checksum-(?!type|mode)/.test(each.name));
   return {
-    size: Number(answer.header('Content-Length')),
-    type: answer.header('X-Flare-Content-Type') || answer.header('Content-Type'),
-    modified: new Date(answer.header('Last-Modified')).toISOString(),
-    etag: answer.header('ETag').replaceAll('"', ''),
-    version: answer.header('x-amz-version-id'),
+    size: Number(response.header('Content-Length')),
+    type: response.header('X-Flare-Content-Type') || response.header('Content-Type'),
+    modified: new Date(response.header('Last-Modified')).toISOString(),
+    etag: response.header('ETag').replaceAll('"', ''),
+    version: response.header('x-amz-version-id'),
     checksum: sum ? `${sum.name.slice('x-amz-checksum-'.length).toUpperCase()} ${sum.value}` : '',
     metadata: all
       .filter(({ name }) => name.startsWith(USER) || KEPT.includes(name))
@@ -61,10 +61,10 @@ export async function facts(bucket, key, version, signal) {
 }
 
 /**
- * Copies the object onto itself with other headers: a new version, where the bucket keeps them.
+ * Replaces the metadata by copying the object onto itself. In a versioned bucket this creates a new version.
  * @param {string} bucket
  * @param {string} key
- * @param {string} etag that it must still have
+ * @param {string} etag the expected current ETag
  * @param {string} type
  * @param {Pair[]} metadata
  */
@@ -78,7 +78,7 @@ export async function changeMetadata(bucket, key, etag, type, metadata) {
   await copyObject({ bucket, key }, { bucket, key }, { headers, etag });
 }
 
-/** RFC 2047, as S3 answers what is not ASCII. @param {string} value */
+/** Decodes RFC 2047 encoded description, which S3 uses for non-ASCII values. @param {string} value */
 export function decodeWords(value) {
   return value.replace(/=\?utf-8\?([bq])\?([^?]*)\?=(\s+(?==\?))?/gi, (_, kind, coded) => {
     const plain =
@@ -100,7 +100,7 @@ export function encodeWords(value) {
 }
 
 /**
- * Of an object, or of a bucket where the key is empty.
+ * Returns the tags of an object, or of the bucket if the key is empty.
  * @param {string} bucket
  * @param {string} key
  * @param {string} [version]
@@ -122,10 +122,10 @@ export async function setTags(bucket, key, pairs, version) {
 }
 
 /**
- * S3 wants the checksum of some of these documents, and takes it with all.
+ * Uploads an XML document. S3 requires a checksum for some documents and accepts it for all.
  * @param {string} bucket
  * @param {string} key
- * @param {string} what the query
+ * @param {string} what the subresource, such as "tagging"
  * @param {string} body
  * @param {{ version?: string, headers?: Record<string, string> }} [more]
  */

@@ -1,4 +1,4 @@
-/** Uploads in parts: found again by their key, so that only what is missing is sent after a reload. */
+/** Resumable multipart uploads. After a reload, the upload is found by its key and only the missing parts are sent. */
 import { checksum } from './checksums.js';
 import { children, escaped, s3, text } from './s3.js';
 
@@ -6,19 +6,19 @@ import { children, escaped, s3, text } from './s3.js';
 
 /** @typedef {{ bucket: string, key: string, signal: AbortSignal }} Target */
 
-/** Up to here a file goes in one request. */
+/** Files up to this size are uploaded in a single request. */
 export const PART_BYTES = 16 * 1024 * 1024;
 
 const MAX_PARTS = 10_000;
 
-/** The same for the same file, or no part would be found again. @param {number} size */
+/** Returns the part size. It depends only on the file size, so that a resumed upload can reuse its parts. @param {number} size */
 export function partBytes(size) {
   const mebibyte = 1024 * 1024;
   return Math.max(PART_BYTES, Math.ceil(size / MAX_PARTS / mebibyte) * mebibyte);
 }
 
 /**
- * Open uploads to exactly this key, the newest first.
+ * Returns the ids of incomplete uploads for exactly this key, newest first.
  * @param {Target} target
  */
 async function openUploads({ bucket, key, signal }) {
@@ -50,7 +50,7 @@ async function storedParts({ bucket, key, signal }, upload) {
 }
 
 /**
- * The upload to go on with, and its parts. One that began with other bytes is somebody else's, or of another file: it is left alone.
+ * Resumes or creates an upload. An existing upload is resumed only if its first stored part matches this file.
  * @param {Target} target
  * @param {(number: number) => Blob} piece
  * @param {Record<string, string>} headers of a new upload
@@ -92,7 +92,7 @@ export async function complete({ bucket, key, signal }, upload, parts, condition
   });
 }
 
-/** Gives up every open upload to this key. @param {string} bucket @param {string} key */
+/** Aborts all incomplete uploads for this key. @param {string} bucket @param {string} key */
 export async function abandon(bucket, key) {
   const { signal } = new AbortController();
   for (const upload of await openUploads({ bucket, key, signal })) {

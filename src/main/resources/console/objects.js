@@ -1,4 +1,4 @@
-/** Lists of buckets, objects and versions, a page at a time, and what is done with single objects. */
+/** Paginated listings of buckets, objects and versions, and operations on objects. */
 import { checksumOf } from './crc32c.js';
 import { children, escaped, s3, text } from './s3.js';
 
@@ -8,7 +8,7 @@ import { children, escaped, s3, text } from './s3.js';
  * @property {boolean} folder
  * @property {number} size
  * @property {string} modified ISO 8601; empty for a folder
- * @property {string} [marker] version id of its delete marker, where the object is deleted
+ * @property {string} [marker] the version id of the delete marker, if the object is deleted
  */
 
 /** @typedef {{ items: Item[], next: string }} Page next: empty on the last page */
@@ -32,7 +32,7 @@ export async function listBuckets(signal) {
   }));
 }
 
-/** Keys come encoded, for XML can't hold every character. @param {Element} element @param {string} name */
+/** Reads a key. Keys are URL-encoded because XML cannot represent every character. @param {Element} element @param {string} name */
 const key = (element, name) => decodeURIComponent(text(element, name));
 
 /**
@@ -65,7 +65,7 @@ function folder(name) {
 }
 
 /**
- * @param {{ bucket: string, prefix?: string, deep?: boolean, after?: string, signal?: AbortSignal }} wanted after: a page's next
+ * @param {{ bucket: string, prefix?: string, deep?: boolean, after?: string, signal?: AbortSignal }} wanted after: the "next" value of the previous page
  * @returns {Promise<{ versions: Version[], folders: string[], next: string }>}
  */
 export async function listVersions({ bucket, prefix = '', deep = true, after = '', signal }) {
@@ -98,7 +98,7 @@ export async function listVersions({ bucket, prefix = '', deep = true, after = '
 }
 
 /**
- * Objects of a folder whose newest version is a delete marker.
+ * Lists the objects in a folder whose latest version is a delete marker.
  * @param {{ bucket: string, prefix: string, token?: string, signal?: AbortSignal }} wanted
  * @returns {Promise<Page>}
  */
@@ -115,11 +115,11 @@ export async function listDeleted({ bucket, prefix, token, signal }) {
 }
 
 /**
- * Deletes up to 1,000 at once.
+ * Deletes up to 1,000 objects in one request.
  * @param {string} bucket
  * @param {{ key: string, version?: string }[]} objects
  * @param {AbortSignal} [signal]
- * @returns {Promise<{ key: string, message: string }[]>} those that are still there, and why
+ * @returns {Promise<{ key: string, message: string }[]>} the objects that were not deleted, with the reasons
  */
 export async function deleteObjects(bucket, objects, signal) {
   const list = objects
@@ -138,11 +138,11 @@ export async function deleteObjects(bucket, objects, signal) {
 }
 
 /**
- * Copies within this server.
+ * Copies an object on the server.
  * @param {{ bucket: string, key: string, version?: string }} from
  * @param {{ bucket: string, key: string }} to
- * @param {{ headers?: Record<string, string>, onlyNew?: boolean, etag?: string }} [how] headers: all that the copy has, in place of
- *     its source's; onlyNew: another object of that name is not replaced; etag: that the source must still have
+ * @param {{ headers?: Record<string, string>, onlyNew?: boolean, etag?: string }} [how] headers: replaces the metadata of the source;
+ *   onlyNew: fails if the target exists; etag: the expected ETag of the source
  */
 export async function copyObject(from, to, { headers, onlyNew = false, etag } = {}) {
   const version = from.version ? `?versionId=${encodeURIComponent(from.version)}` : '';
@@ -157,10 +157,10 @@ export async function copyObject(from, to, { headers, onlyNew = false, etag } = 
 }
 
 /**
- * Gives an object another name. What somebody else writes meanwhile is not lost: the object then stays under both names.
+ * Renames an object. If the source is overwritten concurrently, it is not deleted, so no write is lost.
  * @param {string} bucket
  * @param {string} from
- * @param {string} to where no object is yet
+ * @param {string} to the new key, which must not exist
  */
 export async function moveObject(bucket, from, to) {
   const etag = (await s3('HEAD', bucket, from)).header('ETag');

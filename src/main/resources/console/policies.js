@@ -1,10 +1,10 @@
-/** Policies of buckets and users: the rules that the console writes, and those that it leaves alone. */
+/** Generates bucket and user policies, and preserves the statements that the console did not write. */
 import { or, s3 } from './s3.js';
 
-/** @typedef {"read" | "write"} Level write: also read */
+/** @typedef {"read" | "write"} Level "write" includes read access */
 
 /**
- * @typedef {object} Rights what the forms show
+ * @typedef {object} Permissions the permissions that the form can edit
  * @property {"no" | "read" | "list"} everybody
  * @property {{ user: string, level: Level }[]} users
  */
@@ -18,17 +18,17 @@ const WRITE = [
   's3:ListBucketMultipartUploads',
 ];
 
-/** Marks of the console's own rules. */
+/** Statement ids (Sid) that identify the console's own statements. */
 const EVERYBODY = 'ConsoleEverybody';
 const USER = 'ConsoleUser';
 
 /** @param {string} bucket */
 const both = (bucket) => [`arn:aws:s3:::${bucket}`, `arn:aws:s3:::${bucket}/*`];
 
-/** @param {string} bucket @returns {Promise<string>} empty where there is none */
+/** @param {string} bucket @returns {Promise<string>} empty if the bucket has no policy */
 export async function readPolicy(bucket) {
-  const answer = await or(s3('GET', bucket, '', { query: { policy: '' } }), null);
-  return answer ? pretty(answer.text) : '';
+  const response = await or(s3('GET', bucket, '', { query: { policy: '' } }), null);
+  return response ? pretty(response.text) : '';
 }
 
 /** @param {string} json */
@@ -40,7 +40,7 @@ export function pretty(json) {
   }
 }
 
-/** @param {string} bucket @param {string} policy empty: none */
+/** @param {string} bucket @param {string} policy empty to delete the policy */
 export async function writePolicy(bucket, policy) {
   if (policy.trim() === '') {
     await s3('DELETE', bucket, '', { query: { policy: '' } });
@@ -57,8 +57,8 @@ function statements(policy) {
 /** @param {any} statement */
 const isOwn = (statement) => String(statement.Sid ?? '').startsWith('Console');
 
-/** @param {string} policy @returns {Rights} */
-export function rightsOf(policy) {
+/** @param {string} policy @returns {Permissions} */
+export function permissionsOf(policy) {
   const own = statements(policy).filter(isOwn);
   const open = own.find((each) => each.Sid === EVERYBODY);
   return {
@@ -73,15 +73,15 @@ export function rightsOf(policy) {
 }
 
 /**
- * The policy with these rights; rules that others wrote stay.
+ * Returns the policy with the given permissions. Statements that the console did not write are kept.
  * @param {string} policy
  * @param {string} bucket
- * @param {Rights} rights
+ * @param {Permissions} permissions
  */
-export function withRights(policy, bucket, rights) {
+export function withPermissions(policy, bucket, permissions) {
   const rules = statements(policy).filter((each) => !isOwn(each));
-  if (rights.everybody !== 'no') {
-    const lists = rights.everybody === 'list';
+  if (permissions.everybody !== 'no') {
+    const lists = permissions.everybody === 'list';
     rules.push({
       Sid: EVERYBODY,
       Effect: 'Allow',
@@ -90,7 +90,7 @@ export function withRights(policy, bucket, rights) {
       Resource: lists ? both(bucket) : [both(bucket)[1]],
     });
   }
-  rights.users.forEach(({ user, level }, at) => {
+  permissions.users.forEach(({ user, level }, at) => {
     const principal = { AWS: `arn:aws:iam:::user/${user}` };
     rules.push({ Sid: `${USER}${at + 1}`, Effect: 'Allow', Principal: principal, Action: actions(level), Resource: both(bucket) });
   });
@@ -100,7 +100,7 @@ export function withRights(policy, bucket, rights) {
 /** @param {Level} level */
 const actions = (level) => (level === 'write' ? [...READ, ...WRITE] : READ);
 
-/** A user's policy for one bucket. @param {string} bucket @param {Level} level */
+/** Returns a user policy that grants access to one bucket. @param {string} bucket @param {Level} level */
 export function bucketPolicy(bucket, level) {
   return JSON.stringify(
     { Version: '2012-10-17', Statement: [{ Effect: 'Allow', Action: actions(level), Resource: both(bucket) }] },

@@ -1,25 +1,25 @@
-/** Figures that a server keeps of its last hours, as rates to be shown. */
+/** Prepares the server's metrics history for display. */
 import { duration, number, size } from './format.js';
 
-/** @typedef {{ end: string, stepSeconds: number, figures: Record<string, (number | null)[]> }} Figures of /admin/figures */
+/** @typedef {{ end: string, stepSeconds: number, figures: Record<string, (number | null)[]> }} MetricsHistory of /admin/figures */
 
 /** @typedef {{ title: string, now: string, span: string, values: number[] }} Rate */
 
-/** Points of a line: more can't be told apart. */
+/** Maximum number of points in a sparkline. */
 const POINTS = 120;
 
-/** Name, title, and how a value is shown. */
+/** The name, title and formatter of each metric. */
 export const RATES = /** @type {const} */ ([
   [
     'requestsPerSecond',
-    'Requests a second',
+    'Requests per second',
     (/** @type {number} */ value) => (value > 0 && value < 10 ? value.toFixed(1) : number(Math.round(value))),
   ],
-  ['bytesInPerSecond', 'Received a second', (/** @type {number} */ value) => size(Math.round(value))],
-  ['bytesOutPerSecond', 'Sent a second', (/** @type {number} */ value) => size(Math.round(value))],
+  ['bytesInPerSecond', 'Received per second', (/** @type {number} */ value) => size(Math.round(value))],
+  ['bytesOutPerSecond', 'Sent per second', (/** @type {number} */ value) => size(Math.round(value))],
 ]);
 
-/** @param {Figures | null | undefined} known @returns {Rate[]} none where the server keeps no figures */
+/** @param {MetricsHistory | null | undefined} known @returns {Rate[]} empty if the server has no metrics history */
 export function rates(known) {
   if (!known) {
     return [];
@@ -29,12 +29,12 @@ export function rates(known) {
     const last = values.findLast((value) => value !== null);
     return last === undefined || last === null
       ? []
-      : [{ title, now: shown(last), span: duration(values.length * known.stepSeconds), values: thinned(values) }];
+      : [{ title, now: shown(last), span: duration(values.length * known.stepSeconds), values: downsample(values) }];
   });
 }
 
-/** Means of neighbours. @param {(number | null)[]} values */
-function thinned(values) {
+/** Downsamples by averaging adjacent values. @param {(number | null)[]} values */
+function downsample(values) {
   const step = Math.max(1, Math.ceil(values.length / POINTS));
   return Array.from({ length: Math.ceil(values.length / step) }, (_, at) => {
     const some = values.slice(at * step, (at + 1) * step).filter((value) => value !== null);

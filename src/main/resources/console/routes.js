@@ -1,9 +1,9 @@
-/** Addresses within the page. They stand behind "#", so that no proxy and no path before the console matters. */
+/** Client-side routes. They use the URL fragment, so they work behind any proxy and path prefix. */
 
 /**
  * @typedef {object} Route
  * @property {string} screen
- * @property {string} name of a bucket, a user; or empty
+ * @property {string} name a bucket name, a user name, or empty
  * @property {string} path of a folder or an object in the bucket
  * @property {Record<string, string>} query
  */
@@ -33,7 +33,7 @@ export function parse(hash) {
  * @param {string} screen
  * @param {string} [name]
  * @param {string} [path]
- * @param {Record<string, string>} [query] what is empty is left out
+ * @param {Record<string, string>} [query] parameters with empty values are omitted
  */
 export function link(screen, name = '', path = '', query = {}) {
   const steps = name === '' ? [screen] : path === '' ? [screen, name] : [screen, name, ...path.split('/')];
@@ -41,7 +41,7 @@ export function link(screen, name = '', path = '', query = {}) {
   return `#/${steps.map(encodeURIComponent).join('/')}${parameters ? `?${parameters}` : ''}`;
 }
 
-/** @param {string} address as of {@link link} */
+/** @param {string} address a result of {@link link} */
 export function go(address) {
   location.hash = address;
 }

@@ -1,12 +1,12 @@
 /**
- * S3 as this server answers it below s3/. XMLHttpRequest, since it reads XML where a page must not turn text into documents, and
- * tells how much of a body was sent.
+ * S3 client for the endpoint under s3/. It uses XMLHttpRequest, which reports upload progress and parses XML
+ * without DOMParser, which the page's Trusted Types policy forbids.
  */
-import { noticeStatus, ownHeaders, Refused, Unreachable } from './api.js';
+import { noticeStatus, ownHeaders, ServerError, Unreachable } from './api.js';
 
 /**
- * @typedef {object} Wanted
- * @property {Record<string, string | number | undefined>} [query] without a value: ''
+ * @typedef {object} S3Request
+ * @property {Record<string, string | number | undefined>} [query] use '' for a parameter without a value
  * @property {Record<string, string>} [headers]
  * @property {string | Blob | null} [body]
  * @property {AbortSignal} [signal]
@@ -14,16 +14,16 @@ import { noticeStatus, ownHeaders, Refused, Unreachable } from './api.js';
  */
 
 /**
- * @typedef {object} Answer
+ * @typedef {object} S3Response
  * @property {number} status
- * @property {(name: string) => string} header empty where there is none
- * @property {() => [string, string][]} headers all that the page may see, names in lower case
+ * @property {(name: string) => string} header returns an empty string for a missing header
+ * @property {() => [string, string][]} headers returns all readable headers, with lowercase names
  * @property {string} text
  * @property {Document | null} xml
  */
 
 /**
- * Where an object is. A browser takes "." and ".." between slashes for steps, even where they are encoded: such keys go as one step.
+ * Returns an object's URL. Browsers resolve "." and ".." segments even when encoded, so such keys become one segment.
  * @param {string} bucket
  * @param {string} [key]
  * @param {Record<string, string | number | undefined>} [query]
@@ -41,8 +41,8 @@ export function address(bucket, key = '', query = {}) {
  * @param {string} method
  * @param {string} bucket
  * @param {string} key
- * @param {Wanted} [wanted]
- * @returns {Promise<Answer>} rejected with {@link Refused} or {@link Unreachable}
+ * @param {S3Request} [wanted]
+ * @returns {Promise<S3Response>} rejected with {@link ServerError} or {@link Unreachable}
  */
 export function s3(method, bucket, key, { query, headers = {}, body = null, signal, onSent } = {}) {
   return new Promise((resolve, reject) => {
@@ -60,20 +60,20 @@ export function s3(method, bucket, key, { query, headers = {}, body = null, sign
       request.upload.onprogress = (event) => onSent(event.loaded);
     }
     request.onload = () => {
-      const answer = {
+      const response = {
         status: request.status,
         header: (/** @type {string} */ name) => request.getResponseHeader(name) ?? '',
         headers: () => allHeaders(request),
         text: request.responseText,
-        // A browser makes a page about the error of what is no XML.
+        // For a body that is not XML, a browser returns an error document.
         xml: request.responseText.startsWith('<') ? request.responseXML : null,
       };
-      const refused = refusal(answer, request);
-      if (refused) {
+      const error = toError(response, request);
+      if (error) {
         void noticeStatus(request.status);
-        reject(refused);
+        reject(error);
       } else {
-        resolve(answer);
+        resolve(response);
       }
     };
     request.onerror = () => reject(new Unreachable());
@@ -94,15 +94,19 @@ function allHeaders(request) {
   return lines.map((line) => [line.slice(0, line.indexOf(':')).toLowerCase(), line.slice(line.indexOf(':') + 1).trim()]);
 }
 
-/** Long answers begin with 200 and may hold an error all the same. @param {Answer} answer @param {XMLHttpRequest} request */
-function refusal(answer, request) {
-  const root = answer.xml?.documentElement;
-  if (answer.status < 400 && root?.localName !== 'Error') {
+/**
+ * Returns the error in a response, if any. A long operation can return an error body with status 200.
+ * @param {S3Response} response
+ * @param {XMLHttpRequest} request
+ */
+function toError(response, request) {
+  const root = response.xml?.documentElement;
+  if (response.status < 400 && root?.localName !== 'Error') {
     return null;
   }
   const code = root ? text(root, 'Code') : '';
-  const sentence = (root && text(root, 'Message')) || jsonError(answer.text) || usual(answer.status, request.statusText);
-  return new Refused(answer.status, sentence, { code, retryAfter: Number(answer.header('Retry-After')) || 0 });
+  const sentence = (root && text(root, 'Message')) || jsonError(response.text) || defaultMessage(response.status, request.statusText);
+  return new ServerError(response.status, sentence, { code, retryAfter: Number(response.header('Retry-After')) || 0 });
 }
 
 /** @param {string} body */
@@ -114,16 +118,16 @@ function jsonError(body) {
   }
 }
 
-/** @param {number} status @param {string} words */
-function usual(status, words) {
+/** @param {number} status @param {string} description */
+function defaultMessage(status, description) {
   if (status === 404) {
-    return 'This does not exist, or no longer.';
+    return 'Not found. It may have been deleted.';
   }
-  return status === 403 ? 'You may not do this.' : `The server answered ${status} ${words}`.trim();
+  return status === 403 ? 'Access denied.' : `The server returned ${status} ${description}`.trim();
 }
 
 /**
- * The text of the first child of that name; empty where there is none.
+ * Returns the text of the first child with this name, or an empty string.
  * @param {Element | null | undefined} element
  * @param {string} name
  */
@@ -145,17 +149,17 @@ export function escaped(value) {
 }
 
 /**
- * What a bucket has of a setting, or something else where it has none.
+ * Awaits a bucket setting, and returns the fallback if it is not configured.
  * @template T
- * @param {Promise<T>} asked
+ * @param {Promise<T>} request
  * @param {T} none
  * @returns {Promise<T>}
  */
-export async function or(asked, none) {
+export async function or(request, none) {
   try {
-    return await asked;
+    return await request;
   } catch (failure) {
-    if (failure instanceof Refused && failure.status === 404 && failure.code !== 'NoSuchBucket') {
+    if (failure instanceof ServerError && failure.status === 404 && failure.code !== 'NoSuchBucket') {
       return none;
     }
     throw failure;

@@ -1,8 +1,8 @@
-/** Search within the names of a bucket. */
+/** Substring search over the keys of a bucket. */
 import { send } from './api.js';
 
 /**
- * A bounded walk of the server over the names: it may find nothing and have more to look at.
+ * Returns one page of matches. The server scans a limited number of keys, so a page can be empty even if more follow.
  * @param {{ bucket: string, prefix: string, contains: string, after: string, signal: AbortSignal }} wanted
  * @returns {Promise<import('./objects.js').Page>}
  */

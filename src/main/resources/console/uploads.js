@@ -1,10 +1,10 @@
-/** The uploads of this page. They go on while people look elsewhere in the console. */
-import { Refused } from './api.js';
+/** The upload queue. Uploads continue while the user navigates within the console. */
+import { ServerError } from './api.js';
 import { checksum } from './checksums.js';
 import { sentence } from './format.js';
 import { interrupted } from './interrupted.js';
 import { abandon, begin, complete, PART_BYTES, partBytes } from './multipart.js';
-import { Lanes, patiently } from './patience.js';
+import { Semaphore, withRetry } from './retry.js';
 import { s3 } from './s3.js';
 
 /**
@@ -12,29 +12,29 @@ import { s3 } from './s3.js';
  * @property {File} file
  * @property {string} bucket
  * @property {string} key
- * @property {"waiting" | "sending" | "done" | "exists" | "failed"} state exists: another object has this name
+ * @property {"waiting" | "sending" | "done" | "exists" | "failed"} state "exists" means that a different object has this key
  * @property {number} sent bytes
  * @property {string} problem
- * @property {boolean} replace whether an object of that name may go
+ * @property {boolean} replace true to overwrite an existing object
  * @property {AbortController} stop
  */
 
 const FILES_AT_ONCE = 4;
 const REQUESTS_AT_ONCE = 4;
-/** Smaller files are sent without looking whether they are there. */
-const LOOK_FIRST_BYTES = 256 * 1024;
-const TELL_MILLIS = 150;
+/** Smaller files are uploaded without first checking whether the key exists. */
+const CHECK_FIRST_BYTES = 256 * 1024;
+const NOTIFY_MILLIS = 150;
 
 class Uploads extends EventTarget {
-  /** @type {Set<Upload>} in the order of their arrival */
+  /** @type {Set<Upload>} in the order in which they were added */
   all = new Set();
-  /** Not yet begun. @type {Upload[]} */
+  /** Uploads that have not started. @type {Upload[]} */
   #queue = [];
   #running = 0;
-  #lanes = new Lanes(REQUESTS_AT_ONCE);
-  #telling = false;
+  #requests = new Semaphore(REQUESTS_AT_ONCE);
+  #notifyPending = false;
 
-  /** How many are not finished. */
+  /** The number of unfinished uploads. */
   get open() {
     return this.#queue.length + this.#running;
   }
@@ -55,34 +55,34 @@ class Uploads extends EventTarget {
     this.all.add(upload);
     this.#queue.push(upload);
     this.#next();
-    this.#tell();
+    this.#notify();
   }
 
-  /** Once more, after a failure, or since the other object may go. @param {Upload} upload @param {boolean} replace */
+  /** Retries an upload after a failure, or after the user has allowed overwriting. @param {Upload} upload @param {boolean} replace */
   again(upload, replace) {
     this.#begin(Object.assign(upload, { state: 'waiting', sent: 0, problem: '', replace, stop: new AbortController() }));
   }
 
-  /** Stops it if it is under way, and forgets it. @param {Upload} upload */
+  /** Cancels the upload if it is running, and removes it from the list. @param {Upload} upload */
   drop(upload) {
     upload.stop.abort();
     this.all.delete(upload);
     this.#queue = this.#queue.filter((each) => each !== upload);
     if (upload.state !== 'done' && upload.file.size > PART_BYTES) {
-      void abandon(upload.bucket, upload.key).catch(() => {}); // the server ends it after some days
+      void abandon(upload.bucket, upload.key).catch(() => {}); // otherwise the server aborts it after a few days
       interrupted.forget(upload);
     }
-    this.#tell();
+    this.#notify();
   }
 
-  /** Forgets those that are finished. */
+  /** Removes the finished uploads from the list. */
   clear() {
     for (const upload of this.all) {
       if (upload.state === 'done') {
         this.all.delete(upload);
       }
     }
-    this.#tell();
+    this.#notify();
   }
 
   #next() {
@@ -96,21 +96,21 @@ class Uploads extends EventTarget {
   async #run(upload) {
     upload.state = 'sending';
     try {
-      const looksFirst = !upload.replace && upload.file.size >= LOOK_FIRST_BYTES;
-      if (!(looksFirst && (await isThere(upload)))) {
+      const checksFirst = !upload.replace && upload.file.size >= CHECK_FIRST_BYTES;
+      if (!(checksFirst && (await isAlreadyStored(upload)))) {
         await (upload.file.size > PART_BYTES ? this.#inParts(upload) : this.#whole(upload));
       }
       upload.state = 'done';
       upload.sent = upload.file.size;
       this.dispatchEvent(new CustomEvent('stored', { detail: upload }));
     } catch (failure) {
-      const exists = failure instanceof Refused && failure.status === 412;
+      const exists = failure instanceof ServerError && failure.status === 412;
       upload.state = exists ? 'exists' : 'failed';
-      upload.problem = exists ? 'Another object has this name.' : sentence(failure);
+      upload.problem = exists ? 'An object with this name already exists.' : sentence(failure);
     }
     this.#running--;
     this.#next();
-    this.#tell();
+    this.#notify();
   }
 
   /** @param {Upload} upload */
@@ -119,10 +119,10 @@ class Uploads extends EventTarget {
     const headers = { ...typeOf(file), ...conditions(upload), 'x-amz-checksum-crc32c': await checksum(file) };
     const send = () => s3('PUT', bucket, key, { headers, body: file, signal: stop.signal, onSent: this.#counter(upload) });
     try {
-      await this.#lanes.run(() => patiently(send, stop.signal));
+      await this.#requests.run(() => withRetry(send, stop.signal));
     } catch (failure) {
-      const taken = failure instanceof Refused && failure.status === 412;
-      if (!(taken && (await isThere(upload)))) {
+      const taken = failure instanceof ServerError && failure.status === 412;
+      if (!(taken && (await isAlreadyStored(upload)))) {
         throw failure;
       }
     }
@@ -137,10 +137,10 @@ class Uploads extends EventTarget {
     const piece = (/** @type {number} */ number) => file.slice((number - 1) * length, number * length);
     const release = interrupted.remember(upload);
     try {
-      const { id, parts } = await patiently(() => begin(target, piece, typeOf(file)), signal);
+      const { id, parts } = await withRetry(() => begin(target, piece, typeOf(file)), signal);
       const numbers = Array.from({ length: Math.ceil(file.size / length) }, (_, index) => index + 1);
       const done = numbers.map((number) =>
-        this.#lanes.run(async () => {
+        this.#requests.run(async () => {
           signal.throwIfAborted();
           const body = piece(number);
           const sum = await checksum(body);
@@ -152,51 +152,51 @@ class Uploads extends EventTarget {
           const query = { partNumber: number, uploadId: id };
           const headers = { 'x-amz-checksum-crc32c': sum };
           const send = () => s3('PUT', bucket, key, { query, headers, body, signal, onSent: this.#counter(upload) });
-          const answer = await patiently(send, signal);
-          return { number, size: body.size, etag: answer.header('ETag'), checksum: sum };
+          const response = await withRetry(send, signal);
+          return { number, size: body.size, etag: response.header('ETag'), checksum: sum };
         }),
       );
       const all = await Promise.all(done).catch((failure) => {
         stop.abort();
         throw failure;
       });
-      await patiently(() => complete(target, id, all, conditions(upload)), signal);
+      await withRetry(() => complete(target, id, all, conditions(upload)), signal);
       interrupted.forget(upload);
     } finally {
       release();
     }
   }
 
-  /** Adds what one request sent; one that begins anew counts from 0 again. @param {Upload} upload */
+  /** Returns a progress callback for one request. A retried request counts from zero again. @param {Upload} upload */
   #counter(upload) {
     let before = 0;
     return (/** @type {number} */ sent) => {
       upload.sent += sent - before;
       before = sent;
-      this.#tell();
+      this.#notify();
     };
   }
 
-  /** Not more often than can be seen: thousands of files would keep the page busy with itself. */
-  #tell() {
-    if (!this.#telling) {
-      this.#telling = true;
+  /** Fires "change" at a limited rate, because rendering after each of thousands of files would slow the page. */
+  #notify() {
+    if (!this.#notifyPending) {
+      this.#notifyPending = true;
       setTimeout(() => {
-        this.#telling = false;
+        this.#notifyPending = false;
         this.dispatchEvent(new Event('change'));
-      }, TELL_MILLIS);
+      }, NOTIFY_MILLIS);
     }
   }
 }
 
 /**
- * Whether the same bytes are stored there, as when a folder is sent once more. Others are refused, as by If-None-Match.
+ * Returns true if the key already holds the same bytes. Throws a 412 error if it holds different bytes.
  * @param {Upload} upload
  */
-async function isThere({ file, bucket, key, stop: { signal } }) {
+async function isAlreadyStored({ file, bucket, key, stop: { signal } }) {
   const headers = { 'x-amz-checksum-mode': 'ENABLED' };
-  const known = await patiently(() => s3('HEAD', bucket, key, { headers, signal }), signal).catch((failure) => {
-    if (failure instanceof Refused && failure.status === 404) {
+  const known = await withRetry(() => s3('HEAD', bucket, key, { headers, signal }), signal).catch((failure) => {
+    if (failure instanceof ServerError && failure.status === 404) {
       return null;
     }
     throw failure;
@@ -208,7 +208,7 @@ async function isThere({ file, bucket, key, stop: { signal } }) {
   if (same && known.header('x-amz-checksum-crc32c') === (await checksum(file))) {
     return true;
   }
-  throw new Refused(412, 'exists');
+  throw new ServerError(412, 'exists');
 }
 
 /** @param {File} file @returns {Record<string, string>} */

@@ -1,4 +1,4 @@
-/** The users of this server, as administrators see them. */
+/** Lists users through the admin API. */
 import { admin } from './api.js';
 
 /**

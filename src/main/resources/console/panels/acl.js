@@ -5,10 +5,10 @@ import { children, s3, text } from '../s3.js';
 const EVERYBODY = 'http://acs.amazonaws.com/groups/global/AllUsers';
 const USERS = 'http://acs.amazonaws.com/groups/global/AuthenticatedUsers';
 
-/** Lists that S3 has a name for; others can be read here, and are written by S3 clients. @extends {Panel<string>} */
+/** Selects a canned ACL. Custom ACLs are only indicated; they can be set with an S3 client. @extends {Panel<string>} */
 class Acl extends Panel {
   heading = 'Access control list';
-  words = 'The older way to give rights; it counts only where objects can belong to their writers.';
+  description = 'The legacy way to grant permissions. ACLs have no effect while object ownership is set to “Bucket owner enforced”.';
 
   async read() {
     const { xml } = await s3('GET', this.bucket, '', { query: { acl: '' } });
@@ -39,12 +39,12 @@ class Acl extends Panel {
   form(value) {
     /** @type {[string, string, string][]} */
     const choices = [
-      ['private', 'The owner alone', ''],
-      ['authenticated-read', 'All users of this server may list its objects', ''],
-      ['public-read', 'Everybody may list its objects', ''],
-      ['public-read-write', 'Everybody may list and write objects', 'Anybody can fill your disks.'],
+      ['private', 'Private: only the owner has access', ''],
+      ['authenticated-read', 'Authenticated users can list objects', ''],
+      ['public-read', 'Public: anyone can list objects', ''],
+      ['public-read-write', 'Public: anyone can list and write objects', 'Anyone can fill your disks.'],
     ];
-    const other = /** @type {[string, string, string]} */ (['other', 'A list of its own', 'Written by an S3 client.']);
+    const other = /** @type {[string, string, string]} */ (['other', 'Custom ACL', 'Set by an S3 client.']);
     return html`<div role="radiogroup" aria-label=${this.heading}>
       ${oneOf('acl', value, this.stored === 'other' ? [...choices, other] : choices, (chosen) => {
         this.value = chosen;

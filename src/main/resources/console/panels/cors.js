@@ -3,7 +3,7 @@ import { putXml } from '../metadata.js';
 import { Panel } from '../parts/panel.js';
 import { children, escaped, or, s3, text } from '../s3.js';
 
-/** As AWS' own console writes them. */
+/** Maps the JSON field names of the AWS console to XML element names. */
 const LISTS = /** @type {const} */ ({
   AllowedOrigins: 'AllowedOrigin',
   AllowedMethods: 'AllowedMethod',
@@ -15,12 +15,12 @@ const EXAMPLE = [{ AllowedOrigins: ['https://www.example.com'], AllowedMethods: 
 
 /** @extends {Panel<string>} */
 class Cors extends Panel {
-  heading = 'Web pages elsewhere (CORS)';
-  words = 'Which web pages may use the bucket from a browser.';
+  heading = 'CORS';
+  description = 'Controls which other websites can access this bucket from a browser.';
 
   async read() {
-    const answer = await or(s3('GET', this.bucket, '', { query: { cors: '' } }), null);
-    const rules = children(answer?.xml?.documentElement, 'CORSRule');
+    const response = await or(s3('GET', this.bucket, '', { query: { cors: '' } }), null);
+    const rules = children(response?.xml?.documentElement, 'CORSRule');
     return rules.length === 0 ? '' : JSON.stringify(rules.map(ruleOf), null, 2);
   }
 
@@ -32,7 +32,7 @@ class Cors extends Panel {
     }
     const rules = JSON.parse(value);
     if (!Array.isArray(rules)) {
-      throw new Error('This must be a list of rules, as in the example.');
+      throw new Error('The CORS configuration must be a JSON array of rules, as in the example.');
     }
     await putXml(this.bucket, '', 'cors', `<CORSConfiguration>${rules.map(xmlOf).join('')}</CORSConfiguration>`);
   }
@@ -44,7 +44,7 @@ class Cors extends Panel {
     };
     return html`<label class="field"><span>Rules, as JSON</span>
         <textarea rows=${value ? 10 : 3} spellcheck="false" .value=${value} @input=${(/** @type {any} */ event) => set(event.target.value)}></textarea></label>
-      ${value ? '' : html`<div><button type="button" class="button" @click=${() => set(JSON.stringify(EXAMPLE, null, 2))}>Begin with an example</button></div>`}`;
+      ${value ? '' : html`<div><button type="button" class="button" @click=${() => set(JSON.stringify(EXAMPLE, null, 2))}>Insert an example</button></div>`}`;
   }
 }
 customElements.define('flare-panel-cors', Cors);
@@ -61,7 +61,7 @@ function ruleOf(rule) {
   };
 }
 
-/** What the server doesn't know it names. @param {Record<string, unknown>} rule */
+/** Converts a rule to XML. Unknown fields are passed on, so that the server reports them. @param {Record<string, unknown>} rule */
 function xmlOf(rule) {
   const fields = Object.entries(rule).map(([name, value]) => {
     const one = name in LISTS ? LISTS[/** @type {keyof typeof LISTS} */ (name)] : name;

@@ -8,7 +8,7 @@ const RULE = '<Rule><ApplyServerSideEncryptionByDefault><SSEAlgorithm>AES256</SS
 /** @extends {Panel<string>} */
 class Encryption extends Panel {
   heading = 'Encryption';
-  words = 'Encrypted objects can’t be read from a disk that somebody takes. Programs notice nothing.';
+  description = 'Server-side encryption protects objects if a disk is stolen. It is transparent to clients.';
 
   async read() {
     return (await or(s3('GET', this.bucket, '', { query: { encryption: '' } }), null)) ? 'on' : 'off';
@@ -31,8 +31,8 @@ class Encryption extends Panel {
         'encryption',
         value,
         [
-          ['on', 'Encrypt new objects', 'Those that are there stay as they are. Keep a copy of the server’s file encryption-key.'],
-          ['off', 'Only if the program that writes them asks for it', ''],
+          ['on', 'Encrypt new objects', 'Existing objects are not changed. Back up the server’s encryption-key file.'],
+          ['off', 'Only if the client requests encryption', ''],
         ],
         (chosen) => {
           this.value = chosen;

@@ -9,27 +9,28 @@ import { children, escaped, or, s3, text } from '../s3.js';
  * @typedef {object} Rule
  * @property {string} id
  * @property {string} prefix
- * @property {number} objects days until objects go; 0: never
- * @property {number} versions days until versions go that were replaced or deleted
- * @property {number} uploads days until uploads go that nobody finished
- * @property {string} [other] the rule as it is, if it says more than can be shown here
+ * @property {number} objects days until objects expire, or 0 for never
+ * @property {number} versions days until noncurrent versions expire
+ * @property {number} uploads days until incomplete multipart uploads are aborted
+ * @property {string} [other] the original XML, if the form cannot represent the rule
  */
 
-/** Days, by the words before them. @type {[field: 'objects' | 'versions' | 'uploads', label: string][]} */
+/** The age fields of a rule, with their labels. @type {[field: 'objects' | 'versions' | 'uploads', label: string][]} */
 const AGES = [
   ['objects', 'Delete objects after'],
   ['versions', 'Delete older versions after'],
-  ['uploads', 'Give up unfinished uploads after'],
+  ['uploads', 'Abort incomplete uploads after'],
 ];
 
 /** @extends {Panel<Rule[]>} */
 class Lifecycle extends Panel {
-  heading = 'Deletion by age (lifecycle rules)';
-  words = 'What is older than a rule says is deleted at midnight (UTC). A new rule begins within minutes, also with what is old already.';
+  heading = 'Lifecycle rules';
+  description =
+    'Expired objects are deleted at midnight (UTC). A new rule takes effect within minutes and also applies to existing objects.';
 
   async read() {
-    const answer = await or(s3('GET', this.bucket, '', { query: { lifecycle: '' } }), null);
-    return children(answer?.xml?.documentElement, 'Rule').map(ruleOf);
+    const response = await or(s3('GET', this.bucket, '', { query: { lifecycle: '' } }), null);
+    return children(response?.xml?.documentElement, 'Rule').map(ruleOf);
   }
 
   /** Asks about new and changed rules without a prefix. @param {Rule[]} value */
@@ -41,7 +42,7 @@ class Lifecycle extends Panel {
     }
     const confirmed = await confirm({
       heading: 'Apply to the whole bucket?',
-      words: `A rule without a prefix covers all of ${this.bucket}. It will delete ${new Intl.ListFormat('en').format(effects)}. This includes existing data and starts within minutes.`,
+      description: `A rule without a prefix covers all of ${this.bucket}. It will delete ${new Intl.ListFormat('en').format(effects)}. This includes existing data and starts within minutes.`,
       action: 'Apply to the whole bucket',
       dangerous: true,
     });
@@ -75,23 +76,23 @@ class Lifecycle extends Panel {
       this.value = all.map((each, other) => (other === place ? { ...each, ...more } : each));
     };
     return html`<fieldset class="stack"><legend>${rule.id || `Rule ${place + 1}`}</legend>
-      ${rule.other ? html`<p>Another program has set it, with conditions that are not shown here. It stays as it is.</p>` : this.ages(rule, change)}
+      ${rule.other ? html`<p>This rule uses options that the console cannot display. It is saved unchanged.</p>` : this.ages(rule, change)}
       <div><button type="button" class="button" aria-label=${`Remove rule ${place + 1}`} @click=${remove}>Remove</button></div>
     </fieldset>`;
   }
 
   /** @param {Rule} rule @param {(more: Partial<Rule>) => void} change */
   ages(rule, change) {
-    return html`<label class="field"><span>Only names that begin with</span>
+    return html`<label class="field"><span>Key prefix</span>
         <input type="text" spellcheck="false" .value=${rule.prefix} @input=${(/** @type {any} */ event) => change({ prefix: event.target.value })} />
-        <small>Empty: all objects</small>
+        <small>Leave empty for all objects</small>
       </label>
       <div class="fields">
         ${AGES.map(
           ([field, label]) => html`<label class="field"><span>${label}</span>
             <input type="number" min="1" .value=${String(rule[field] || '')}
               @input=${(/** @type {any} */ event) => change({ [field]: Number(event.target.value) || 0 })} />
-            <small>Days; empty: never</small>
+            <small>In days. Leave empty for never</small>
           </label>`,
         )}
       </div>`;
@@ -104,7 +105,7 @@ function effectsOf({ objects, versions, uploads }) {
   return [
     objects > 0 ? `every object older than ${count(objects, 'day')}` : '',
     versions > 0 ? `every older version ${count(versions, 'day')} after it was replaced or deleted` : '',
-    uploads > 0 ? `every unfinished upload older than ${count(uploads, 'day')}` : '',
+    uploads > 0 ? `every incomplete upload older than ${count(uploads, 'day')}` : '',
   ].filter(Boolean);
 }
 
@@ -119,18 +120,18 @@ function ruleOf(rule) {
     versions: days('NoncurrentVersionExpiration', 'NoncurrentDays'),
     uploads: days('AbortIncompleteMultipartUpload', 'DaysAfterInitiation'),
   };
-  // It is shown as fields only if these say all there is in it.
+  // The rule is editable only if the form fields capture all of its elements.
   const leaves = Array.from(rule.getElementsByTagName('*')).filter(
     (element) => element.children.length === 0 && element.textContent !== '',
   );
-  const said = leaves.map((element) => `${element.localName}=${element.textContent}`);
-  return said.sort().join('\n') === sayingOf(shown).sort().join('\n')
+  const actual = leaves.map((element) => `${element.localName}=${element.textContent}`);
+  return actual.sort().join('\n') === leavesOf(shown).sort().join('\n')
     ? shown
     : { ...shown, other: new XMLSerializer().serializeToString(rule) };
 }
 
-/** All that {@link xmlOf} writes for such a rule. @param {Rule} rule */
-function sayingOf({ id, prefix, objects, versions, uploads }) {
+/** Returns the leaf elements that {@link xmlOf} writes for the rule. @param {Rule} rule */
+function leavesOf({ id, prefix, objects, versions, uploads }) {
   return [
     `ID=${id}`,
     'Status=Enabled',
@@ -142,7 +143,7 @@ function sayingOf({ id, prefix, objects, versions, uploads }) {
   ];
 }
 
-/** Delete markers go with the last version behind them: nobody misses them. @param {Rule} rule */
+/** Converts a rule to XML. A rule that expires older versions also removes expired delete markers. @param {Rule} rule */
 function xmlOf({ id, prefix, objects, versions, uploads, other }) {
   if (other) {
     return other;

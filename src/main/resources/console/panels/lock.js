@@ -7,19 +7,19 @@ import { children, or, s3, text } from '../s3.js';
 /**
  * @typedef {object} Lock
  * @property {boolean} on
- * @property {"" | "GOVERNANCE" | "COMPLIANCE"} mode of new versions; empty: none
+ * @property {"" | "GOVERNANCE" | "COMPLIANCE"} mode the default for new versions; empty if there is none
  * @property {number} amount
  * @property {"Days" | "Years"} unit
  */
 
 /** @extends {Panel<Lock>} */
 class LockPanel extends Panel {
-  heading = 'Protection from deletion (object lock)';
-  words = 'Versions can’t be deleted until their time is over: neither by mistake nor by an intruder.';
+  heading = 'Object lock';
+  description = 'Prevents accidental or malicious deletion of versions until their retention period ends.';
 
   async read() {
-    const answer = await or(s3('GET', this.bucket, '', { query: { 'object-lock': '' } }), null);
-    const root = answer?.xml?.documentElement;
+    const response = await or(s3('GET', this.bucket, '', { query: { 'object-lock': '' } }), null);
+    const root = response?.xml?.documentElement;
     const retention = children(children(root, 'Rule')[0], 'DefaultRetention')[0];
     const years = text(retention, 'Years');
     return /** @type {Lock} */ ({
@@ -44,17 +44,21 @@ class LockPanel extends Panel {
       this.value = { ...value, ...more };
     };
     if (!value.on) {
-      return html`<div><button type="button" class="button" @click=${() => change({ on: true })}>Switch it on</button></div>`;
+      return html`<div><button type="button" class="button" @click=${() => change({ on: true })}>Enable object lock</button></div>`;
     }
-    return html`${this.stored?.on ? nothing : note('This can’t be switched off again. Versioning must be enabled.', 'warn')}
+    return html`${this.stored?.on ? nothing : note('Object lock cannot be disabled later. It requires versioning.', 'warn')}
       <fieldset><legend>Default retention of new objects</legend>
         ${oneOf(
           'lock',
           value.mode,
           [
-            ['', 'Only if the program that writes them asks for it', 'As backup tools such as Veeam and Kopia do.'],
-            ['GOVERNANCE', 'Governance mode', 'For a time that users with the bypass permission can end early.'],
-            ['COMPLIANCE', 'Compliance mode', 'For a time that nobody can end, not even the root user. The space stays in use until then.'],
+            ['', 'No default retention', 'Clients such as Veeam and Kopia can set a retention period for each object.'],
+            ['GOVERNANCE', 'Governance mode', 'Users with the bypass permission can end the retention period early.'],
+            [
+              'COMPLIANCE',
+              'Compliance mode',
+              'Nobody can end the retention period early, not even the root user. The space stays in use until then.',
+            ],
           ],
           (mode) => change({ mode: /** @type {Lock["mode"]} */ (mode) }),
         )}
@@ -65,8 +69,9 @@ class LockPanel extends Panel {
   /** @param {Lock} value @param {(more: Partial<Lock>) => void} change */
   time(value, change) {
     return html`<div class="pair">
-      <input type="number" min="1" required aria-label="How long" .value=${String(value.amount)} @input=${(/** @type {any} */ event) =>
-        change({ amount: Number(event.target.value) })} />
+      <input type="number" min="1" required aria-label="Retention period" .value=${String(value.amount)} @input=${(
+        /** @type {any} */ event,
+      ) => change({ amount: Number(event.target.value) })} />
       <select aria-label="Unit" @change=${(/** @type {any} */ event) => change({ unit: event.target.value })}>
         <option value="Days" ?selected=${value.unit === 'Days'}>days</option>
         <option value="Years" ?selected=${value.unit === 'Years'}>years</option>

@@ -5,12 +5,12 @@ import { or, s3 } from '../s3.js';
 
 /** @extends {Panel<string>} */
 class Ownership extends Panel {
-  heading = 'Who owns new objects';
-  words = 'Matters only where several users write into the bucket.';
+  heading = 'Object ownership';
+  description = 'Determines who owns new objects when several users write to this bucket.';
 
   async read() {
-    const answer = await or(s3('GET', this.bucket, '', { query: { ownershipControls: '' } }), null);
-    return answer?.xml?.getElementsByTagName('ObjectOwnership')[0]?.textContent ?? 'ObjectWriter';
+    const response = await or(s3('GET', this.bucket, '', { query: { ownershipControls: '' } }), null);
+    return response?.xml?.getElementsByTagName('ObjectOwnership')[0]?.textContent ?? 'ObjectWriter';
   }
 
   /** @param {string} value */
@@ -26,9 +26,13 @@ class Ownership extends Panel {
         'ownership',
         value,
         [
-          ['BucketOwnerEnforced', 'The bucket’s owner', 'Rights are given by policies alone. Recommended.'],
-          ['BucketOwnerPreferred', 'The bucket’s owner, if the writer allows it', 'Access control lists count, too.'],
-          ['ObjectWriter', 'Whoever writes them', 'Access control lists count, too.'],
+          ['BucketOwnerEnforced', 'Bucket owner enforced', 'ACLs are disabled, and only policies grant access. Recommended.'],
+          [
+            'BucketOwnerPreferred',
+            'Bucket owner preferred',
+            'The bucket owner owns an object if the writer grants full control. ACLs apply.',
+          ],
+          ['ObjectWriter', 'Object writer', 'The user who writes an object owns it. ACLs apply.'],
         ],
         (chosen) => {
           this.value = chosen;

@@ -4,8 +4,8 @@ import { readPolicy, writePolicy } from '../policies.js';
 
 /** @extends {Panel<string>} */
 class Policy extends Panel {
-  heading = 'Policy';
-  words = 'All rules of the bucket as JSON, those above included, for what has no form here.';
+  heading = 'Bucket policy';
+  description = 'The complete policy as JSON, including the statements created under Permissions.';
 
   read() {
     return readPolicy(this.bucket);

@@ -4,20 +4,20 @@ import { Panel } from '../parts/panel.js';
 import { or, s3 } from '../s3.js';
 
 const SWITCHES = /** @type {const} */ ([
-  ['BlockPublicPolicy', 'Refuse new policies that let everybody in'],
-  ['RestrictPublicBuckets', 'Ignore policies that let everybody in'],
-  ['BlockPublicAcls', 'Refuse new access control lists that let everybody in'],
-  ['IgnorePublicAcls', 'Ignore access control lists that let everybody in'],
+  ['BlockPublicPolicy', 'Block new public bucket policies'],
+  ['RestrictPublicBuckets', 'Ignore public access granted by bucket policies'],
+  ['BlockPublicAcls', 'Block new public ACLs'],
+  ['IgnorePublicAcls', 'Ignore public access granted by ACLs'],
 ]);
 
 /** @extends {Panel<Record<string, boolean>>} */
 class PublicAccess extends Panel {
-  heading = 'Protection from public access';
-  words = 'Guards against letting everybody in by mistake.';
+  heading = 'Block public access';
+  description = 'Prevents this bucket from being made public by mistake.';
 
   async read() {
-    const answer = await or(s3('GET', this.bucket, '', { query: { publicAccessBlock: '' } }), null);
-    return Object.fromEntries(SWITCHES.map(([name]) => [name, answer?.xml?.getElementsByTagName(name)[0]?.textContent === 'true']));
+    const response = await or(s3('GET', this.bucket, '', { query: { publicAccessBlock: '' } }), null);
+    return Object.fromEntries(SWITCHES.map(([name]) => [name, response?.xml?.getElementsByTagName(name)[0]?.textContent === 'true']));
   }
 
   /** @param {Record<string, boolean>} value */

@@ -7,12 +7,12 @@ const UNITS = { MiB: 2 ** 20, GiB: 2 ** 30, TiB: 2 ** 40 };
 
 /**
  * @typedef {object} Quota
- * @property {number} amount of the unit; 0: no limit
+ * @property {number} amount the size limit in the selected unit, or 0 for no limit
  * @property {keyof typeof UNITS} unit
- * @property {number} objects 0: no limit
+ * @property {number} objects the maximum number of objects, or 0 for no limit
  */
 
-/** The bucket's place in the list of all, which begins behind a name: one just before it. @param {string} name */
+/** Returns a name that sorts just before this one, for use as the "after" parameter of a listing. @param {string} name */
 const before = (name) => `${name.slice(0, -1)}${String.fromCharCode(name.charCodeAt(name.length - 1) - 1)}~`;
 
 /** @param {number} bytes @returns {Pick<Quota, 'amount' | 'unit'>} */
@@ -24,14 +24,14 @@ function inUnit(bytes) {
 /** @extends {Panel<Quota>} */
 class QuotaPanel extends Panel {
   heading = 'Quota';
-  words = 'Writes that would exceed it are refused. Deleting always works.';
+  description = 'Writes that would exceed the quota are rejected. Deletes are always allowed.';
   holds = '';
 
   async read() {
     const { buckets } = await admin(`space?limit=1&after=${encodeURIComponent(before(this.bucket))}`);
     const bucket = buckets[0];
     const versions = bucket.objects + bucket.olderVersions;
-    this.holds = `${size(bucket.bytes + bucket.olderBytes + bucket.uploadBytes)} in ${count(versions, 'object')}, older versions included`;
+    this.holds = `${size(bucket.bytes + bucket.olderBytes + bucket.uploadBytes)} in ${count(versions, 'object')}, including older versions`;
     return /** @type {Quota} */ ({ ...inUnit(bucket.maxBytes ?? 0), objects: bucket.maxObjects ?? 0 });
   }
 
@@ -53,9 +53,9 @@ class QuotaPanel extends Panel {
       this.value = { ...value, ...more };
     };
     const number = (/** @type {any} */ event) => Number(event.target.value) || 0;
-    return html`<p>It holds ${this.holds}.</p>
+    return html`<p>Current usage: ${this.holds}.</p>
       <div class="fields">
-        <label class="field"><span>At most so much</span>
+        <label class="field"><span>Maximum size</span>
           <span class="pair">
             <input type="number" min="0" step="any" aria-label="Size" .value=${String(value.amount || '')}
               @input=${(/** @type {Event} */ event) => change({ amount: number(event) })} />
@@ -63,19 +63,19 @@ class QuotaPanel extends Panel {
               ${Object.keys(UNITS).map((unit) => html`<option value=${unit} ?selected=${unit === value.unit}>${unit}</option>`)}
             </select>
           </span>
-          <small>Empty: as much as fits</small>
+          <small>Leave empty for no limit</small>
         </label>
-        <label class="field"><span>At most so many objects</span>
+        <label class="field"><span>Maximum number of objects</span>
           <input type="number" min="0" aria-label="Objects" .value=${String(value.objects || '')}
             @input=${(/** @type {Event} */ event) => change({ objects: number(event) })} />
-          <small>With older versions; empty: any number</small>
+          <small>Includes older versions. Leave empty for no limit</small>
         </label>
       </div>`;
   }
 }
 customElements.define('flare-panel-quota', QuotaPanel);
 
-/** Who may administrate sees what all buckets hold, and limits it. */
+/** Only administrators can see bucket usage and set quotas. */
 export const administrators = true;
 
 /** @param {string} bucket @param {number} turn */

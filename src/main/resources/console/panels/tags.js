@@ -7,7 +7,7 @@ import { or } from '../s3.js';
 /** @extends {Panel<import('../metadata.js').Pair[]>} */
 class Tags extends Panel {
   heading = 'Tags';
-  words = 'Names and values of your own, for scripts and people.';
+  description = 'Key-value pairs for organizing your buckets.';
 
   read() {
     return or(tags(this.bucket, ''), []);

@@ -6,7 +6,7 @@ import { oneOf, Panel } from '../parts/panel.js';
 /** @extends {Panel<string>} */
 class Versions extends Panel {
   heading = 'Versioning';
-  words = 'Versioning keeps older versions, so that replaced or deleted objects can be restored.';
+  description = 'Versioning keeps older versions, so that replaced or deleted objects can be restored.';
 
   async read() {
     return (await versioning(this.bucket)) === 'Enabled' ? 'Enabled' : 'Suspended';

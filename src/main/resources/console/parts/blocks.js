@@ -1,10 +1,10 @@
-/** Small pieces that many screens show. */
+/** Small templates that many screens use. */
 import { html, nothing } from 'lit';
 import { sentence } from '../format.js';
 import { icon } from './icon.js';
 
 /**
- * The heading of a screen, which gets the focus when the screen opens.
+ * Renders the heading of a screen. It receives the focus when the screen opens.
  * @param {unknown} title
  * @param {unknown} [actions]
  */
@@ -12,7 +12,7 @@ export const heading = (title, actions = nothing) =>
   html`<div class="heading"><div>${typeof title === 'string' ? html`<h1 tabindex="-1">${title}</h1>` : title}</div><div class="actions">${actions}</div></div>`;
 
 /**
- * The way here, and where one is.
+ * Renders breadcrumbs that end with the current location.
  * @param {{ name: string, href: string }[]} steps
  * @param {unknown} here
  * @param {unknown} [more]
@@ -24,24 +24,24 @@ export const crumbs = (steps, here, more = nothing) =>
     </ol>${more}</nav>`;
 
 /**
- * What is shown where nothing is, with what to do about it.
+ * Renders an empty state with suggested actions.
  * @param {import('./icon.js').IconName} shape
  * @param {string} title
- * @param {unknown} words
+ * @param {unknown} description
  * @param {unknown} [actions]
  */
-export const empty = (shape, title, words, actions = nothing) =>
-  html`<div class="empty">${icon(shape)}<h2>${title}</h2><p>${words}</p><div class="actions">${actions}</div></div>`;
+export const empty = (shape, title, description, actions = nothing) =>
+  html`<div class="empty">${icon(shape)}<h2>${title}</h2><p>${description}</p><div class="actions">${actions}</div></div>`;
 
-/** @param {unknown} words @param {"" | "good" | "warn" | "bad"} [kind] */
-export const badge = (words, kind = '') => html`<span class="badge ${kind}">${words}</span>`;
+/** @param {unknown} description @param {"" | "good" | "warn" | "bad"} [kind] */
+export const badge = (description, kind = '') => html`<span class="badge ${kind}">${description}</span>`;
 
-/** @param {unknown} words @param {"" | "good" | "warn" | "bad"} [kind] */
-export const note = (words, kind = '') =>
-  html`<div class="note ${kind}">${icon(kind === 'good' ? 'check' : kind === '' ? 'info' : 'alert')}<div>${words}</div></div>`;
+/** @param {unknown} description @param {"" | "good" | "warn" | "bad"} [kind] */
+export const note = (description, kind = '') =>
+  html`<div class="note ${kind}">${icon(kind === 'good' ? 'check' : kind === '' ? 'info' : 'alert')}<div>${description}</div></div>`;
 
-/** Why what is shown may be old, or is not there. @param {unknown} failure */
-export const trouble = (failure) =>
+/** Renders a warning that explains why data is stale or missing. @param {unknown} failure */
+export const errorNote = (failure) =>
   failure ? html`<div class="note warn" role="status">${icon('alert')}<div>${sentence(failure)}</div></div>` : nothing;
 
 /**
@@ -59,7 +59,7 @@ export const waitingRows = (columns, failure, rows = 6) =>
 
 /** @param {number} [lines] */
 export const waiting = (lines = 3) =>
-  html`<div role="status"><span class="spoken">Loading…</span>${Array.from({ length: lines }, (_, n) => html`<span class="waits ${n === lines - 1 ? 'short' : ''}"></span>`)}</div>`;
+  html`<div role="status"><span class="sr-only">Loading…</span>${Array.from({ length: lines }, (_, n) => html`<span class="waits ${n === lines - 1 ? 'short' : ''}"></span>`)}</div>`;
 
 /** @param {number} done @param {number} all @param {string} label */
 export const bar = (done, all, label) =>

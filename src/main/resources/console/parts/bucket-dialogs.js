@@ -1,15 +1,15 @@
-/** Making, emptying and deleting buckets. */
+/** Dialogs for creating, emptying and deleting buckets. */
 import { html } from 'lit';
-import { Refused } from '../api.js';
+import { ServerError } from '../api.js';
 import { count } from '../format.js';
 import { listVersions } from '../objects.js';
 import { s3 } from '../s3.js';
 import { note } from './blocks.js';
 import { DeleteDialog } from './delete-dialog.js';
 import { Dialog } from './dialog.js';
-import { tell } from './toast.js';
+import { toast } from './toast.js';
 
-/** Its result is the new bucket's name. @extends {Dialog<string>} */
+/** Creates a bucket and resolves with its name. @extends {Dialog<string>} */
 export class NewBucketDialog extends Dialog {
   static properties = { name: { state: true }, versions: { state: true } };
 
@@ -26,11 +26,11 @@ export class NewBucketDialog extends Dialog {
     return html`<label class="field"><span>Name</span>
         <input autofocus spellcheck="false" autocapitalize="none" .value=${this.name} @input=${(/** @type {any} */ event) => {
           this.name = event.target.value.trim();
-        }} /><small>3 to 63 small letters, digits, dots and hyphens, such as family-photos.</small></label>
+        }} /><small>3 to 63 lowercase letters, digits, dots and hyphens, such as family-photos.</small></label>
       <label class="choice"><input type="checkbox" .checked=${this.versions} @change=${(/** @type {any} */ event) => {
         this.versions = event.target.checked;
       }} />Keep older versions (versioning)
-        <small>What is replaced or deleted can be restored. Older versions take space until they are deleted.</small></label>`;
+        <small>Overwritten and deleted objects can be restored. Older versions take space until they are deleted.</small></label>`;
   }
 
   async act() {
@@ -49,15 +49,15 @@ export async function setVersioning(bucket, state) {
   await s3('PUT', bucket, '', { query: { versioning: '' }, body });
 }
 
-/** Asks, and deletes all that is in it. @param {string} bucket */
+/** Deletes all objects in the bucket after a confirmation. @param {string} bucket */
 export async function emptyBucket(bucket) {
   const deleted = await new DeleteDialog().ask({ bucket, keys: [''] });
   if (deleted !== undefined) {
-    tell(`${count(deleted, 'object')} deleted from ${bucket}.`);
+    toast(`${count(deleted, 'object')} deleted from ${bucket}.`);
   }
 }
 
-/** Deletes a bucket, once its name was typed. @extends {Dialog<boolean>} */
+/** Deletes a bucket after the user has typed its name. @extends {Dialog<boolean>} */
 class DeleteBucketDialog extends Dialog {
   static properties = { typed: { state: true } };
 
@@ -76,7 +76,7 @@ class DeleteBucketDialog extends Dialog {
   }
 
   content() {
-    return html`<p>Its settings go, too, and its name is free for others.</p>
+    return html`<p>This also deletes the bucket’s settings. Other users can then reuse its name.</p>
       <label class="field"><span>Type the bucket’s name to confirm</span>
         <input autofocus spellcheck="false" autocapitalize="none" @input=${(/** @type {any} */ event) => {
           this.typed = event.target.value.trim();
@@ -105,11 +105,11 @@ class NotEmptyDialog extends Dialog {
 }
 customElements.define('flare-not-empty', NotEmptyDialog);
 
-/** @param {string} bucket @returns {Promise<boolean>} whether it is gone */
+/** @param {string} bucket @returns {Promise<boolean>} true if the bucket was deleted */
 export async function deleteBucket(bucket) {
   const { versions } = await listVersions({ bucket }).catch((failure) => {
-    // Who may not see that is told by the server when it comes to it.
-    if (failure instanceof Refused) {
+    // The user may lack permission to list versions. The server still rejects deleting a bucket that is not empty.
+    if (failure instanceof ServerError) {
       return { versions: [] };
     }
     throw failure;
@@ -120,7 +120,7 @@ export async function deleteBucket(bucket) {
   }
   const gone = await new DeleteBucketDialog().ask({ bucket });
   if (gone) {
-    tell(`${bucket} deleted.`);
+    toast(`${bucket} deleted.`);
   }
   return gone === true;
 }

@@ -1,11 +1,11 @@
-/** A figure over time as a line: for its shape; the value stands beside it. */
+/** A sparkline for a metric. It has no axes, because the current value is shown next to it. */
 import { html, svg } from 'lit';
 
 const WIDTH = 100;
 const HEIGHT = 30;
 
 /**
- * @param {number[]} values oldest first, at even distances; NaN where nothing is known
+ * @param {number[]} values evenly spaced samples, oldest first; NaN for a missing sample
  * @param {string} label
  */
 export function line(values, label) {

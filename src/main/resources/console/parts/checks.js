@@ -5,9 +5,9 @@ import { badge, bar, note } from './blocks.js';
 import { problem } from './dialog.js';
 import { Part } from './part.js';
 
-/** @typedef {{ words: unknown, more: unknown[] }} Result */
+/** @typedef {{ description: unknown, more: unknown[] }} Result */
 
-/** Examinations that an operator starts, with what they found. */
+/** Runs doctor and fsck on request, and shows their results. */
 class Checks extends Part {
   static properties = { running: { state: true }, result: { state: true }, failure: { state: true } };
 
@@ -40,14 +40,11 @@ class Checks extends Part {
     const { findings } = await admin('doctor');
     const bad = findings.filter((/** @type {any} */ each) => each.severity !== 'OK');
     this.result = {
-      words:
-        bad.length === 0
-          ? note(`${count(findings.length, 'thing')} looked at: all as they should be.`, 'good')
-          : `${count(bad.length, 'finding')}:`,
+      description: bad.length === 0 ? note(`${count(findings.length, 'check')} passed.`, 'good') : `${count(bad.length, 'finding')}:`,
       more: bad.map(
         (
           /** @type {any} */ each,
-        ) => html`<li class="finding">${badge(each.severity === 'FAIL' ? 'Wrong' : 'At risk', each.severity === 'FAIL' ? 'bad' : 'warn')}
+        ) => html`<li class="finding">${badge(each.severity === 'FAIL' ? 'Failed' : 'Warning', each.severity === 'FAIL' ? 'bad' : 'warn')}
           <div><strong>${each.subject}</strong>: ${each.value}<br /><span class="muted">${each.wayOut}</span></div></li>`,
       ),
     };
@@ -56,11 +53,11 @@ class Checks extends Part {
   async metadata() {
     const found = await admin('fsck', { method: 'POST' });
     this.result = {
-      words:
+      description:
         found.problems === 0
-          ? note(`${count(found.rows, 'row')} checked: they agree.`, 'good')
+          ? note(`${count(found.rows, 'row')} checked. No problems found.`, 'good')
           : note(`${count(found.problems, 'problem')} found.`, 'bad'),
-      more: found.first.map((/** @type {string} */ words) => html`<li>${sentence(words)}</li>`),
+      more: found.first.map((/** @type {string} */ description) => html`<li>${sentence(description)}</li>`),
     };
   }
 
@@ -71,27 +68,27 @@ class Checks extends Part {
       }
       const bad = line.missing + line.lost + line.foreign;
       this.result = {
-        words: html`<p role="status">${number(line.chunks)} of ${count(line.ofChunks, 'piece')} compared.</p>
+        description: html`<p role="status">${number(line.chunks)} of ${count(line.ofChunks, 'chunk')} compared.</p>
           ${line.finished ? nothing : bar(line.chunks, line.ofChunks, 'Compared')}
-          ${line.finished && bad === 0 ? note('Every disk has what it should have.', 'good') : nothing}
-          ${bad > 0 ? note(`${count(line.missing, 'copy', 'copies')} missing, ${count(line.lost, 'piece')} of data lost, ${count(line.foreign, 'copy', 'copies')} of another cluster.`, 'bad') : nothing}`,
-        more: [...line.notAsked, ...line.first].map((words) => html`<li>${sentence(words)}</li>`),
+          ${line.finished && bad === 0 ? note('All copies are present.', 'good') : nothing}
+          ${bad > 0 ? note(`${count(line.missing, 'copy', 'copies')} missing, ${count(line.lost, 'chunk')} lost, ${count(line.foreign, 'copy', 'copies')} from another cluster.`, 'bad') : nothing}`,
+        more: [...line.notAsked, ...line.first].map((description) => html`<li>${sentence(description)}</li>`),
       };
     }
   }
 
   render() {
     const button = (/** @type {string} */ label, /** @type {() => Promise<void>} */ check) =>
-      html`<button class="button" ?disabled=${this.running !== ''} @click=${() => this.run(label, check)}>${this.running === label ? 'One moment…' : label}</button>`;
+      html`<button class="button" ?disabled=${this.running !== ''} @click=${() => this.run(label, check)}>${this.running === label ? 'Please wait…' : label}</button>`;
     return html`<section class="card" aria-label="Checks">
       <header><h2>Checks</h2></header>
       <div class="card-body stack">
-        <p class="muted">They change nothing, and can run while the server works.</p>
+        <p class="muted">These checks are read-only and can run while the server is in use.</p>
         <div class="actions">
           ${button('Run doctor', () => this.doctor())} ${button('Check the metadata (fsck)', () => this.metadata())}
           ${button('Check the disks (fsck)', () => this.disks())}
         </div>
-        ${this.failure ? problem(this.failure) : nothing} ${this.result?.words} ${this.result?.more.length ? html`<ul class="stack">${this.result.more}</ul>` : nothing}
+        ${this.failure ? problem(this.failure) : nothing} ${this.result?.description} ${this.result?.more.length ? html`<ul class="stack">${this.result.more}</ul>` : nothing}
       </div>
     </section>`;
   }

@@ -1,7 +1,7 @@
-/** Text that is made to be taken elsewhere: shown whole, with a button that copies it. */
+/** Shows text with a button that copies it to the clipboard. */
 import { html } from 'lit';
 import { icon } from './icon.js';
-import { tell } from './toast.js';
+import { toast } from './toast.js';
 
 /** @param {string} text @param {string} what such as "Secret key" */
 export function copied(text, what) {
@@ -10,11 +10,11 @@ export function copied(text, what) {
     const box = /** @type {HTMLElement} */ (event.currentTarget).parentElement;
     try {
       await navigator.clipboard.writeText(text);
-      tell(`${what} copied.`);
+      toast(`${what} copied.`);
     } catch {
-      // Not allowed, or not over HTTPS: it is marked, for the keyboard to copy.
+      // The clipboard API needs HTTPS and a permission. Without them, select the text for manual copying.
       getSelection()?.selectAllChildren(/** @type {Element} */ (box?.firstElementChild));
-      tell('Press Ctrl+C to copy what is selected.');
+      toast('Press Ctrl+C to copy the selected text.');
     }
   };
   return html`<div class="copied">
@@ -23,7 +23,7 @@ export function copied(text, what) {
   </div>`;
 }
 
-/** Offers a text as a file. @param {string} name @param {string} text */
+/** Downloads the text as a file. @param {string} name @param {string} text */
 export function save(name, text) {
   const link = document.createElement('a');
   link.href = URL.createObjectURL(new Blob([text], { type: 'text/plain' }));

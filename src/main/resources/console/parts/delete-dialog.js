@@ -1,16 +1,16 @@
 import { html } from 'lit';
-import { batches, destroy } from '../deletion.js';
+import { batches, deleteAll } from '../deletion.js';
 import { count, lastPart, number, sentence } from '../format.js';
 import { versioning } from '../objects.js';
 import { bar, note } from './blocks.js';
 import { Dialog } from './dialog.js';
 
-/** Counting ends here: who deletes more knows that it is much. */
+/** Counting stops at this number, which is enough to warn the user. */
 const MAX_COUNTED = 100_000;
 
 /**
- * Asks before objects, folders or all of a bucket are deleted: says how many, and what stays; then shows how far it is.
- * Its result is how many were deleted.
+ * Confirms the deletion of objects, folders or a bucket's contents. Shows the number of objects, and then the progress.
+ * Resolves with the number of deleted objects.
  * @extends {Dialog<number>}
  */
 export class DeleteDialog extends Dialog {
@@ -24,11 +24,11 @@ export class DeleteDialog extends Dialog {
 
   dangerous = true;
   bucket = '';
-  /** As of {@link import('../deletion.js').Doomed}. @type {string[]} */
+  /** See {@link import('../deletion.js').Selection}. @type {string[]} */
   keys = [];
   found = 0;
   counting = true;
-  /** Whether the bucket keeps what is deleted. */
+  /** True if the bucket keeps older versions. */
   kept = false;
   versions = false;
   deleted = -1;
@@ -52,7 +52,7 @@ export class DeleteDialog extends Dialog {
     this.found = 0;
     this.counting = true;
     try {
-      for await (const batch of batches(this.doomed, signal)) {
+      for await (const batch of batches(this.selection, signal)) {
         this.found += batch.length;
         if (this.found >= MAX_COUNTED) {
           break;
@@ -66,7 +66,7 @@ export class DeleteDialog extends Dialog {
     }
   }
 
-  get doomed() {
+  get selection() {
     return { bucket: this.bucket, keys: this.keys, versions: this.versions };
   }
 
@@ -102,13 +102,13 @@ export class DeleteDialog extends Dialog {
 
   choice() {
     return html`<fieldset>
-      <legend class="spoken">What happens to the versions</legend>
+      <legend class="sr-only">What happens to the versions</legend>
       <label class="choice">
         <input type="radio" name="versions" .checked=${!this.versions} @change=${() => this.choose(false)} />Delete, and keep the versions
-        <small>They can be restored, and go on taking space.</small>
+        <small>The objects can be restored, and they still use space.</small>
       </label>
       <label class="choice">
-        <input type="radio" name="versions" .checked=${this.versions} @change=${() => this.choose(true)} />Delete all versions for good
+        <input type="radio" name="versions" .checked=${this.versions} @change=${() => this.choose(true)} />Delete all versions permanently
         <small>This can’t be undone.</small>
       </label>
     </fieldset>`;
@@ -116,7 +116,7 @@ export class DeleteDialog extends Dialog {
 
   async act() {
     this.deleted = 0;
-    const left = await destroy(this.doomed, this.#stop.signal, (deleted) => {
+    const left = await deleteAll(this.selection, this.#stop.signal, (deleted) => {
       this.deleted = deleted;
     });
     if (left.length > 0) {

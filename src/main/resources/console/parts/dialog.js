@@ -1,11 +1,11 @@
-/** A question that the page waits for: the browser's own dialog, which keeps the focus and gives it back. */
+/** Modal dialogs. They use the native dialog element, which traps and restores the focus. */
 import { html, nothing } from 'lit';
 import { sentence } from '../format.js';
 import { icon } from './icon.js';
 import { Part } from './part.js';
 
 /**
- * Subclasses say what it shows and does.
+ * Base class for dialogs. Subclasses implement content() and act().
  * @template [Result=void]
  */
 export class Dialog extends Part {
@@ -13,7 +13,7 @@ export class Dialog extends Part {
   static properties = { busy: { state: true }, failure: { state: true } };
 
   heading = '';
-  /** Of the button that does it; empty: there is none. */
+  /** Label of the submit button, or empty for no button. */
   action = 'Save';
   dangerous = false;
   wide = false;
@@ -24,7 +24,7 @@ export class Dialog extends Part {
   #resolve = () => {};
 
   /**
-   * Shows it, and is resolved with what came of it; undefined where people thought better of it.
+   * Opens the dialog. Resolves with the result of act(), or with undefined if the user cancels.
    * @param {Partial<this>} [values]
    * @returns {Promise<Result | undefined>}
    */
@@ -44,17 +44,17 @@ export class Dialog extends Part {
     return /** @type {HTMLDialogElement} */ (this.querySelector('dialog'));
   }
 
-  /** What stands between heading and buttons. @returns {unknown} */
+  /** Renders the content between the heading and the buttons. @returns {unknown} */
   content() {
     return nothing;
   }
 
-  /** Does it; what it throws is shown, and the dialog stays. @returns {Promise<Result>} */
+  /** Performs the action. If it throws, the dialog stays open and shows the error. @returns {Promise<Result>} */
   async act() {
-    throw new Error('says nothing of what to do');
+    throw new Error('Subclasses must implement act()');
   }
 
-  /** Whether the button can be pressed. */
+  /** True if the submit button is enabled. */
   get ready() {
     return true;
   }
@@ -82,7 +82,7 @@ export class Dialog extends Part {
     this.box.close();
   }
 
-  /** The dialog was closed, by whatever. */
+  /** Handles the closing of the dialog, regardless of the cause. */
   gone() {
     this.#resolve(undefined);
     this.remove();
@@ -98,7 +98,7 @@ export class Dialog extends Part {
           <button type="button" class="button" @click=${() => this.close()}>${this.action ? 'Cancel' : 'Close'}</button>
           ${
             this.action
-              ? html`<button class=${button} ?disabled=${this.busy || !this.ready}>${this.busy ? 'One moment…' : this.action}</button>`
+              ? html`<button class=${button} ?disabled=${this.busy || !this.ready}>${this.busy ? 'Please wait…' : this.action}</button>`
               : nothing
           }
         </footer>
@@ -107,29 +107,29 @@ export class Dialog extends Part {
   }
 }
 
-/** A failure in the server's words. @param {unknown} failure */
+/** Renders an error message. @param {unknown} failure */
 export const problem = (failure) => html`<div class="note bad" role="alert">${icon('alert')}<div>${sentence(failure)}</div></div>`;
 
 /** @extends {Dialog<boolean>} */
 class Confirm extends Dialog {
   /** @type {unknown} */
-  words = '';
+  description = '';
   /** @type {() => Promise<unknown>} */
-  does = async () => {};
+  onAction = async () => {};
 
   content() {
-    return html`<p>${this.words}</p>`;
+    return html`<p>${this.description}</p>`;
   }
 
   async act() {
-    await this.does();
+    await this.onAction();
     return true;
   }
 }
 customElements.define('flare-confirm', Confirm);
 
 /**
- * Asks before something is done, does it, and tells whether it was.
- * @param {{ heading: string, words: unknown, action: string, dangerous?: boolean, does?: () => Promise<unknown> }} question
+ * Asks for confirmation and then runs the action. Resolves with true if the action ran.
+ * @param {{ heading: string, description: unknown, action: string, dangerous?: boolean, onAction?: () => Promise<unknown> }} question
  */
 export const confirm = (question) => new Confirm().ask(question);

@@ -1,4 +1,4 @@
-/** Icons as lines on a field of 20 by 20; they take the colour of the text around. */
+/** Line icons on a 20 by 20 grid. They inherit the text color. */
 import { html, svg } from 'lit';
 
 const SHAPES = {
@@ -33,5 +33,5 @@ const SHAPES = {
 
 /** @typedef {keyof typeof SHAPES} IconName */
 
-/** @param {IconName} name @param {string} [more] further classes */
+/** @param {IconName} name @param {string} [more] additional CSS classes */
 export const icon = (name, more = '') => html`<svg class="icon ${more}" viewBox="0 0 20 20" aria-hidden="true">${SHAPES[name]}</svg>`;

@@ -1,4 +1,4 @@
-/** A list of things to do, beside the button that opens it. One at a time, so that a table of 1,000 rows has no 1,000 lists. */
+/** Pop-up action menu. It is created on demand, so that a table with 1,000 rows doesn't hold 1,000 menus. */
 import { html, nothing } from 'lit';
 import { icon } from './icon.js';
 import { Part } from './part.js';
@@ -7,9 +7,9 @@ import { Part } from './part.js';
  * @typedef {object} Choice
  * @property {string} label
  * @property {import('./icon.js').IconName} icon
- * @property {() => void} [does]
+ * @property {() => void} [onAction]
  * @property {string} [href]
- * @property {string} [download] file name to save what is at href
+ * @property {string} [download] the file name for downloading href
  * @property {boolean} [dangerous]
  */
 
@@ -23,7 +23,7 @@ class Menu extends Part {
     return /** @type {HTMLElement} */ (this.querySelector('.popup'));
   }
 
-  /** Beside its button, and within the window. */
+  /** Positions the menu next to its button and inside the window. */
   firstUpdated() {
     this.list.showPopover();
     const button = /** @type {HTMLElement} */ (this.button).getBoundingClientRect();
@@ -62,7 +62,7 @@ class Menu extends Part {
   choose(choice) {
     this.list.hidePopover();
     this.button?.focus();
-    choice.does?.();
+    choice.onAction?.();
   }
 
   render() {
@@ -81,16 +81,16 @@ class Menu extends Part {
 }
 customElements.define('flare-menu', Menu);
 
-/** The press that closes a list by its own button must not open it again. */
+/** True while a click on the button is closing its menu. That click must not reopen the menu. */
 let closes = false;
 
 /**
- * @param {string} label for those who don't see the icon
+ * @param {string} label the accessible name of the button
  * @param {() => Choice[]} choices
- * @param {unknown} [words] what the button shows
+ * @param {unknown} [description] the content of the button
  * @param {string} [shape]
  */
-export function menuButton(label, choices, words = icon('more'), shape = 'quiet only') {
+export function menuButton(label, choices, description = icon('more'), shape = 'quiet only') {
   /** @param {MouseEvent} event */
   const open = (event) => {
     const button = /** @type {HTMLElement} */ (event.currentTarget);
@@ -105,5 +105,5 @@ export function menuButton(label, choices, words = icon('more'), shape = 'quiet 
     closes = event.currentTarget.getAttribute('aria-expanded') === 'true';
   };
   return html`<button type="button" class="button ${shape}" aria-label=${label} aria-expanded="false" @pointerdown=${press}
-    @click=${open}>${words}</button>`;
+    @click=${open}>${description}</button>`;
 }

@@ -1,33 +1,34 @@
-/** Orders about data nodes, with what they mean. */
+/** Dialogs for adding data nodes and changing their state, zone and weight. */
 import { html, nothing } from 'lit';
-import { admin, Refused } from '../api.js';
+import { admin, ServerError } from '../api.js';
 import { count } from '../format.js';
 import { Dialog } from './dialog.js';
 
 /** @typedef {"draining" | "lost" | "removed"} State */
 
-const ORDERS = /** @type {Record<State, { title: string, action: string, words: string, forced: string }>} */ ({
+const ACTIONS = /** @type {Record<State, { title: string, action: string, description: string, forced: string }>} */ ({
   draining: {
-    title: 'Empty',
-    action: 'Empty the node',
-    words: 'Nothing new is stored there, and what it has moves to the other nodes. It serves reads until then.',
-    forced: 'Empty it all the same',
+    title: 'Drain node %',
+    action: 'Drain node',
+    description: 'The node stops accepting new data, and its data moves to the other nodes. It serves reads until it is empty.',
+    forced: 'Drain anyway',
   },
   lost: {
-    title: 'Give up',
-    action: 'Give up the node',
-    words: 'Its copies count as gone, and are made again from the others. For a node whose machine or disk does not come back.',
-    forced: 'Give it up all the same',
+    title: 'Mark node % as lost',
+    action: 'Mark node as lost',
+    description:
+      'The node is marked as lost, and its copies are rebuilt from other nodes. Use this if its machine or disk has failed permanently.',
+    forced: 'Mark as lost anyway',
   },
   removed: {
-    title: 'Remove',
-    action: 'Remove the node',
-    words: 'It leaves the cluster for good. That is possible once it holds nothing.',
+    title: 'Remove node %',
+    action: 'Remove node',
+    description: 'The node leaves the cluster permanently. Only an empty node can be removed.',
     forced: '',
   },
 });
 
-/** Where the server refuses, its reason is shown, and doing it all the same is a second step. @extends {Dialog<boolean>} */
+/** Changes a node's state. If the server rejects the change, shows the reason and offers to force it. @extends {Dialog<boolean>} */
 export class NodeStateDialog extends Dialog {
   /** @type {any} */
   node = undefined;
@@ -37,15 +38,15 @@ export class NodeStateDialog extends Dialog {
 
   connectedCallback() {
     super.connectedCallback();
-    const order = ORDERS[this.state];
-    this.heading = `${order.title} node ${this.node.id}?`;
-    this.action = order.action;
+    const texts = ACTIONS[this.state];
+    this.heading = `${texts.title.replace('%', this.node.id)}?`;
+    this.action = texts.action;
     this.dangerous = this.state !== 'draining';
   }
 
   content() {
-    const holds = this.node.copies > 0 ? html`<p>It holds ${count(this.node.copies, 'chunk')} now.</p>` : nothing;
-    return html`<p>${ORDERS[this.state].words}</p>${holds}`;
+    const holds = this.node.copies > 0 ? html`<p>It currently stores ${count(this.node.copies, 'chunk')}.</p>` : nothing;
+    return html`<p>${ACTIONS[this.state].description}</p>${holds}`;
   }
 
   async act() {
@@ -53,8 +54,8 @@ export class NodeStateDialog extends Dialog {
       await admin(`nodes/${this.node.id}/${this.state}${this.forced ? '?force=true' : ''}`, { method: 'POST' });
       return true;
     } catch (failure) {
-      const { forced } = ORDERS[this.state];
-      if (failure instanceof Refused && failure.status === 409 && forced !== '' && !this.forced) {
+      const { forced } = ACTIONS[this.state];
+      if (failure instanceof ServerError && failure.status === 409 && forced !== '' && !this.forced) {
         this.forced = true;
         this.action = forced;
         this.dangerous = true;
@@ -65,9 +66,9 @@ export class NodeStateDialog extends Dialog {
 }
 customElements.define('flare-node-state', NodeStateDialog);
 
-/** Adds a node, or gives one another place. @extends {Dialog<boolean>} */
+/** Adds a node, or changes the zone and weight of an existing one. @extends {Dialog<boolean>} */
 export class NodePlaceDialog extends Dialog {
-  /** undefined: a new one. @type {any} */
+  /** Undefined when adding a node. @type {any} */
   node = undefined;
 
   connectedCallback() {
@@ -82,12 +83,12 @@ export class NodePlaceDialog extends Dialog {
         ? nothing
         : html`<label class="field"><span>Address</span>
             <input name="url" required autofocus placeholder="http://10.0.0.7:9000" spellcheck="false" />
-            <small>Of its data port. The node must run, with the cluster’s secret.</small></label>`
+            <small>The URL of the node’s data port. The node must be running with this cluster’s secret.</small></label>`
     }
       <label class="field"><span>Zone</span><input name="zone" .defaultValue=${this.node?.zone ?? ''} spellcheck="false" />
-        <small>What fails together, such as a machine or a rack. Copies of the same data go to different zones.</small></label>
+        <small>The failure domain, such as a machine or a rack. Copies of a chunk are placed in different zones.</small></label>
       <label class="field"><span>Weight</span><input name="weight" type="number" min="0.01" step="any" required .defaultValue=${String(this.node?.weight ?? 1)} />
-        <small>Its share of the data next to the others. Twice the disk: twice the weight.</small></label>`;
+        <small>The node’s relative share of the data. Give a disk of twice the size twice the weight.</small></label>`;
   }
 
   async act() {

@@ -1,9 +1,9 @@
 import { badge } from './blocks.js';
 
-/** A data node's state in a word. @param {any} node of /admin/nodes */
+/** Renders a badge for the state of a data node. @param {any} node of /admin/nodes */
 export function nodeState(node) {
   if (node.state === 'active') {
-    return node.usable ? badge('Works', 'good') : badge('Not usable', 'bad');
+    return node.usable ? badge('Healthy', 'good') : badge('Unavailable', 'bad');
   }
-  return node.state === 'lost' ? badge('Lost', 'bad') : badge('Being emptied', 'warn');
+  return node.state === 'lost' ? badge('Lost', 'bad') : badge('Draining', 'warn');
 }

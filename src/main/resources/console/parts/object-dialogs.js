@@ -1,4 +1,4 @@
-/** What is asked about single objects and folders. */
+/** Dialogs for single objects and folders. */
 import { html, nothing } from 'lit';
 import { me, share } from '../api.js';
 import { date, lastPart } from '../format.js';
@@ -8,14 +8,14 @@ import { note } from './blocks.js';
 import { copied } from './copy.js';
 import { Dialog } from './dialog.js';
 
-/** Its result is the new folder. @extends {Dialog<string>} */
+/** Creates a folder and resolves with its key. @extends {Dialog<string>} */
 export class NewFolderDialog extends Dialog {
   static properties = { name: { state: true } };
 
   heading = 'New folder';
   action = 'Create';
   bucket = '';
-  /** The folder that it will be in. */
+  /** The parent folder. */
   path = '';
   name = '';
 
@@ -38,14 +38,14 @@ export class NewFolderDialog extends Dialog {
 }
 customElements.define('flare-new-folder', NewFolderDialog);
 
-/** Renames, moves or copies an object within its bucket. Its result is the new key. @extends {Dialog<string>} */
+/** Renames, moves or copies an object within its bucket. Resolves with the new key. @extends {Dialog<string>} */
 export class CopyDialog extends Dialog {
   static properties = { target: { state: true } };
 
   bucket = '';
   key = '';
   target = '';
-  /** Whether the old one goes. */
+  /** True to delete the source after copying. */
   moves = true;
 
   connectedCallback() {
@@ -63,7 +63,7 @@ export class CopyDialog extends Dialog {
     return html`<label class="field"><span>New path in ${this.bucket}</span>
       <input .value=${this.target} spellcheck="false" autofocus @input=${(/** @type {any} */ event) => {
         this.target = event.target.value;
-      }} /><small>An object that has this path already is not replaced.</small></label>`;
+      }} /><small>An existing object with this path is not overwritten.</small></label>`;
   }
 
   async act() {
@@ -86,7 +86,7 @@ const TERMS = /** @type {const} */ ([
   [7 * 24 * HOUR, '7 days'],
 ]);
 
-/** Makes a link that anybody can open for a while. */
+/** Creates a presigned URL that anyone can open until it expires. */
 export class ShareDialog extends Dialog {
   static properties = { url: { state: true }, seconds: { state: true } };
 
@@ -108,17 +108,17 @@ export class ShareDialog extends Dialog {
       const until =
         me().login === 'open'
           ? nothing
-          : html`<p class="hint">It works until ${date(new Date(Date.now() + this.seconds * 1000).toISOString())}.</p>`;
-      return html`<p>Whoever has this link can download the object.</p>${copied(this.url, 'Link')}${until}`;
+          : html`<p class="hint">The link expires on ${date(new Date(Date.now() + this.seconds * 1000).toISOString())}.</p>`;
+      return html`<p>Anyone with this link can download the object.</p>${copied(this.url, 'Link')}${until}`;
     }
     if (me().login === 'open') {
-      return note('This server asks nobody for a key: the link does not expire, and works where this server can be reached.');
+      return note('This server does not require credentials. The link never expires, and works for anyone who can reach the server.');
     }
-    return html`<label class="field"><span>The link works for</span>
+    return html`<label class="field"><span>The link expires after</span>
       <select @change=${(/** @type {any} */ event) => {
         this.seconds = Number(event.target.value);
       }}>
-        ${TERMS.map(([seconds, words]) => html`<option value=${seconds} ?selected=${seconds === this.seconds}>${words}</option>`)}
+        ${TERMS.map(([seconds, description]) => html`<option value=${seconds} ?selected=${seconds === this.seconds}>${description}</option>`)}
       </select></label>`;
   }
 

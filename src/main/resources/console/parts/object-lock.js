@@ -2,7 +2,7 @@
 import { html, nothing } from 'lit';
 import { date } from '../format.js';
 import { isActive, needsBypass, readLock, setLegalHold, setRetention } from '../lock.js';
-import { badge, note, trouble } from './blocks.js';
+import { badge, errorNote, note } from './blocks.js';
 import { Dialog } from './dialog.js';
 import { oneOf } from './panel.js';
 import { Part } from './part.js';
@@ -19,7 +19,7 @@ class ObjectLock extends Part {
 
   bucket = '';
   key = '';
-  /** @type {import('../metadata.js').Facts | undefined} */
+  /** @type {import('../metadata.js').ObjectInfo | undefined} */
   facts = undefined;
   /** @type {Lock | null} */
   lock = null;
@@ -65,7 +65,7 @@ class ObjectLock extends Part {
 
   render() {
     if (!this.lock) {
-      return trouble(this.failure);
+      return errorNote(this.failure);
     }
     const { retention, hold } = this.lock;
     return html`<section class="card" aria-label="Object lock">

@@ -1,17 +1,17 @@
 import { html } from 'lit';
 import { count, size } from '../format.js';
 import { address } from '../s3.js';
-import { empty, trouble, waiting } from './blocks.js';
+import { empty, errorNote, waiting } from './blocks.js';
 import { Part } from './part.js';
 
-/** More text than this is not shown. */
+/** Text previews are truncated to this size. */
 const MAX_TEXT_BYTES = 1024 * 1024;
 
 const IMAGES = /^image\/(png|jpeg|gif|webp|avif)\b/;
 const TEXTS = /^text\/|^application\/(.*\+)?(json|xml|yaml|x-yaml|toml|javascript|sql|x-sh|x-ndjson)\b/;
 const TEXT_NAMES = /\.(txt|md|log|csv|tsv|json|xml|ya?ml|toml|ini|conf|sh|sql|js|ts|css|html?|java|py|go|rs|c|h)$/i;
 
-/** Shows what can be shown without running it: pictures, sound, film by the stored type; text as text, HTML and SVG too. */
+/** Previews images, audio and video by their stored content type. HTML and SVG are shown as text, so they never run. */
 class Preview extends Part {
   static properties = { bucket: {}, key: {}, version: {}, facts: { attribute: false }, text: { state: true }, failure: { state: true } };
 
@@ -19,7 +19,7 @@ class Preview extends Part {
   key = '';
   /** @type {string | undefined} */
   version = undefined;
-  /** @type {import('../metadata.js').Facts | undefined} */
+  /** @type {import('../metadata.js').ObjectInfo | undefined} */
   facts = undefined;
   /** @type {string | undefined} */
   text = undefined;
@@ -50,7 +50,7 @@ class Preview extends Part {
     try {
       const response = await fetch(this.url, { headers: { Range: `bytes=0-${MAX_TEXT_BYTES - 1}` } });
       if (!response.ok) {
-        throw new Error(`The server answered with status ${response.status}.`);
+        throw new Error(`The server returned status ${response.status}.`);
       }
       this.text = await response.text();
     } catch (failure) {
@@ -65,10 +65,10 @@ class Preview extends Part {
     return html`<section class="card" aria-label="Preview"><header><h2>Preview</h2></header><div class="preview">${this.content(this.facts)}</div></section>`;
   }
 
-  /** @param {import('../metadata.js').Facts} facts */
+  /** @param {import('../metadata.js').ObjectInfo} facts */
   content(facts) {
     if (facts.size === 0) {
-      return empty('file', 'Empty', 'This object has no bytes.');
+      return empty('file', 'Empty', 'This object is empty.');
     }
     if (IMAGES.test(facts.type)) {
       return html`<img src=${this.url} alt="" />`;
@@ -80,10 +80,10 @@ class Preview extends Part {
       return html`<audio src=${this.url} controls preload="metadata"></audio>`;
     }
     if (!this.isText) {
-      return empty('file', 'No preview', 'Download it to look at it.');
+      return empty('file', 'No preview', 'Download the object to view it.');
     }
     if (this.failure) {
-      return trouble(this.failure);
+      return errorNote(this.failure);
     }
     const more = facts.size > MAX_TEXT_BYTES ? html`<p class="pager">The first ${size(MAX_TEXT_BYTES)} of ${size(facts.size)}</p>` : '';
     return this.text === undefined

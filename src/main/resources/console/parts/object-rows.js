@@ -1,4 +1,4 @@
-/** Rows of a folder, and what can be done with one. */
+/** Table rows for the objects in a folder, and their actions. */
 import { html } from 'lit';
 import { has } from '../api.js';
 import { date, lastPart, size } from '../format.js';
@@ -9,12 +9,12 @@ import { empty } from './blocks.js';
 import { icon } from './icon.js';
 import { menuButton } from './menu.js';
 import { CopyDialog, ShareDialog } from './object-dialogs.js';
-import { tell } from './toast.js';
+import { toast } from './toast.js';
 
 /** @typedef {import('../objects.js').Item} Item */
 
 /**
- * @typedef {object} Folder the screen that shows it
+ * @typedef {object} Folder the screen that shows the folder
  * @property {import('../routes.js').Route} route
  * @property {Set<string>} chosen
  * @property {(key: string) => void} choose
@@ -23,7 +23,7 @@ import { tell } from './toast.js';
  * @property {() => Promise<void>} load
  */
 
-/** Folders stay before objects. @param {Item[]} items @param {string} by */
+/** Sorts the items, keeping folders before objects. @param {Item[]} items @param {string} by */
 export function sortedBy(items, by) {
   if (by === 'name') {
     return items;
@@ -35,7 +35,7 @@ export function sortedBy(items, by) {
 /** @param {Folder} folder @param {Item} item */
 export function objectRow(folder, item) {
   const { name: bucket, path } = folder.route;
-  // What a search found lies deeper.
+  // Search results can be in subfolders, so they show their relative path.
   const name = (folder.route.query.within ? item.key.slice(path.length) : lastPart(item.key)).replace(/(?<=[^/])\/$/, '');
   const content = html`${icon(item.folder ? 'folder' : 'file', item.folder ? 'folder' : '')}<span>${name}</span>`;
   const href = item.folder
@@ -58,7 +58,7 @@ export function objectRow(folder, item) {
 function choices(folder, item) {
   const bucket = folder.route.name;
   const { key } = item;
-  const remove = /** @type {const} */ ({ label: 'Delete', icon: 'trash', dangerous: true, does: () => void folder.delete([key]) });
+  const remove = /** @type {const} */ ({ label: 'Delete', icon: 'trash', dangerous: true, onAction: () => void folder.delete([key]) });
   if (item.folder) {
     return [
       ...(has('zip')
@@ -74,18 +74,18 @@ function choices(folder, item) {
   };
   return [
     { label: 'Download', icon: 'download', href: address(bucket, key), download: lastPart(key) },
-    { label: 'Share', icon: 'share', does: () => void new ShareDialog().ask({ bucket, key }) },
-    { label: 'Rename or move', icon: 'edit', does: () => void copy(true) },
-    { label: 'Copy', icon: 'copy', does: () => void copy(false) },
+    { label: 'Share', icon: 'share', onAction: () => void new ShareDialog().ask({ bucket, key }) },
+    { label: 'Rename or move', icon: 'edit', onAction: () => void copy(true) },
+    { label: 'Copy', icon: 'copy', onAction: () => void copy(false) },
     remove,
   ];
 }
 
-/** Takes the delete marker away, so that the version below it is the newest again. @param {string} bucket @param {Item} item */
+/** Restores an object by removing its delete marker. @param {string} bucket @param {Item} item */
 export async function restored(bucket, item) {
-  const [refused] = await deleteObjects(bucket, [{ key: item.key, version: item.marker }]);
-  if (refused) {
-    throw new Error(refused.message);
+  const [error] = await deleteObjects(bucket, [{ key: item.key, version: item.marker }]);
+  if (error) {
+    throw new Error(error.message);
   }
 }
 
@@ -102,30 +102,30 @@ export function zipAddress(bucket, prefix, keys = []) {
 export function zipButton(bucket, prefix, keys) {
   const href = zipAddress(bucket, prefix, keys);
   const content = html`${icon('download')}Download as ZIP`;
-  const explain = () => tell('The selection is too large for one download. Select fewer objects, or download the whole folder.');
+  const explain = () => toast('The selection is too large for one download. Select fewer objects, or download the whole folder.');
   return href.length <= MAX_ADDRESS_LENGTH
     ? html`<a class="button" href=${href} download>${content}</a>`
     : html`<button class="button" @click=${explain}>${content}</button>`;
 }
 
 /**
- * Why a folder shows nothing, and what to do.
+ * Renders the empty state of a folder or a search.
  * @param {import('../routes.js').Route} route
- * @param {boolean} more whether there are further pages
+ * @param {boolean} more true if there are more pages
  */
 export function nothingHere({ query, path }, more) {
   if (query.within) {
     return empty(
       'search',
       'Nothing found',
-      more ? 'Nothing so far. The next page searches on.' : `No name here contains “${query.within}”.`,
+      more ? 'No matches so far. Go to the next page to continue the search.' : `No name here contains “${query.within}”.`,
     );
   }
   if (query.find) {
     return empty('search', 'Nothing found', `No name in this ${path ? 'folder' : 'bucket'} begins with “${query.find}”.`);
   }
   if (query.deleted) {
-    return empty('restore', 'Nothing to restore', 'Deleted objects are found here if the bucket keeps older versions.');
+    return empty('restore', 'Nothing to restore', 'Deleted objects appear here if versioning is enabled.');
   }
   return empty(
     'upload',

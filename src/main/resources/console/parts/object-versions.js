@@ -7,19 +7,19 @@ import { badge } from './blocks.js';
 import { confirm } from './dialog.js';
 import { menuButton } from './menu.js';
 import { Part } from './part.js';
-import { tell } from './toast.js';
+import { toast } from './toast.js';
 
 /** @typedef {import('../objects.js').Version} Version */
 
 const MAX_SHOWN = 1000;
 
-/** All versions of one object; nothing where there is only one. Fires "changed" when another one is the newest. */
+/** Lists the versions of an object, unless there is only one. Fires "changed" after a version is restored or deleted. */
 class Versions extends Part {
   static properties = { bucket: {}, key: {}, facts: { attribute: false }, versions: { state: true } };
 
   bucket = '';
   key = '';
-  /** Looked at anew when these change. @type {unknown} */
+  /** The list is reloaded when this property changes. @type {unknown} */
   facts = undefined;
   /** @type {Version[]} */
   versions = [];
@@ -45,24 +45,26 @@ class Versions extends Part {
     const { bucket, key } = this;
     try {
       await copyObject({ bucket, key, version: version.id }, { bucket, key });
-      tell(`The version of ${moment(version.modified)} is the newest again.`);
+      toast(`The version of ${moment(version.modified)} was restored.`);
       this.changed();
     } catch (failure) {
-      tell(sentence(failure));
+      toast(sentence(failure));
     }
   }
 
   /** @param {Version} version */
   async delete(version) {
     const done = await confirm({
-      heading: version.marker ? 'Remove this deletion?' : 'Delete this version?',
-      words: version.marker ? 'The version before it is then the newest.' : 'This can’t be undone. The other versions stay.',
+      heading: version.marker ? 'Remove this delete marker?' : 'Delete this version?',
+      description: version.marker
+        ? 'If it is the latest version, the previous version becomes current again.'
+        : 'This can’t be undone. The other versions are kept.',
       action: version.marker ? 'Remove' : 'Delete version',
       dangerous: true,
-      does: async () => {
-        const [refused] = await deleteObjects(this.bucket, [{ key: this.key, version: version.id }]);
-        if (refused) {
-          throw new Error(refused.message);
+      onAction: async () => {
+        const [error] = await deleteObjects(this.bucket, [{ key: this.key, version: version.id }]);
+        if (error) {
+          throw new Error(error.message);
         }
       },
     });
@@ -78,7 +80,7 @@ class Versions extends Part {
     return html`<section class="card" aria-label="Versions">
       <header><h2>Versions</h2></header>
       <table>
-        <thead><tr><th>Stored</th><th class="number">Size</th><th><span class="spoken">Actions</span></th></tr></thead>
+        <thead><tr><th>Last modified</th><th class="number">Size</th><th><span class="sr-only">Actions</span></th></tr></thead>
         <tbody>${this.versions.map((each) => this.row(each))}</tbody>
       </table>
     </section>`;
@@ -89,10 +91,10 @@ class Versions extends Part {
     const when = moment(version.modified);
     const { bucket, key } = this;
     const remove = /** @type {const} */ ({
-      label: version.marker ? 'Remove deletion' : 'Delete version',
+      label: version.marker ? 'Remove delete marker' : 'Delete version',
       icon: 'trash',
       dangerous: true,
-      does: () => void this.delete(version),
+      onAction: () => void this.delete(version),
     });
     /** @returns {import('./menu.js').Choice[]} */
     const choices = () =>
@@ -101,14 +103,14 @@ class Versions extends Part {
         : [
             ...(version.latest
               ? []
-              : [{ label: 'Restore', icon: /** @type {const} */ ('restore'), does: () => void this.restore(version) }]),
+              : [{ label: 'Restore', icon: /** @type {const} */ ('restore'), onAction: () => void this.restore(version) }]),
             { label: 'Download', icon: 'download', href: address(bucket, key, { versionId: version.id }), download: lastPart(key) },
             remove,
           ];
     return html`<tr>
       <th scope="row">
         ${version.marker ? when : html`<a href=${link('object', bucket, key, version.latest ? {} : { version: version.id })}>${when}</a>`}
-        ${version.latest ? badge('Newest', 'good') : nothing} ${version.marker ? badge('Deleted', 'warn') : nothing}
+        ${version.latest ? badge('Latest', 'good') : nothing} ${version.marker ? badge('Deleted', 'warn') : nothing}
       </th>
       <td class="number">${version.marker ? '' : size(version.size)}</td>
       <td class="number">${menuButton(`More for the version of ${when}`, choices)}</td>

@@ -1,20 +1,22 @@
 import { html, nothing } from 'lit';
 import { admin } from '../api.js';
 import { count, size } from '../format.js';
-import { badge, trouble, waiting } from './blocks.js';
+import { badge, errorNote, waiting } from './blocks.js';
 import { Part } from './part.js';
 
-/** @typedef {{ node: number, url: string, zone: string, nodeState: string, state: string, check: string | null, note: string | null }} Copy */
+/**
+ * @typedef {{ node: number, url: string, zone: string, nodeState: string, state: string, check: string | null, note: string | null }} Copy
+ */
 /** @typedef {{ offset: number, length: number, chunk: string | null, copies: Copy[] }} Piece */
 
 const CHECKS = /** @type {Record<string, [string, "good" | "bad" | "warn"]>} */ ({
-  sound: ['Sound', 'good'],
-  corrupt: ['Damaged', 'bad'],
+  sound: ['Intact', 'good'],
+  corrupt: ['Corrupt', 'bad'],
   missing: ['Missing', 'bad'],
   unknown: ['Not checked', 'warn'],
 });
 
-/** On which nodes the bytes of an object are, and whether they are sound; asked for by a button, since checking reads them all. */
+/** Shows which nodes store an object's chunks. Verification runs only on request, because it reads every copy. */
 class Where extends Part {
   static properties = {
     bucket: {},
@@ -72,13 +74,13 @@ class Where extends Part {
   }
 
   render() {
-    return html`<section class="card" aria-label="Where it is">
+    return html`<section class="card" aria-label="Location">
       <header>
-        <h2>Where it is</h2>
+        <h2>Location</h2>
         ${this.pieces ? nothing : html`<button class="button quiet" ?disabled=${this.busy} @click=${() => this.load(false)}>Show</button>`}
-        <button class="button quiet" ?disabled=${this.busy} @click=${() => this.load(true)}>Check the copies</button>
+        <button class="button quiet" ?disabled=${this.busy} @click=${() => this.load(true)}>Verify copies</button>
       </header>
-      ${this.failure ? trouble(this.failure) : nothing} ${this.busy && !this.pieces ? html`<div class="card-body">${waiting(3)}</div>` : nothing}
+      ${this.failure ? errorNote(this.failure) : nothing} ${this.busy && !this.pieces ? html`<div class="card-body">${waiting(3)}</div>` : nothing}
       ${this.pieces ? this.table(this.pieces) : nothing}
     </section>`;
   }
@@ -91,7 +93,7 @@ class Where extends Part {
           ${pieces.map(
             (piece) => html`<tr>
               <th scope="row" title="from byte ${piece.offset}">${size(piece.length)}</th>
-              <td>${piece.chunk === null ? 'In the metadata, on every API node' : piece.copies.map((copy) => this.copy(copy))}</td>
+              <td>${piece.chunk === null ? 'Stored inline in the metadata, on every API node' : piece.copies.map((copy) => this.copy(copy))}</td>
             </tr>`,
           )}
         </tbody>
@@ -99,15 +101,15 @@ class Where extends Part {
       ${
         this.next === null
           ? nothing
-          : html`<div class="pager"><span>${count(pieces.length, 'piece')}, and there are more</span>
+          : html`<div class="pager"><span>${count(pieces.length, 'chunk')} shown</span>
               <button class="button" ?disabled=${this.busy} @click=${() => this.load(this.verify, /** @type {number} */ (this.next))}>Show more</button></div>`
       }`;
   }
 
   /** @param {Copy} copy */
   copy(copy) {
-    const [words, kind] = copy.check ? CHECKS[copy.check] : ['', /** @type {const} */ ('')];
-    return html`<div>Node ${copy.node}${copy.zone ? ` in ${copy.zone}` : ''} ${words ? badge(words, kind) : nothing}
+    const [description, kind] = copy.check ? CHECKS[copy.check] : ['', /** @type {const} */ ('')];
+    return html`<div>Node ${copy.node}${copy.zone ? ` in ${copy.zone}` : ''} ${description ? badge(description, kind) : nothing}
       ${copy.note ? html`<span class="muted small">${copy.note}</span>` : nothing}</div>`;
   }
 }

@@ -1,7 +1,7 @@
 import { html, nothing } from 'lit';
 import { admin } from '../api.js';
 import { ago, count, size } from '../format.js';
-import { trouble } from './blocks.js';
+import { errorNote } from './blocks.js';
 import { confirm } from './dialog.js';
 import { Part, Poll } from './part.js';
 
@@ -9,7 +9,7 @@ import { Part, Poll } from './part.js';
 
 const SHOWN = 100;
 
-/** Uploads in parts that nobody finished yet: their parts take space. */
+/** Lists incomplete multipart uploads, whose parts use space. */
 class OpenUploads extends Part {
   uploads = new Poll(this, (signal) => admin(`uploads?limit=${SHOWN}`, { signal }), 10);
 
@@ -17,10 +17,10 @@ class OpenUploads extends Part {
   async abort(upload) {
     const done = await confirm({
       heading: 'Abort this upload?',
-      words: `${size(upload.bytes)} of ${upload.key} are deleted. Whoever still uploads it has to begin anew.`,
+      description: `This deletes the uploaded parts of ${upload.key} (${size(upload.bytes)}). A client that is still uploading must start again.`,
       action: 'Abort upload',
       dangerous: true,
-      does: () => admin(`uploads/abort?id=${encodeURIComponent(upload.id)}`, { method: 'POST' }),
+      onAction: () => admin(`uploads/abort?id=${encodeURIComponent(upload.id)}`, { method: 'POST' }),
     });
     if (done) {
       this.uploads.now();
@@ -31,15 +31,15 @@ class OpenUploads extends Part {
     /** @type {{ uploads: Open[], more: boolean } | undefined} */
     const list = this.uploads.value;
     if (this.uploads.failure) {
-      return trouble(this.uploads.failure);
+      return errorNote(this.uploads.failure);
     }
     if (!list || list.uploads.length === 0) {
       return nothing;
     }
-    return html`<section class="card" aria-label="Open uploads">
-      <header><h2>Open uploads</h2><span class="muted">${list.more ? 'more than ' : ''}${count(list.uploads.length, 'upload')}</span></header>
+    return html`<section class="card" aria-label="Incomplete uploads">
+      <header><h2>Incomplete uploads</h2><span class="muted">${list.more ? 'more than ' : ''}${count(list.uploads.length, 'upload')}</span></header>
       <table>
-        <thead><tr><th>Object</th><th class="extra">Begun</th><th class="number">Stored</th><th><span class="spoken">Actions</span></th></tr></thead>
+        <thead><tr><th>Object</th><th class="extra">Started</th><th class="number">Stored</th><th><span class="sr-only">Actions</span></th></tr></thead>
         <tbody>${list.uploads.map(
           (each) => html`<tr>
             <th scope="row"><span class="muted">${each.bucket}/</span>${each.key}</th>

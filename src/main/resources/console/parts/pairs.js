@@ -4,21 +4,21 @@ import { Part } from './part.js';
 
 /** @typedef {import('../metadata.js').Pair} Pair */
 
-/** Names with values, to be changed: tags, metadata. */
+/** Editor for name-value pairs, such as tags and metadata. */
 export class Pairs extends Part {
   static properties = { pairs: { attribute: false }, what: {} };
 
   /** @type {Pair[]} */
   pairs = [];
-  /** Such as "tag". */
+  /** The noun used in labels, such as "tag". */
   what = '';
 
-  /** Without those that have no name. */
+  /** Returns the pairs that have a name. */
   get value() {
     return this.pairs.filter((pair) => pair.name.trim() !== '').map((pair) => ({ name: pair.name.trim(), value: pair.value }));
   }
 
-  /** Fires "pairs" with all of them. @param {Pair[]} pairs */
+  /** Replaces the pairs and fires a "pairs" event with the new list. @param {Pair[]} pairs */
   set(pairs) {
     this.pairs = pairs;
     this.dispatchEvent(new CustomEvent('pairs', { detail: pairs }));

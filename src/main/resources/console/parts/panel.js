@@ -2,10 +2,10 @@ import { html, nothing } from 'lit';
 import { waiting } from './blocks.js';
 import { problem } from './dialog.js';
 import { Part } from './part.js';
-import { tell } from './toast.js';
+import { toast } from './toast.js';
 
 /**
- * One setting of a bucket: shown, changed and saved by itself. Subclasses say how it is read, shown and written.
+ * Base class for a panel that loads, edits and saves one bucket setting. Subclasses implement read(), form() and write().
  * @template Value
  */
 export class Panel extends Part {
@@ -20,14 +20,14 @@ export class Panel extends Part {
   };
 
   bucket = '';
-  /** Rises when another panel changed what this one may show. */
+  /** Incremented when another panel saves, so that this panel reloads. */
   turn = 0;
   heading = '';
-  /** What it is good for, in a sentence. @type {unknown} */
-  words = nothing;
-  /** As it is shown. @type {Value | undefined} */
+  /** A one-sentence description of the setting. @type {unknown} */
+  description = nothing;
+  /** The value in the form. @type {Value | undefined} */
   value = undefined;
-  /** As the server has it. @type {Value | undefined} */
+  /** The value stored on the server. @type {Value | undefined} */
   stored = undefined;
   busy = false;
   /** @type {unknown} */
@@ -35,7 +35,7 @@ export class Panel extends Part {
 
   /** @returns {Promise<Value>} */
   async read() {
-    throw new Error('says nothing of how it is read');
+    throw new Error('Subclasses must implement read()');
   }
 
   /** @param {Value} _value */
@@ -84,7 +84,7 @@ export class Panel extends Part {
     try {
       await this.write(value);
       await this.load();
-      tell(`${this.heading}: saved.`);
+      toast(`${this.heading}: saved.`);
       this.dispatchEvent(new Event('saved', { bubbles: true }));
     } catch (failure) {
       this.failure = failure;
@@ -102,7 +102,7 @@ export class Panel extends Part {
     return html`<section class="card" aria-label=${this.heading}>
       <header><h2>${this.heading}</h2></header>
       <form class="card-body stack" @submit=${this.save}>
-        <p class="muted">${this.words}</p>
+        <p class="muted">${this.description}</p>
         ${value !== undefined ? this.form(value) : this.failure ? nothing : waiting(2)}
         ${this.failure ? problem(this.failure) : nothing}
         ${
@@ -119,15 +119,15 @@ export class Panel extends Part {
 }
 
 /**
- * @param {string} name of the group
+ * @param {string} name the name of the radio group
  * @param {string} chosen
- * @param {[value: string, label: string, words: string][]} choices
+ * @param {[value: string, label: string, description: string][]} choices
  * @param {(value: string) => void} choose
  */
 export const oneOf = (name, chosen, choices, choose) =>
   choices.map(
-    ([value, label, words]) => html`<label class="choice">
+    ([value, label, description]) => html`<label class="choice">
       <input type="radio" name=${name} .checked=${value === chosen} @change=${() => choose(value)} />${label}
-      <small>${words}</small>
+      <small>${description}</small>
     </label>`,
   );

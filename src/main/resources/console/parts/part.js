@@ -1,8 +1,8 @@
-/** What every element of the console is made from. */
+/** The base class of the console's elements, and helpers for polling. */
 import { LitElement } from 'lit';
-import { Refused, Unreachable } from '../api.js';
+import { ServerError, Unreachable } from '../api.js';
 
-/** Renders into the page itself: one style sheet, labels that work, and everything is found by its role. */
+/** Renders without shadow DOM, so that one style sheet applies and labels and ARIA roles work across elements. */
 export class Part extends LitElement {
   connectedCallback() {
     unhide(this);
@@ -14,7 +14,7 @@ export class Part extends LitElement {
   }
 }
 
-/** A class field hides the property of that name that Lit watches: its value moves there. @param {any} part */
+/** Moves class field values into Lit's reactive properties, which the fields would otherwise shadow. @param {any} part */
 function unhide(part) {
   for (const name of part.constructor.elementProperties.keys()) {
     if (Object.hasOwn(part, name)) {
@@ -28,16 +28,16 @@ function unhide(part) {
 const LATE_MILLIS = 5000;
 
 /**
- * Says so while there is no answer.
- * @param {(words: Error) => void} tell
- * @returns {ReturnType<typeof setTimeout>} to be cleared when there is one
+ * Reports an error if a response takes too long.
+ * @param {(description: Error) => void} report
+ * @returns {ReturnType<typeof setTimeout>} a timer to clear when the response arrives
  */
-export function whenLate(tell) {
-  return setTimeout(() => tell(new Error('No answer from the server for 5 seconds. Still trying.')), LATE_MILLIS);
+export function whenLate(report) {
+  return setTimeout(() => report(new Error('No response from the server for 5 seconds. Still trying.')), LATE_MILLIS);
 }
 
 /**
- * Asks again and again while its element is on a visible page. A failure is told and tried again.
+ * Polls while its element is on a visible page. Failures are shown, and polling continues.
  * @template T
  */
 export class Poll {
@@ -50,12 +50,12 @@ export class Poll {
 
   /**
    * @param {import('lit').ReactiveControllerHost} host
-   * @param {(signal: AbortSignal) => Promise<T> | T} ask
+   * @param {(signal: AbortSignal) => Promise<T> | T} load
    * @param {number} everySeconds
    */
-  constructor(host, ask, everySeconds) {
+  constructor(host, load, everySeconds) {
     this.host = host;
-    this.ask = ask;
+    this.load = load;
     this.everySeconds = everySeconds;
     host.addController(this);
   }
@@ -68,7 +68,7 @@ export class Poll {
     this.#running?.abort();
   }
 
-  /** Asks at once, and then in the usual rhythm. */
+  /** Polls immediately, and then at the usual interval. */
   now() {
     this.#running?.abort();
     this.#running = new AbortController();
@@ -87,17 +87,17 @@ export class Poll {
 
   /** @param {AbortSignal} signal */
   async #once(signal) {
-    const late = whenLate((words) => this.#tell(words));
+    const late = whenLate((description) => this.#update(description));
     try {
-      const value = await this.ask(signal);
+      const value = await this.load(signal);
       if (!signal.aborted) {
         this.value = value;
-        this.#tell(undefined);
+        this.#update(undefined);
       }
     } catch (failure) {
       if (!signal.aborted) {
-        this.#tell(failure);
-        if (!(failure instanceof Refused || failure instanceof Unreachable)) {
+        this.#update(failure);
+        if (!(failure instanceof ServerError || failure instanceof Unreachable)) {
           reportError(failure);
         }
       }
@@ -107,7 +107,7 @@ export class Poll {
   }
 
   /** @param {unknown} failure */
-  #tell(failure) {
+  #update(failure) {
     this.failure = failure;
     this.host.requestUpdate();
   }

@@ -5,12 +5,12 @@ import { crumbs } from './blocks.js';
 import { icon } from './icon.js';
 import { Part } from './part.js';
 
-/** Where one is: each step can be clicked, and the whole can be typed. */
+/** Breadcrumbs for the current path, which can also be edited as text. */
 class Path extends Part {
   static properties = { bucket: {}, path: {}, typing: { state: true } };
 
   bucket = '';
-  /** Of a folder or an object. */
+  /** The key of a folder or an object. */
   path = '';
   typing = false;
 

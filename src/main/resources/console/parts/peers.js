@@ -1,30 +1,34 @@
 import { html, nothing } from 'lit';
 import { admin } from '../api.js';
 import { number } from '../format.js';
-import { badge, trouble, waitingRows } from './blocks.js';
+import { badge, errorNote, waitingRows } from './blocks.js';
 import { confirm } from './dialog.js';
 import { menuButton } from './menu.js';
 import { Part, Poll } from './part.js';
 
 /** @typedef {{ id: string, address: string, role: string, voter: boolean, lag: number }} Peer */
 
-/** The API nodes that keep the metadata: who leads, who lags. */
+/** Lists the API nodes in the Raft group, with their roles and replication lag. */
 class Peers extends Part {
   peers = new Poll(this, (signal) => admin('raft', { signal }), 5);
 
-  /** @param {Peer} peer @param {"transfer" | "add" | "remove"} order */
-  async order(peer, order) {
+  /** @param {Peer} peer @param {"transfer" | "add" | "remove"} action */
+  async action(peer, action) {
     const texts = {
-      transfer: { heading: `Let ${peer.id} lead?`, words: 'Writes pause for a moment.', action: 'Let it lead' },
+      transfer: { heading: `Transfer leadership to ${peer.id}?`, description: 'Writes pause briefly.', action: 'Transfer leadership' },
       add: {
         heading: `Make ${peer.id} a voter?`,
-        words: 'It then counts for the majority that every write needs.',
-        action: 'Make it a voter',
+        description: 'The node then counts toward the quorum that every write needs.',
+        action: 'Promote to voter',
       },
-      remove: { heading: `Remove ${peer.id}?`, words: 'It leaves the metadata’s peers for good, and its process stops.', action: 'Remove' },
+      remove: {
+        heading: `Remove ${peer.id}?`,
+        description: 'The node leaves the Raft group permanently, and its process stops.',
+        action: 'Remove',
+      },
     };
-    const does = () => admin(`raft/${order}?peer=${encodeURIComponent(peer.id)}`, { method: 'POST' });
-    if (await confirm({ ...texts[order], dangerous: order === 'remove', does })) {
+    const onAction = () => admin(`raft/${action}?peer=${encodeURIComponent(peer.id)}`, { method: 'POST' });
+    if (await confirm({ ...texts[action], dangerous: action === 'remove', onAction })) {
       this.peers.now();
     }
   }
@@ -33,10 +37,10 @@ class Peers extends Part {
     /** @type {Peer[] | undefined} */
     const peers = this.peers.value;
     return html`<section class="card" aria-label="API nodes">
-      <header><h2>API nodes</h2><span class="muted">keep the metadata</span></header>
-      ${this.peers.failure ? html`<div class="card-body">${trouble(this.peers.failure)}</div>` : nothing}
+      <header><h2>API nodes</h2><span class="muted">replicate the metadata</span></header>
+      ${this.peers.failure ? html`<div class="card-body">${errorNote(this.peers.failure)}</div>` : nothing}
       <table aria-busy=${peers === undefined}>
-        <thead><tr><th>Node</th><th>Role</th><th class="number extra">Behind by</th><th><span class="spoken">Actions</span></th></tr></thead>
+        <thead><tr><th>Node</th><th>Role</th><th class="number extra">Lag</th><th><span class="sr-only">Actions</span></th></tr></thead>
         <tbody>${peers === undefined ? waitingRows(4, this.peers.failure, 1) : peers.map((peer) => this.row(peer, peers.length))}</tbody>
       </table>
     </section>`;
@@ -47,16 +51,16 @@ class Peers extends Part {
     /** @returns {import('./menu.js').Choice[]} */
     const choices = () => [
       ...(peer.voter
-        ? [{ label: 'Let it lead', icon: /** @type {const} */ ('check'), does: () => void this.order(peer, 'transfer') }]
-        : [{ label: 'Make it a voter', icon: /** @type {const} */ ('plus'), does: () => void this.order(peer, 'add') }]),
-      { label: 'Remove it', icon: 'trash', dangerous: true, does: () => void this.order(peer, 'remove') },
+        ? [{ label: 'Transfer leadership', icon: /** @type {const} */ ('check'), onAction: () => void this.action(peer, 'transfer') }]
+        : [{ label: 'Promote to voter', icon: /** @type {const} */ ('plus'), onAction: () => void this.action(peer, 'add') }]),
+      { label: 'Remove…', icon: 'trash', dangerous: true, onAction: () => void this.action(peer, 'remove') },
     ];
     const role = {
-      leader: 'Leads',
-      follower: 'Follows',
-      candidate: 'Asks for votes',
-      listener: 'Catches up',
-      unreachable: 'Does not answer',
+      leader: 'Leader',
+      follower: 'Follower',
+      candidate: 'Candidate',
+      listener: 'Catching up',
+      unreachable: 'Unreachable',
     }[peer.role];
     return html`<tr>
       <th scope="row">${peer.id}<br /><span class="small muted">${peer.address}</span></th>

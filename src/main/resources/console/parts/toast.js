@@ -1,11 +1,11 @@
-/** Short messages that go by themselves, in a place that screen readers tell of. */
+/** Toast notifications, in a live region that screen readers announce. */
 import { html, nothing } from 'lit';
 import { icon } from './icon.js';
 import { Part } from './part.js';
 
 const SHOWN_MILLIS = 7000;
 
-/** @typedef {{ words: string, action?: string, does?: () => void }} Message */
+/** @typedef {{ description: string, action?: string, onAction?: () => void }} Message */
 
 class Toasts extends Part {
   static properties = { message: { state: true } };
@@ -32,14 +32,14 @@ class Toasts extends Part {
       message === null
         ? nothing
         : html`<div class="toast">
-            <span>${message.words}</span>
+            <span>${message.description}</span>
             ${
-              message.does
+              message.onAction
                 ? html`<button
                     class="button"
                     @click=${() => {
                       this.#hide();
-                      message.does?.();
+                      message.onAction?.();
                     }}
                   >${message.action}</button>`
                 : nothing
@@ -51,8 +51,8 @@ class Toasts extends Part {
 }
 customElements.define('flare-toasts', Toasts);
 
-/** @param {string} words @param {string} [action] @param {() => void} [does] */
-export function tell(words, action, does) {
+/** @param {string} description @param {string} [action] @param {() => void} [onAction] */
+export function toast(description, action, onAction) {
   const toasts = /** @type {Toasts | null} */ (document.querySelector('flare-toasts'));
-  toasts?.show({ words, action, does });
+  toasts?.show({ description, action, onAction });
 }

@@ -6,20 +6,20 @@ import { uploads } from '../uploads.js';
 import { bar } from './blocks.js';
 import { icon } from './icon.js';
 import { Part } from './part.js';
-import { tell } from './toast.js';
+import { toast } from './toast.js';
 
 /** @typedef {import('../uploads.js').Upload} Upload */
 
-/** Those first that wait for people, then those under way. */
+/** Display order: uploads that need a decision come first, followed by those in progress. */
 const ORDER = ['exists', 'failed', 'sending', 'waiting', 'done'];
 
-/** More rows tell nobody more. */
+/** Maximum number of uploads shown. */
 const MAX_ROWS = 50;
 
 /** The list closes by itself this long after every upload has succeeded. */
 const CLOSE_AFTER_MILLIS = 10_000;
 
-/** What is being uploaded, what went wrong, and what a reload interrupted; it stays while people go elsewhere. */
+/** Lists running, failed and interrupted uploads. It stays visible when the user navigates. */
 class UploadsList extends Part {
   static properties = { folded: { state: true }, lost: { state: true } };
 
@@ -102,9 +102,9 @@ class UploadsList extends Part {
 
   /** @param {Upload[]} exist */
   decide(exist) {
-    const all = (/** @type {(each: Upload) => void} */ does) => () => exist.forEach(does);
+    const all = (/** @type {(each: Upload) => void} */ onAction) => () => exist.forEach(onAction);
     return html`<div class="decide">
-      <span>${count(exist.length, 'name')} exist already.</span>
+      <span>${count(exist.length, 'object')} already exist.</span>
       <button class="button" @click=${all((each) => uploads.again(each, true))}>Replace all</button>
       <button class="button" @click=${all((each) => uploads.drop(each))}>Skip all</button>
     </div>`;
@@ -113,8 +113,8 @@ class UploadsList extends Part {
   /** @param {Upload} upload */
   row(upload) {
     const name = lastPart(upload.key);
-    const button = (/** @type {string} */ label, /** @type {() => void} */ does) =>
-      html`<button class="button quiet" aria-label="${label} ${name}" @click=${does}>${label}</button>`;
+    const button = (/** @type {string} */ label, /** @type {() => void} */ onAction) =>
+      html`<button class="button quiet" aria-label="${label} ${name}" @click=${onAction}>${label}</button>`;
     const state = {
       waiting: size(upload.file.size),
       sending: `${size(upload.sent)} of ${size(upload.file.size)}`,
@@ -137,9 +137,9 @@ class UploadsList extends Part {
   missing(known) {
     const name = lastPart(known.key);
     return html`<li>
-      <div class="file"><span title=${known.key}>${name}</span><br /><span class="small muted">Interrupted. Choose the file again to go on.</span></div>
+      <div class="file"><span title=${known.key}>${name}</span><br /><span class="small muted">Interrupted. Choose the file again to resume.</span></div>
       <div class="actions">
-        <label class="button quiet">Choose<input type="file" class="spoken" aria-label="Choose ${name} again" @change=${(/** @type {Event} */ event) => this.resume(known, event)} /></label>
+        <label class="button quiet">Choose<input type="file" class="sr-only" aria-label="Choose ${name} again" @change=${(/** @type {Event} */ event) => this.resume(known, event)} /></label>
         <button class="button quiet" aria-label="Discard ${name}" @click=${() => this.discard(known)}>Discard</button>
       </div>
     </li>`;
@@ -149,7 +149,7 @@ class UploadsList extends Part {
   resume(known, event) {
     const file = /** @type {HTMLInputElement} */ (event.target).files?.[0];
     if (file?.size !== known.size) {
-      tell(`This is another file: ${lastPart(known.key)} had ${size(known.size)}.`);
+      toast(`This is a different file: the size of ${lastPart(known.key)} was ${size(known.size)}.`);
       return;
     }
     this.lost = this.lost.filter((each) => each !== known);
@@ -158,7 +158,7 @@ class UploadsList extends Part {
 
   /** @param {import('../interrupted.js').Known} known */
   async discard(known) {
-    await abandon(known.bucket, known.key).catch(() => {}); // the server ends it after some days
+    await abandon(known.bucket, known.key).catch(() => {}); // otherwise the server aborts it after a few days
     interrupted.forget(known);
     this.lost = this.lost.filter((each) => each !== known);
   }

@@ -1,4 +1,4 @@
-/** New users and keys, and their secrets, which are shown once. */
+/** Dialogs for creating a user and for showing a new secret key once. */
 import { html, nothing } from 'lit';
 import { admin, endpoint } from '../api.js';
 import { CLIENTS } from '../clients.js';
@@ -16,27 +16,27 @@ import { oneOf } from './panel.js';
  * @property {string} user
  * @property {string} accessKey
  * @property {string} secretKey
- * @property {string} [bucket] that it is good for
- * @property {string} [problem] why the user has no rights yet
+ * @property {string} [bucket] the bucket that the user can access
+ * @property {string} [problem] the error, if the policy could not be attached
  */
 
-/** Policies by name, and what they allow. @type {[string, string, string][]} */
+/** The built-in policies: name, label and description. @type {[string, string, string][]} */
 export const BUILTIN = [
-  ['owner', 'Own buckets', 'May make buckets, and do everything with these.'],
-  ['readonly', 'Read all buckets', 'May list and download everything.'],
-  ['writeonly', 'Write into all buckets', 'May upload, and see nothing. For backups that no intruder can read.'],
-  ['readwrite', 'Read and write all buckets', 'May do everything with every bucket.'],
-  ['admin', 'Administrator', 'May also manage nodes, users and settings.'],
+  ['owner', 'Own buckets', 'Can create buckets and has full access to them.'],
+  ['readonly', 'Read all buckets', 'Can list and download all objects.'],
+  ['writeonly', 'Write to all buckets', 'Can upload but not list or download. Useful for backup clients.'],
+  ['readwrite', 'Read and write all buckets', 'Has full access to all buckets.'],
+  ['admin', 'Administrator', 'Can also manage nodes, users and settings.'],
 ];
 
-/** Makes a user with a first key, which is its result. @extends {Dialog<IssuedKey>} */
+/** Creates a user and resolves with the user's first access key. @extends {Dialog<IssuedKey>} */
 export class NewUserDialog extends Dialog {
-  static properties = { name: { state: true }, rights: { state: true }, bucket: { state: true }, buckets: { state: true } };
+  static properties = { name: { state: true }, permissions: { state: true }, bucket: { state: true }, buckets: { state: true } };
 
   heading = 'New user';
   action = 'Create user';
   name = '';
-  rights = 'bucket-write';
+  permissions = 'bucket-write';
   bucket = '';
   /** @type {string[]} */
   buckets = [];
@@ -51,7 +51,7 @@ export class NewUserDialog extends Dialog {
   }
 
   get forBucket() {
-    return this.rights.startsWith('bucket-');
+    return this.permissions.startsWith('bucket-');
   }
 
   get ready() {
@@ -59,20 +59,20 @@ export class NewUserDialog extends Dialog {
   }
 
   content() {
-    const choose = (/** @type {string} */ rights) => {
-      this.rights = rights;
+    const choose = (/** @type {string} */ permissions) => {
+      this.permissions = permissions;
     };
     /** @type {[string, string, string][]} */
     const single = [
-      ['bucket-write', 'Read and write one bucket', 'For a program, or a person with a place of their own.'],
+      ['bucket-write', 'Read and write one bucket', 'For an application, or a person with their own bucket.'],
       ['bucket-read', 'Read one bucket', ''],
     ];
     return html`<label class="field"><span>Name</span>
         <input autofocus spellcheck="false" autocapitalize="none" @input=${(/** @type {any} */ event) => {
           this.name = event.target.value.trim();
         }} /></label>
-      <fieldset><legend>What the user may do</legend>
-        ${oneOf('rights', this.rights, single, choose)}
+      <fieldset><legend>Permissions</legend>
+        ${oneOf('permissions', this.permissions, single, choose)}
         ${
           this.forBucket
             ? html`<label class="field indent"><span>Bucket</span>
@@ -81,7 +81,7 @@ export class NewUserDialog extends Dialog {
                 }} /><datalist id="all-buckets">${this.buckets.map((name) => html`<option value=${name}></option>`)}</datalist></label>`
             : nothing
         }
-        ${oneOf('rights', this.rights, BUILTIN, choose)}
+        ${oneOf('permissions', this.permissions, BUILTIN, choose)}
       </fieldset>`;
   }
 
@@ -89,9 +89,9 @@ export class NewUserDialog extends Dialog {
     const path = `users/${encodeURIComponent(this.name)}`;
     const issued = await admin(path, { method: 'PUT', json: {} });
     const [policy, text] = this.forBucket
-      ? [this.bucket, bucketPolicy(this.bucket, this.rights === 'bucket-write' ? 'write' : 'read')]
-      : [this.rights, ''];
-    // The user is there, and the key is known to nobody else: it has to be shown all the same.
+      ? [this.bucket, bucketPolicy(this.bucket, this.permissions === 'bucket-write' ? 'write' : 'read')]
+      : [this.permissions, ''];
+    // The secret key cannot be retrieved later, so it must be shown even if attaching the policy fails.
     const problem = await admin(`${path}/policies/${encodeURIComponent(policy)}`, { method: 'PUT', text })
       .then(() => '')
       .catch(sentence);
@@ -100,11 +100,11 @@ export class NewUserDialog extends Dialog {
 }
 customElements.define('flare-new-user', NewUserDialog);
 
-/** Shows a key pair once, and what a client needs to use it. */
+/** Shows new credentials once, together with a client configuration. */
 export class SecretDialog extends Dialog {
   static properties = { client: { state: true }, endpoint: { state: true }, region: { state: true } };
 
-  heading = 'New key';
+  heading = 'New access key';
   action = '';
   wide = true;
   /** @type {IssuedKey} */
@@ -115,16 +115,16 @@ export class SecretDialog extends Dialog {
 
   connectedCallback() {
     super.connectedCallback();
-    this.heading = `Key of ${this.issued.user}`;
+    this.heading = `Credentials for ${this.issued.user}`;
     void endpoint().then((url) => {
       this.endpoint = url;
     });
     void listBuckets()
       .then(([first]) => s3('HEAD', first.name, ''))
-      .then((answer) => {
-        this.region = answer.header('x-amz-bucket-region') || this.region;
+      .then((response) => {
+        this.region = response.header('x-amz-bucket-region') || this.region;
       })
-      .catch(() => {}); // the usual region stays
+      .catch(() => {}); // keep the default region
   }
 
   content() {
@@ -136,20 +136,20 @@ export class SecretDialog extends Dialog {
       secretKey,
       bucket: this.issued.bucket ?? 'BUCKET',
     });
-    return html`${this.issued.problem ? note(`The user has no rights yet. ${this.issued.problem}`, 'bad') : nothing}
-      ${note('Copy the secret key now: it is not shown again. A lost one is replaced by a new key.', 'warn')}
+    return html`${this.issued.problem ? note(`The user has no permissions yet. ${this.issued.problem}`, 'bad') : nothing}
+      ${note('Copy the secret key now. It cannot be shown again; if you lose it, create a new key.', 'warn')}
       <div class="field"><span>Access key</span>${copied(accessKey, 'Access key')}</div>
       <div class="field"><span>Secret key</span>${copied(secretKey, 'Secret key')}</div>
       <label class="field"><span>Set up a client</span>
         <select @change=${(/** @type {any} */ event) => {
           this.client = event.target.value;
         }}>${Object.entries(CLIENTS).map(([id, { name }]) => html`<option value=${id}>${name}</option>`)}</select></label>
-      <label class="field"><span>Address that the client will use</span>
+      <label class="field"><span>S3 endpoint for the client</span>
         <input spellcheck="false" .value=${this.endpoint} @change=${(/** @type {any} */ event) => {
           this.endpoint = event.target.value.trim().replace(/\/+$/, '');
         }} /></label>
       ${copied(config, 'Configuration')}
-      <div><button type="button" class="button" @click=${() => save(`${this.issued.user}-${this.client}.txt`, config)}>Download this text</button></div>`;
+      <div><button type="button" class="button" @click=${() => save(`${this.issued.user}-${this.client}.txt`, config)}>Download configuration</button></div>`;
   }
 }
 customElements.define('flare-secret', SecretDialog);

@@ -3,7 +3,7 @@ import { has, Unreachable } from '../api.js';
 import { dropped, picked } from '../dropped.js';
 import { count, lastPart, number } from '../format.js';
 import { listDeleted, listObjects } from '../objects.js';
-import { heading, trouble, waitingRows } from '../parts/blocks.js';
+import { errorNote, heading, waitingRows } from '../parts/blocks.js';
 import { DeleteDialog } from '../parts/delete-dialog.js';
 import { icon } from '../parts/icon.js';
 import { menuButton } from '../parts/menu.js';
@@ -11,7 +11,7 @@ import { NewFolderDialog } from '../parts/object-dialogs.js';
 import { nothingHere, objectRow, restored, sortedBy, zipAddress, zipButton } from '../parts/object-rows.js';
 import { Part, whenLate } from '../parts/part.js';
 import '../parts/path.js';
-import { tell } from '../parts/toast.js';
+import { toast } from '../parts/toast.js';
 import { go, link } from '../routes.js';
 import { searchNames } from '../search.js';
 import { uploads } from '../uploads.js';
@@ -20,10 +20,10 @@ import { uploads } from '../uploads.js';
 
 const TYPING_MILLIS = 200;
 const AGAIN_MILLIS = 3000;
-/** So many rows are there at once; the others follow when these are seen. */
+/** Number of rows rendered first. The remaining rows follow in the next frame. */
 const FIRST_ROWS = 100;
 
-/** A folder of a bucket. Its address holds all that is chosen: find, within, page, deleted. */
+/** Shows a folder of a bucket. The URL holds the view state: find, within, page and deleted. */
 class Browse extends Part {
   static properties = {
     route: { attribute: false },
@@ -37,17 +37,17 @@ class Browse extends Part {
 
   /** @type {import('../routes.js').Route} */
   route = { screen: 'browse', name: '', path: '', query: {} };
-  /** undefined: not known yet. @type {Item[] | undefined} */
+  /** Undefined while loading. @type {Item[] | undefined} */
   items = undefined;
   next = '';
   /** @type {unknown} */
   failure = undefined;
-  /** Keys. @type {Set<string>} */
+  /** The selected keys. @type {Set<string>} */
   chosen = new Set();
   sort = 'name';
   over = false;
   shown = FIRST_ROWS;
-  #asked = new AbortController();
+  #request = new AbortController();
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
 
@@ -59,10 +59,10 @@ class Browse extends Part {
   disconnectedCallback() {
     super.disconnectedCallback();
     uploads.removeEventListener('stored', this.stored);
-    this.#asked.abort();
+    this.#request.abort();
   }
 
-  /** Not after each of thousands. */
+  /** Reloads after uploads. It is debounced, because thousands of files may be uploading. */
   stored = () => {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => this.load(), 500);
@@ -90,13 +90,13 @@ class Browse extends Part {
   }
 
   async load() {
-    this.#asked.abort();
-    this.#asked = new AbortController();
-    const { signal } = this.#asked;
+    this.#request.abort();
+    this.#request = new AbortController();
+    const { signal } = this.#request;
     const { name: bucket, path, query } = this.route;
     const wanted = { bucket, prefix: path + (query.find ?? ''), token: query.page, signal };
-    const late = whenLate((words) => {
-      this.failure = words;
+    const late = whenLate((description) => {
+      this.failure = description;
     });
     signal.addEventListener('abort', () => clearTimeout(late));
     try {
@@ -122,7 +122,7 @@ class Browse extends Part {
     clearTimeout(late);
   }
 
-  /** The address of this folder with something else chosen. @param {Record<string, string>} query */
+  /** Returns the link to this folder with a different query. @param {Record<string, string>} query */
   to(query) {
     return link('browse', this.route.name, this.route.path, query);
   }
@@ -132,7 +132,7 @@ class Browse extends Part {
     const find = /** @type {HTMLInputElement} */ (event.target).value;
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
-      // No step back for each letter.
+      // Replace the history entry instead of adding one for each keystroke.
       location.replace(this.to({ find }));
     }, TYPING_MILLIS);
   }
@@ -163,7 +163,7 @@ class Browse extends Part {
     }
   }
 
-  /** Also told of each row that is left for another. @param {DragEvent} event */
+  /** Handles dragleave, which also fires when the pointer moves between rows. @param {DragEvent} event */
   leave(event) {
     const card = /** @type {Element} */ (event.currentTarget);
     this.over = card.contains(/** @type {Node | null} */ (event.relatedTarget));
@@ -173,7 +173,7 @@ class Browse extends Part {
   async delete(keys) {
     const deleted = await new DeleteDialog().ask({ bucket: this.route.name, keys });
     if (deleted !== undefined) {
-      tell(`${count(deleted, 'object')} deleted.`);
+      toast(`${count(deleted, 'object')} deleted.`);
       this.chosen = new Set();
     }
     await this.load();
@@ -198,7 +198,7 @@ class Browse extends Part {
         ${query.deleted || query.within ? html`<a class="button" href=${this.to({})}>Show all objects</a>` : nothing}
         ${this.chosen.size > 0 ? this.selection() : nothing}
       </div>
-      ${trouble(this.failure)}
+      ${errorNote(this.failure)}
       <section class="card drop ${this.over ? 'over' : ''}" aria-label="Objects" @dragover=${this.drag} @dragleave=${this.leave} @drop=${this.drop}>
         ${this.items?.length === 0 ? nothingHere(this.route, this.next !== '') : this.table()} ${this.pager()}
       </section>`;
@@ -213,12 +213,12 @@ class Browse extends Part {
     };
     /** @returns {import('../parts/menu.js').Choice[]} */
     const more = () => [
-      { label: 'New folder', icon: 'folder', does: () => this.newFolder() },
+      { label: 'New folder', icon: 'folder', onAction: () => this.newFolder() },
       ...(has('zip')
         ? [{ label: 'Download as ZIP', icon: /** @type {const} */ ('download'), href: zipAddress(bucket, path), download: '' }]
         : []),
-      { label: 'Show deleted objects', icon: 'restore', does: () => go(this.to({ deleted: 'yes' })) },
-      { label: 'Settings of the bucket', icon: 'settings', href: link('bucket', bucket) },
+      { label: 'Show deleted objects', icon: 'restore', onAction: () => go(this.to({ deleted: 'yes' })) },
+      { label: 'Bucket settings', icon: 'settings', href: link('bucket', bucket) },
     ];
     return html`<button class="button primary" @click=${pick(false)}>${icon('upload')}Upload files</button>
       <button class="button" @click=${pick(true)}>${icon('folder')}Upload folder</button>
@@ -251,8 +251,8 @@ class Browse extends Part {
     return html`<table aria-busy=${items === undefined}>
       <thead><tr>
         <th class="tick"><input type="checkbox" aria-label="Select all on this page" .checked=${all} @change=${choose} /></th>
-        ${column('name', 'Name', '')} ${column('size', 'Size', 'number')} ${column('modified', this.route.query.deleted ? 'Deleted' : 'Changed', 'extra')}
-        <th><span class="spoken">Actions</span></th>
+        ${column('name', 'Name', '')} ${column('size', 'Size', 'number')} ${column('modified', this.route.query.deleted ? 'Deleted' : 'Last modified', 'extra')}
+        <th><span class="sr-only">Actions</span></th>
       </tr></thead>
       <tbody>${items === undefined ? waitingRows(5, this.failure) : items.slice(0, this.shown).map((item) => objectRow(this, item))}</tbody>
     </table>`;
@@ -270,7 +270,7 @@ class Browse extends Part {
   /** @param {Item} item */
   async restore(item) {
     await restored(this.route.name, item);
-    tell(`${lastPart(item.key)} is back.`);
+    toast(`${lastPart(item.key)} was restored.`);
     await this.load();
   }
 
@@ -280,7 +280,7 @@ class Browse extends Part {
       return nothing;
     }
     return html`<div class="pager">
-      <span>${number(this.items.length)} on this page${this.next ? ', and there are more' : ''}</span>
+      <span>${number(this.items.length)} on this page${this.next ? '; more available' : ''}</span>
       ${query.page ? html`<a class="button" href=${this.to({ ...query, page: '' })}>First page</a>` : nothing}
       ${this.next ? html`<a class="button" href=${this.to({ ...query, page: this.next })}>Next page</a>` : nothing}
     </div>`;

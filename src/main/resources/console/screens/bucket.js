@@ -7,7 +7,7 @@ import { icon } from '../parts/icon.js';
 import { Part } from '../parts/part.js';
 import { go, link } from '../routes.js';
 
-/** The settings of one bucket: those that this server has. */
+/** Shows the bucket settings that this server supports. */
 class Bucket extends Part {
   static properties = { route: { attribute: false }, turn: { state: true } };
 
@@ -16,7 +16,7 @@ class Bucket extends Part {
   turn = 0;
 
   willUpdate() {
-    document.title = `Settings of ${this.route.name} – Flare`;
+    document.title = `${this.route.name} settings – Flare`;
   }
 
   async delete() {
@@ -31,7 +31,7 @@ class Bucket extends Part {
       { name: 'Buckets', href: link('buckets') },
       { name, href: link('browse', name) },
     ];
-    // Several panels show parts of the policy.
+    // Reload all panels, because several of them show parts of the policy.
     const saved = () => {
       this.turn++;
     };

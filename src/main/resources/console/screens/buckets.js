@@ -1,11 +1,11 @@
 import { html, nothing } from 'lit';
-import { admin, me, Refused } from '../api.js';
+import { admin, me, ServerError } from '../api.js';
 import { count, date, number, size } from '../format.js';
 import { listBuckets } from '../objects.js';
-import { empty, heading, trouble, waitingRows } from '../parts/blocks.js';
+import { empty, errorNote, heading, waitingRows } from '../parts/blocks.js';
 import { deleteBucket, emptyBucket, NewBucketDialog } from '../parts/bucket-dialogs.js';
-import { Growing } from '../parts/growing.js';
 import { icon } from '../parts/icon.js';
+import { LazyRows } from '../parts/lazy-rows.js';
 import { menuButton } from '../parts/menu.js';
 import { Part, Poll } from '../parts/part.js';
 import { go, link } from '../routes.js';
@@ -16,19 +16,19 @@ import { allUsers } from '../users.js';
  * @property {string} name
  * @property {string} [created]
  * @property {string} [owner]
- * @property {number} [objects] known to administrators, as what follows
+ * @property {number} [objects] this and the following fields are available only to administrators
  * @property {number} [bytes]
  * @property {number} [olderVersions]
  * @property {number} [olderBytes]
  * @property {number} [uploads]
  */
 
-/** All buckets, with exact counts for those who may see them. */
+/** Lists the buckets. Administrators also see their usage. */
 class Buckets extends Part {
   static properties = { find: { state: true } };
 
   find = '';
-  growing = new Growing(this);
+  lazyRows = new LazyRows(this);
   buckets = new Poll(this, (signal) => (me().administrator ? withSpace(signal) : listBuckets(signal)), 15);
 
   firstUpdated() {
@@ -48,11 +48,11 @@ class Buckets extends Part {
     const create = html`<button class="button primary" @click=${this.create}>${icon('plus')}New bucket</button>`;
     const found = all?.filter((bucket) => bucket.name.includes(this.find));
     const { failure } = this.buckets;
-    const denied = failure instanceof Refused && failure.code === 'AccessDenied';
+    const denied = failure instanceof ServerError && failure.code === 'AccessDenied';
     if (denied || (all?.length === 0 && !me().administrator)) {
-      return html`${heading('Buckets', denied ? nothing : create)} ${denied ? nothing : trouble(failure)} ${this.openByName(denied)}`;
+      return html`${heading('Buckets', denied ? nothing : create)} ${denied ? nothing : errorNote(failure)} ${this.openByName(denied)}`;
     }
-    return html`${heading('Buckets', create)} ${trouble(failure)}
+    return html`${heading('Buckets', create)} ${errorNote(failure)}
       <div class="toolbar">
         <div class="find">${icon('search')}<input type="search" aria-label="Find a bucket" placeholder="Find a bucket" .value=${this.find} @input=${(
           /** @type {any} */ event,
@@ -64,7 +64,7 @@ class Buckets extends Part {
       <section class="card" aria-label="Buckets">
         ${
           all?.length === 0
-            ? empty('bucket', 'No buckets yet', 'Objects are kept in buckets. Begin with one, for example for your backups.')
+            ? empty('bucket', 'No buckets yet', 'Objects are stored in buckets. Create one to get started.')
             : found?.length === 0
               ? empty('search', 'Nothing found', `No bucket’s name contains “${this.find}”.`)
               : this.table(found)
@@ -95,12 +95,12 @@ class Buckets extends Part {
         <th>Name</th>
         ${
           counted
-            ? html`<th class="extra">Owner</th><th class="number extra">Objects</th><th class="number">Size</th><th class="number extra">Older versions</th><th class="number extra">Open uploads</th>`
+            ? html`<th class="extra">Owner</th><th class="number extra">Objects</th><th class="number">Size</th><th class="number extra">Older versions</th><th class="number extra">Incomplete uploads</th>`
             : html`<th class="extra">Created</th>`
         }
-        <th><span class="spoken">Actions</span></th>
+        <th><span class="sr-only">Actions</span></th>
       </tr></thead>
-      <tbody>${buckets === undefined ? waitingRows(counted ? 7 : 3, this.buckets.failure) : this.growing.rows(buckets, (bucket) => this.row(bucket, counted))}</tbody>
+      <tbody>${buckets === undefined ? waitingRows(counted ? 7 : 3, this.buckets.failure) : this.lazyRows.rows(buckets, (bucket) => this.row(bucket, counted))}</tbody>
     </table>`;
   }
 
@@ -111,8 +111,8 @@ class Buckets extends Part {
     /** @returns {import('../parts/menu.js').Choice[]} */
     const choices = () => [
       { label: 'Settings', icon: 'settings', href: link('bucket', name) },
-      { label: 'Empty', icon: 'trash', dangerous: true, does: () => void emptyBucket(name).then(again) },
-      { label: 'Delete', icon: 'trash', dangerous: true, does: () => void deleteBucket(name).then(again) },
+      { label: 'Empty', icon: 'trash', dangerous: true, onAction: () => void emptyBucket(name).then(again) },
+      { label: 'Delete', icon: 'trash', dangerous: true, onAction: () => void deleteBucket(name).then(again) },
     ];
     const older = bucket.olderVersions ? `${number(bucket.olderVersions)} (${size(bucket.olderBytes ?? 0)})` : '–';
     return html`<tr>
@@ -142,7 +142,7 @@ async function withSpace(signal) {
   }
 }
 
-/** Owners come as canonical ids; the root's as nothing. @param {Bucket[]} buckets @param {AbortSignal} signal */
+/** Replaces canonical owner ids with user names. The root user has an empty id. @param {Bucket[]} buckets @param {AbortSignal} signal */
 async function withOwners(buckets, signal) {
   const users = buckets.some((bucket) => bucket.owner) ? await allUsers(signal) : [];
   const names = new Map([['', 'root'], ...users.map((user) => /** @type {const} */ ([user.id, user.name]))]);

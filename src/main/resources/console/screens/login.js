@@ -1,10 +1,10 @@
 import { html, nothing } from 'lit';
-import { login, Refused } from '../api.js';
+import { login, ServerError } from '../api.js';
 import { duration } from '../format.js';
 import { problem } from '../parts/dialog.js';
 import { Part } from '../parts/part.js';
 
-/** Asks for a key pair, and fires "done" when the server took it. */
+/** The login form. Fires "done" after a successful login. */
 class Login extends Part {
   static properties = { busy: { state: true }, failure: { state: true } };
 
@@ -26,7 +26,7 @@ class Login extends Part {
       await login(String(form.get('access')).trim(), String(form.get('secret')));
       this.dispatchEvent(new Event('done'));
     } catch (failure) {
-      this.failure = words(failure);
+      this.failure = description(failure);
     }
     this.busy = false;
   }
@@ -38,19 +38,19 @@ class Login extends Part {
       <label class="field"><span>Access key</span><input name="access" autocomplete="username" autocapitalize="none" spellcheck="false" required /></label>
       <label class="field"><span>Secret key</span><input name="secret" type="password" autocomplete="current-password" required /></label>
       ${this.failure ? problem(this.failure) : nothing}
-      <button class="button primary" ?disabled=${this.busy}>${this.busy ? 'One moment…' : 'Log in'}</button>
-      <p class="hint">The key pair that S3 clients use: the root's, or a user's.</p>
+      <button class="button primary" ?disabled=${this.busy}>${this.busy ? 'Please wait…' : 'Log in'}</button>
+      <p class="hint">Use the same credentials as for S3 clients, either root’s or a user’s.</p>
     </form>`;
   }
 }
 customElements.define('flare-login', Login);
 
 /** @param {unknown} failure */
-function words(failure) {
-  if (failure instanceof Refused && failure.status === 401) {
-    return 'These keys are wrong, or were disabled.';
+function description(failure) {
+  if (failure instanceof ServerError && failure.status === 401) {
+    return 'Invalid or disabled credentials.';
   }
-  if (failure instanceof Refused && failure.status === 429) {
+  if (failure instanceof ServerError && failure.status === 429) {
     return `Too many attempts. Try again in ${duration(failure.retryAfter || 60)}.`;
   }
   return failure;

@@ -1,47 +1,47 @@
 import { html, nothing } from 'lit';
 import { admin } from '../api.js';
 import { sharedDisk } from '../disks.js';
+import { Eta } from '../eta.js';
 import { count, duration, number, sentence, size } from '../format.js';
-import { Pace } from '../pace.js';
-import { badge, bar, heading, trouble, waitingRows } from '../parts/blocks.js';
+import { badge, bar, errorNote, heading, waitingRows } from '../parts/blocks.js';
 import { icon } from '../parts/icon.js';
 import { menuButton } from '../parts/menu.js';
 import { NodePlaceDialog, NodeStateDialog } from '../parts/node-dialogs.js';
 import { nodeState } from '../parts/node-state.js';
 import { Part, Poll } from '../parts/part.js';
 import '../parts/peers.js';
-import { tell } from '../parts/toast.js';
+import { toast } from '../parts/toast.js';
 
-/** The data nodes: what they hold, what is wrong with them, and what can be done. */
+/** Lists the data nodes with their usage, problems and actions. */
 class Nodes extends Part {
-  nodes = new Poll(this, (signal) => this.ask(signal), 3);
+  nodes = new Poll(this, (signal) => this.load(signal), 3);
   shares = new Poll(this, (signal) => admin('rebalance', { signal }), 15);
-  /** How fast each node is emptied. @type {Map<number, Pace>} */
-  #paces = new Map();
+  /** Time estimates for the draining nodes, by node id. @type {Map<number, Eta>} */
+  #etas = new Map();
 
   firstUpdated() {
     document.title = 'Nodes – Flare';
   }
 
   /** @param {AbortSignal} signal @returns {Promise<any[]>} */
-  async ask(signal) {
+  async load(signal) {
     const nodes = await admin('nodes', { signal });
     for (const node of nodes) {
       if (node.state === 'draining') {
-        const pace = this.#paces.get(node.id) ?? new Pace();
-        this.#paces.set(node.id, pace);
-        pace.see(node.bytes);
+        const eta = this.#etas.get(node.id) ?? new Eta();
+        this.#etas.set(node.id, eta);
+        eta.see(node.bytes);
       } else {
-        // The time before it is emptied says nothing of how fast that goes.
-        this.#paces.delete(node.id);
+        // Samples from before the drain started would distort the estimate.
+        this.#etas.delete(node.id);
       }
     }
     return nodes;
   }
 
-  /** @param {Promise<unknown>} asked */
-  async refreshed(asked) {
-    if (await asked) {
+  /** @param {Promise<unknown>} dialog */
+  async refreshed(dialog) {
+    if (await dialog) {
       this.nodes.now();
     }
   }
@@ -50,9 +50,9 @@ class Nodes extends Part {
   async use(node) {
     try {
       await admin(`nodes/${node.id}/active`, { method: 'POST' });
-      tell(`Node ${node.id} takes new data again.`);
+      toast(`Node ${node.id} accepts new data again.`);
     } catch (failure) {
-      tell(sentence(failure));
+      toast(sentence(failure));
     }
     this.nodes.now();
   }
@@ -61,11 +61,11 @@ class Nodes extends Part {
     const nodes = this.nodes.value?.filter((node) => node.state !== 'removed');
     return html`${heading('Nodes', html`<button class="button primary" @click=${() => this.refreshed(new NodePlaceDialog().ask())}>${icon('plus')}Add node</button>`)}
       <div class="stack wide">
-        ${trouble(this.nodes.failure)}
+        ${errorNote(this.nodes.failure)}
         <section class="card" aria-label="Data nodes">
           <header><h2>Data nodes</h2></header>
           <table aria-busy=${nodes === undefined}>
-            <thead><tr><th>Node</th><th>State</th><th class="number">Holds</th><th class="extra">Disk</th><th><span class="spoken">Actions</span></th></tr></thead>
+            <thead><tr><th>Node</th><th>State</th><th class="number">Stored</th><th class="extra">Disk</th><th><span class="sr-only">Actions</span></th></tr></thead>
             <tbody>${nodes === undefined ? waitingRows(5, this.nodes.failure, 3) : nodes.map((node) => this.row(node, sharedDisk(node, nodes)))}</tbody>
           </table>
         </section>
@@ -82,13 +82,13 @@ class Nodes extends Part {
     );
     return html`<tr>
       <th scope="row">Node ${node.id}${node.zone ? html` <span class="muted">in ${node.zone}</span>` : nothing}<span class="extra small muted"><br />${node.url}</span></th>
-      <td>${nodeState(node)} ${this.progress(node)} ${trouble.map((words) => html`<div class="small">${sentence(words)}</div>`)}</td>
+      <td>${nodeState(node)} ${this.progress(node)} ${trouble.map((description) => html`<div class="small">${sentence(description)}</div>`)}</td>
       <td class="number">${size(node.bytes)}<span class="extra small muted"><br />${count(node.copies, 'chunk')}${
         share ? `, target ${size(share.shareBytes)}` : nothing
       }</span></td>
       <td class="extra">${
         shared || node.totalBytes < 0
-          ? html`<span class="muted">${shared || 'Not known'}</span>`
+          ? html`<span class="muted">${shared || 'Unknown'}</span>`
           : html`${bar(used, node.totalBytes, `Disk of node ${node.id}`)}<span class="small muted">${size(node.freeBytes)} of ${size(node.totalBytes)} free</span>`
       }</td>
       <td class="number">${menuButton(`More for node ${node.id}`, () => this.choices(node))}</td>
@@ -103,7 +103,7 @@ class Nodes extends Part {
     if (node.copies === 0) {
       return badge('Empty', 'good');
     }
-    const left = this.#paces.get(node.id)?.secondsLeft ?? null;
+    const left = this.#etas.get(node.id)?.secondsLeft ?? null;
     return html`<div class="small muted">${number(node.copies)} left${left === null ? '' : `, about ${duration(left)}`}</div>`;
   }
 
@@ -114,17 +114,17 @@ class Nodes extends Part {
     const place = /** @type {const} */ ({
       label: 'Zone and weight',
       icon: 'place',
-      does: () => void this.refreshed(new NodePlaceDialog().ask({ node })),
+      onAction: () => void this.refreshed(new NodePlaceDialog().ask({ node })),
     });
-    const use = /** @type {const} */ ({ label: 'Use it again', icon: 'check', does: () => void this.use(node) });
-    const drain = /** @type {const} */ ({ label: 'Empty it (drain)', icon: 'download', does: move('draining') });
+    const use = /** @type {const} */ ({ label: 'Reactivate', icon: 'check', onAction: () => void this.use(node) });
+    const drain = /** @type {const} */ ({ label: 'Drain…', icon: 'download', onAction: move('draining') });
     return [
       place,
       node.state === 'active' ? drain : use,
       ...(node.state === 'lost'
         ? []
-        : [{ label: 'Give it up (lost)', icon: /** @type {const} */ ('alert'), dangerous: true, does: move('lost') }]),
-      { label: 'Remove it', icon: 'trash', dangerous: true, does: move('removed') },
+        : [{ label: 'Mark as lost…', icon: /** @type {const} */ ('alert'), dangerous: true, onAction: move('lost') }]),
+      { label: 'Remove…', icon: 'trash', dangerous: true, onAction: move('removed') },
     ];
   }
 }

@@ -1,8 +1,8 @@
 import { html, nothing } from 'lit';
-import { me, Refused } from '../api.js';
+import { me, ServerError } from '../api.js';
 import { count, date, folderOf, lastPart, size } from '../format.js';
 import { changeMetadata, facts, setTags, tags } from '../metadata.js';
-import { badge, empty, heading, note, trouble, waiting } from '../parts/blocks.js';
+import { badge, empty, errorNote, heading, note, waiting } from '../parts/blocks.js';
 import { DeleteDialog } from '../parts/delete-dialog.js';
 import { Dialog } from '../parts/dialog.js';
 import { icon } from '../parts/icon.js';
@@ -15,20 +15,20 @@ import '../parts/object-where.js';
 import '../parts/pairs.js';
 import { Part } from '../parts/part.js';
 import '../parts/path.js';
-import { tell } from '../parts/toast.js';
+import { toast } from '../parts/toast.js';
 import { go, link } from '../routes.js';
 import { address } from '../s3.js';
 
-/** @typedef {import('../metadata.js').Facts} Facts */
+/** @typedef {import('../metadata.js').ObjectInfo} ObjectInfo */
 /** @typedef {import('../metadata.js').Pair} Pair */
 
-/** One object: what it looks like, what is known of it, its versions, and all that can be done with it. */
+/** Shows one object: its preview, metadata, versions and actions. */
 class ObjectScreen extends Part {
   static properties = { route: { attribute: false }, facts: { state: true }, tags: { state: true }, failure: { state: true } };
 
   /** @type {import('../routes.js').Route} */
   route = { screen: 'object', name: '', path: '', query: {} };
-  /** @type {Facts | undefined} */
+  /** @type {ObjectInfo | undefined} */
   facts = undefined;
   /** Undefined if the tags could not be read. @type {Pair[] | undefined} */
   tags = undefined;
@@ -65,7 +65,7 @@ class ObjectScreen extends Part {
     const { name: bucket, path: key } = this.route;
     const target = await new CopyDialog().ask({ bucket, key, moves });
     if (target) {
-      tell(moves ? 'Moved.' : 'Copied.');
+      toast(moves ? 'Moved.' : 'Copied.');
       go(link('object', bucket, target));
     }
   }
@@ -73,7 +73,7 @@ class ObjectScreen extends Part {
   async delete() {
     const { name: bucket, path: key } = this.route;
     if ((await new DeleteDialog().ask({ bucket, keys: [key] })) !== undefined) {
-      tell(`${lastPart(key)} deleted.`);
+      toast(`${lastPart(key)} deleted.`);
       go(link('browse', bucket, folderOf(key)));
     }
   }
@@ -89,13 +89,13 @@ class ObjectScreen extends Part {
     const { name: bucket, path: key, query } = this.route;
     const path = html`<flare-path .bucket=${bucket} .path=${key}></flare-path>`;
     if (this.failure) {
-      const gone = this.failure instanceof Refused && this.failure.status === 404;
+      const gone = this.failure instanceof ServerError && this.failure.status === 404;
       return html`${heading(path)}
-        ${gone ? html`<div class="card">${empty('file', 'Not here', 'There is no such object, or it was deleted.')}</div>` : trouble(this.failure)}
+        ${gone ? html`<div class="card">${empty('file', 'Not found', 'This object does not exist. It may have been deleted.')}</div>` : errorNote(this.failure)}
         <flare-versions .bucket=${bucket} .key=${key} @changed=${this.load}></flare-versions>`;
     }
     return html`${heading(path, this.actions())}
-      ${query.version ? note(html`An older version. <a href=${link('object', bucket, key)}>Show the newest</a>`) : nothing}
+      ${query.version ? note(html`This is an older version. <a href=${link('object', bucket, key)}>Show the latest version</a>`) : nothing}
       <div class="object">
         <flare-preview .bucket=${bucket} .key=${key} .version=${query.version} .facts=${this.facts}></flare-preview>
         <div class="stack">
@@ -111,12 +111,12 @@ class ObjectScreen extends Part {
     const { name: bucket, path: key, query } = this.route;
     const { version } = query;
     /** @type {import('../parts/menu.js').Choice} */
-    const edit = { label: version ? 'Tags' : 'Tags and metadata', icon: 'tag', does: () => void this.edit() };
+    const edit = { label: version ? 'Tags' : 'Tags and metadata', icon: 'tag', onAction: () => void this.edit() };
     /** These act on the newest version, so the page of an older one does not offer them. @type {import('../parts/menu.js').Choice[]} */
     const ofNewest = [
-      { label: 'Rename or move', icon: 'edit', does: () => void this.copy(true) },
-      { label: 'Copy', icon: 'copy', does: () => void this.copy(false) },
-      { label: 'Delete', icon: 'trash', dangerous: true, does: () => void this.delete() },
+      { label: 'Rename or move', icon: 'edit', onAction: () => void this.copy(true) },
+      { label: 'Copy', icon: 'copy', onAction: () => void this.copy(false) },
+      { label: 'Delete', icon: 'trash', dangerous: true, onAction: () => void this.delete() },
     ];
     return html`<a class="button primary" href=${address(bucket, key, { versionId: version })} download=${lastPart(key)}>${icon('download')}Download</a>
       <button class="button" @click=${() => new ShareDialog().ask({ bucket, key, version })}>${icon('share')}Share</button>
@@ -133,7 +133,7 @@ class ObjectScreen extends Part {
     return html`<section class="card" aria-label="About this object">
       <header><h2>About</h2><button class="button quiet" @click=${this.edit}>Edit</button></header>
       <div class="card-body"><dl class="facts">
-        ${row('Size', html`${size(known.size)}${exact}`)} ${row('Type', known.type)} ${row('Changed', date(known.modified))}
+        ${row('Size', html`${size(known.size)}${exact}`)} ${row('Type', known.type)} ${row('Last modified', date(known.modified))}
         ${row('ETag', html`<code>${known.etag}</code>`)} ${row('Checksum', known.checksum && html`<code>${known.checksum}</code>`)}
         ${known.metadata.map((pair) => row(pair.name, pair.value))}
         ${row('Tags', this.tags && this.tags.length > 0 && this.tags.map((tag) => html`${badge(`${tag.name}: ${tag.value}`)} `))}
@@ -143,7 +143,7 @@ class ObjectScreen extends Part {
 }
 customElements.define('flare-object', ObjectScreen);
 
-/** Its result is true where something was changed. @extends {Dialog<boolean>} */
+/** Edits tags and metadata. Resolves with true after saving. @extends {Dialog<boolean>} */
 class MetadataDialog extends Dialog {
   heading = 'Tags and metadata';
   wide = true;
@@ -151,7 +151,7 @@ class MetadataDialog extends Dialog {
   key = '';
   /** Set for an older version, whose metadata cannot be changed. @type {string | undefined} */
   version = undefined;
-  /** @type {Facts} */
+  /** @type {ObjectInfo} */
   facts = /** @type {any} */ (undefined);
   /** @type {Pair[] | undefined} */
   tags = undefined;

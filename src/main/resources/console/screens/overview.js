@@ -3,18 +3,18 @@ import { admin, has } from '../api.js';
 import { sharedDisk } from '../disks.js';
 import { count, number, sentence, size } from '../format.js';
 import { concerns, repair } from '../health.js';
-import { bar, heading, note, trouble, waiting } from '../parts/blocks.js';
+import { bar, errorNote, heading, note, waiting } from '../parts/blocks.js';
 import { line } from '../parts/chart.js';
 import { icon } from '../parts/icon.js';
 import { nodeState } from '../parts/node-state.js';
 import { Part, Poll } from '../parts/part.js';
 import { RATES, rates } from '../rates.js';
 
-/** Whether all is well, and if not, what to do; how much is stored, how much more fits, how busy it is. */
+/** Shows the cluster's health, storage usage, free space and request rates. */
 class Overview extends Part {
   status = new Poll(this, (signal) => admin('status', { signal }), 5);
   space = new Poll(this, (signal) => admin('space?limit=10000', { signal }), 30);
-  figures = new Poll(this, (signal) => (has('figures') ? admin(`figures?since=${anHourAgo()}`, { signal }) : null), 10);
+  history = new Poll(this, (signal) => (has('figures') ? admin(`figures?since=${anHourAgo()}`, { signal }) : null), 10);
 
   firstUpdated() {
     document.title = 'Overview – Flare';
@@ -24,8 +24,8 @@ class Overview extends Part {
     const status = this.status.value;
     return html`${heading('Overview')}
       <div class="stack wide">
-        ${trouble(this.status.failure)} ${status ? this.state(status) : html`<div class="card pad">${waiting(2)}</div>`}
-        <div class="figures">${this.room(status?.space)} ${this.objects()}</div>
+        ${errorNote(this.status.failure)} ${status ? this.state(status) : html`<div class="card pad">${waiting(2)}</div>`}
+        <div class="metrics">${this.storage(status?.space)} ${this.objects()}</div>
         ${this.load()}
         ${status ? this.nodes(status.nodes) : nothing}
       </div>`;
@@ -37,9 +37,9 @@ class Overview extends Part {
     const repairing = repair(status);
     const worst = found[0]?.kind ?? '';
     const { title, more } = {
-      bad: { title: 'Something needs your attention', more: 'Below is what it is, and what to do.' },
-      warn: { title: 'Works, with a risk', more: 'Below is what could go wrong, and the way out.' },
-      '': { title: repairing ? 'Missing copies are being made' : 'All is well', more: 'Every object has all of its copies.' },
+      bad: { title: 'Something needs your attention', more: 'See the details below.' },
+      warn: { title: 'Healthy, with warnings', more: 'See below for the risks and how to address them.' },
+      '': { title: repairing ? 'Healing missing copies' : 'All data is healthy', more: 'Every object has all of its copies.' },
     }[worst];
     return html`<section class="card state ${worst}" aria-label="State">
         ${icon(worst === '' ? 'check' : 'alert')}
@@ -48,34 +48,34 @@ class Overview extends Part {
           <p class="muted">${repairing || more}</p>
         </div>
       </section>
-      ${found.map((each) => note(html`<h3>${each.href ? html`<a href=${each.href}>${each.title}</a>` : each.title}</h3>${sentence(each.words)}`, each.kind))}`;
+      ${found.map((each) => note(html`<h3>${each.href ? html`<a href=${each.href}>${each.title}</a>` : each.title}</h3>${sentence(each.description)}`, each.kind))}`;
   }
 
   /** @param {any} space */
-  room(space) {
+  storage(space) {
     if (!space) {
-      return this.figure('Stored', '', waiting(2));
+      return this.metric('Stored', '', waiting(2));
     }
     const stored = space.stored.objectBytes + space.stored.olderBytes + space.stored.uploadBytes;
     const all = stored + space.room.freeBytes;
-    const copies = `with ${count(space.room.copies, 'copy', 'copies')} of everything`;
-    return this.figure(
+    const copies = `with ${count(space.room.copies, 'copy', 'copies')} of each object`;
+    return this.metric(
       'Stored',
       space.counted ? size(stored) : 'Counting…',
-      html`${bar(stored, all, 'Part of the space that is used')}
-        <p>${size(space.room.freeBytes)} more fit, ${copies}</p>`,
+      html`${bar(stored, all, 'Used space')}
+        <p>${size(space.room.freeBytes)} available, ${copies}</p>`,
     );
   }
 
   objects() {
     const space = this.space.value;
     if (!space) {
-      return this.figure('Objects', '', waiting(2));
+      return this.metric('Objects', '', waiting(2));
     }
     const sum = (/** @type {string} */ field) =>
       space.buckets.reduce((/** @type {number} */ all, /** @type {any} */ each) => all + each[field], 0);
     const more = space.next ? 'more than ' : '';
-    return this.figure(
+    return this.metric(
       'Objects',
       `${more}${number(sum('objects'))}`,
       html`<p>in <a href="#/buckets">${more}${count(space.buckets.length, 'bucket')}</a></p>
@@ -83,22 +83,22 @@ class Overview extends Part {
     );
   }
 
-  /** What this server did in the last hour. */
+  /** Renders this server's request and transfer rates for the last hour. */
   load() {
-    if (has('figures') && this.figures.value === undefined) {
-      return html`<div class="figures">${RATES.map(([, title]) => this.figure(title, '', waiting(4)))}</div>`;
+    if (has('figures') && this.history.value === undefined) {
+      return html`<div class="metrics">${RATES.map(([, title]) => this.metric(title, '', waiting(4)))}</div>`;
     }
-    const figures = rates(this.figures.value);
-    return figures.length === 0
+    const metrics = rates(this.history.value);
+    return metrics.length === 0
       ? nothing
-      : html`<div class="figures">${figures.map((rate) =>
-          this.figure(rate.title, rate.now, html`${line(rate.values, `${rate.title} over the last ${rate.span}`)}<p>last ${rate.span}</p>`),
+      : html`<div class="metrics">${metrics.map((rate) =>
+          this.metric(rate.title, rate.now, html`${line(rate.values, `${rate.title} over the last ${rate.span}`)}<p>last ${rate.span}</p>`),
         )}</div>`;
   }
 
   /** @param {string} title @param {string} value @param {unknown} more */
-  figure(title, value, more) {
-    return html`<section class="card figure"><h2>${title}</h2>${value ? html`<strong>${value}</strong>` : nothing}${more}</section>`;
+  metric(title, value, more) {
+    return html`<section class="card metric"><h2>${title}</h2>${value ? html`<strong>${value}</strong>` : nothing}${more}</section>`;
   }
 
   /** @param {any[]} nodes */
@@ -107,7 +107,7 @@ class Overview extends Part {
     return html`<section class="card">
       <header><h2>Data nodes</h2><a href="#/nodes">Manage</a></header>
       <div class="table"><table>
-        <thead><tr><th>Node</th><th>State</th><th class="number">Holds</th><th class="number extra">Free on its disk</th></tr></thead>
+        <thead><tr><th>Node</th><th>State</th><th class="number">Stored</th><th class="number extra">Free disk space</th></tr></thead>
         <tbody>
           ${present.map(
             (node) => html`<tr>

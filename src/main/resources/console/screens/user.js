@@ -1,12 +1,12 @@
 import { html, nothing } from 'lit';
 import { admin } from '../api.js';
 import { date } from '../format.js';
-import { badge, crumbs, empty, heading, note, trouble, waiting } from '../parts/blocks.js';
+import { badge, crumbs, empty, errorNote, heading, note, waiting } from '../parts/blocks.js';
 import { confirm, Dialog } from '../parts/dialog.js';
 import { icon } from '../parts/icon.js';
 import { menuButton } from '../parts/menu.js';
 import { Part } from '../parts/part.js';
-import { tell } from '../parts/toast.js';
+import { toast } from '../parts/toast.js';
 import { BUILTIN, SecretDialog } from '../parts/user-dialogs.js';
 import { bucketPolicy, pretty } from '../policies.js';
 import { go, link } from '../routes.js';
@@ -14,7 +14,7 @@ import { policyName } from './users.js';
 
 /** @typedef {import('../users.js').User} User */
 
-/** One user: keys and rights, and shutting them out. */
+/** Shows one user: access keys, permissions, and actions to disable or delete the user. */
 class UserScreen extends Part {
   static properties = { route: { attribute: false }, user: { state: true }, warnings: { state: true }, failure: { state: true } };
 
@@ -31,16 +31,21 @@ class UserScreen extends Part {
   willUpdate(changed) {
     if (changed.has('route')) {
       document.title = `${this.route.name} – Flare`;
-      void this.order('GET', '');
+      void this.request('GET', '');
     }
   }
 
-  /** Orders something about this user, and shows how it is then. @param {string} method @param {string} path @param {string} [text] */
-  async order(method, path, text) {
+  /**
+   * Sends an admin request for this user, and shows the updated user.
+   * @param {string} method
+   * @param {string} path
+   * @param {string} [text]
+   */
+  async request(method, path, text) {
     this.warnings = [];
     try {
-      const answer = await admin(`users/${encodeURIComponent(this.route.name)}${path}`, { method, text });
-      this.user = answer;
+      const response = await admin(`users/${encodeURIComponent(this.route.name)}${path}`, { method, text });
+      this.user = response;
       this.failure = undefined;
     } catch (failure) {
       this.failure = failure;
@@ -49,21 +54,21 @@ class UserScreen extends Part {
 
   /** @param {boolean} enabled */
   async enable(enabled) {
-    await this.order('PUT', enabled ? '/enable' : '/disable');
-    tell(enabled ? 'The user may log in again.' : 'The user’s keys are refused from now on.');
+    await this.request('PUT', enabled ? '/enable' : '/disable');
+    toast(enabled ? 'The user is enabled.' : 'The user is disabled.');
   }
 
   async delete() {
     const { name } = this.route;
     const done = await confirm({
       heading: `Delete the user ${name}?`,
-      words: 'All keys stop working at once. Buckets and objects of the user stay.',
+      description: 'All access keys stop working immediately. The user’s buckets and objects are kept.',
       action: 'Delete user',
       dangerous: true,
-      does: () => admin(`users/${encodeURIComponent(name)}`, { method: 'DELETE' }),
+      onAction: () => admin(`users/${encodeURIComponent(name)}`, { method: 'DELETE' }),
     });
     if (done) {
-      tell(`${name} deleted.`);
+      toast(`${name} deleted.`);
       go(link('users'));
     }
   }
@@ -72,7 +77,7 @@ class UserScreen extends Part {
     try {
       const issued = await admin(`users/${encodeURIComponent(this.route.name)}/keys`, { method: 'POST', json: {} });
       await new SecretDialog().ask({ issued });
-      await this.order('GET', '');
+      await this.request('GET', '');
     } catch (failure) {
       this.failure = failure;
     }
@@ -82,19 +87,19 @@ class UserScreen extends Part {
   async removeKey(key) {
     await confirm({
       heading: `Delete the key ${key}?`,
-      words: 'Programs that use it are refused at once. To try that first, disable it.',
+      description: 'Clients that use this key lose access immediately. To test the effect first, disable the key instead.',
       action: 'Delete key',
       dangerous: true,
-      does: () => admin(`users/${encodeURIComponent(this.route.name)}/keys/${encodeURIComponent(key)}`, { method: 'DELETE' }),
+      onAction: () => admin(`users/${encodeURIComponent(this.route.name)}/keys/${encodeURIComponent(key)}`, { method: 'DELETE' }),
     });
-    await this.order('GET', '');
+    await this.request('GET', '');
   }
 
-  /** @param {string} policy empty: a new one */
+  /** @param {string} policy empty to add a policy */
   async edit(policy) {
     const warnings = await new PolicyDialog().ask({ user: this.route.name, policy });
     if (warnings) {
-      await this.order('GET', '');
+      await this.request('GET', '');
       this.warnings = warnings;
     }
   }
@@ -108,9 +113,9 @@ class UserScreen extends Part {
       : nothing;
     return html`${heading(crumbs(steps, this.route.name), actions)}
       <div class="stack panels">
-        ${trouble(this.failure)} ${user && !user.enabled ? note('This user is disabled: all keys are refused.', 'bad') : nothing}
+        ${errorNote(this.failure)} ${user && !user.enabled ? note('This user is disabled. None of the access keys work.', 'bad') : nothing}
         ${this.warnings.map((warning) => note(`The policy was saved with a warning: ${warning}.`, 'warn'))}
-        ${user ? html`${this.keys(user)} ${this.rights(user)} ${this.about(user)}` : this.failure ? nothing : html`<div class="card pad">${waiting(4)}</div>`}
+        ${user ? html`${this.keys(user)} ${this.permissions(user)} ${this.about(user)}` : this.failure ? nothing : html`<div class="card pad">${waiting(4)}</div>`}
       </div>`;
   }
 
@@ -121,9 +126,9 @@ class UserScreen extends Part {
       {
         label: key.enabled ? 'Disable' : 'Enable',
         icon: key.enabled ? 'close' : 'check',
-        does: () => void this.order('PUT', `/keys/${encodeURIComponent(key.accessKey)}/${key.enabled ? 'disable' : 'enable'}`),
+        onAction: () => void this.request('PUT', `/keys/${encodeURIComponent(key.accessKey)}/${key.enabled ? 'disable' : 'enable'}`),
       },
-      { label: 'Delete', icon: 'trash', dangerous: true, does: () => void this.removeKey(key.accessKey) },
+      { label: 'Delete', icon: 'trash', dangerous: true, onAction: () => void this.removeKey(key.accessKey) },
     ];
     return html`<section class="card" aria-label="Keys">
       <header><h2>Keys</h2><button class="button" @click=${this.newKey}>${icon('plus')}New key</button></header>
@@ -131,7 +136,7 @@ class UserScreen extends Part {
         user.keys.length === 0
           ? empty('key', 'No keys', 'Without a key this user can’t log in.')
           : html`<table>
-              <thead><tr><th>Access key</th><th>State</th><th class="extra">Created</th><th><span class="spoken">Actions</span></th></tr></thead>
+              <thead><tr><th>Access key</th><th>State</th><th class="extra">Created</th><th><span class="sr-only">Actions</span></th></tr></thead>
               <tbody>${user.keys.map(
                 (key) => html`<tr>
                   <th scope="row"><code>${key.accessKey}</code></th>
@@ -146,19 +151,19 @@ class UserScreen extends Part {
   }
 
   /** @param {User} user */
-  rights(user) {
-    const words = (/** @type {string} */ policy) => BUILTIN.find(([name]) => name === policy)?.[2] ?? 'A policy of its own.';
-    return html`<section class="card" aria-label="Rights">
-      <header><h2>Rights</h2><button class="button" @click=${() => this.edit('')}>${icon('plus')}Add</button></header>
+  permissions(user) {
+    const description = (/** @type {string} */ policy) => BUILTIN.find(([name]) => name === policy)?.[2] ?? 'Custom policy.';
+    return html`<section class="card" aria-label="Permissions">
+      <header><h2>Permissions</h2><button class="button" @click=${() => this.edit('')}>${icon('plus')}Add</button></header>
       ${
         user.policies.length === 0
-          ? empty('key', 'No rights', 'This user can only do what buckets allow everybody, or this user by name.')
-          : html`<table><thead class="spoken"><tr><th>Policy</th><th>Actions</th></tr></thead><tbody>${user.policies.map(
+          ? empty('key', 'No permissions', 'This user has only the access that bucket policies and ACLs grant.')
+          : html`<table><thead class="sr-only"><tr><th>Policy</th><th>Actions</th></tr></thead><tbody>${user.policies.map(
               (policy) => html`<tr>
-                <th scope="row">${policyName(policy)}<br /><span class="small muted">${words(policy)}</span></th>
+                <th scope="row">${policyName(policy)}<br /><span class="small muted">${description(policy)}</span></th>
                 <td class="number">
                   <button class="button quiet" aria-label="Edit ${policyName(policy)}" @click=${() => this.edit(policy)}>Edit</button>
-                  <button class="button quiet" aria-label="Remove ${policyName(policy)}" @click=${() => this.order('DELETE', `/policies/${encodeURIComponent(policy)}`)}>Remove</button>
+                  <button class="button quiet" aria-label="Remove ${policyName(policy)}" @click=${() => this.request('DELETE', `/policies/${encodeURIComponent(policy)}`)}>Remove</button>
                 </td>
               </tr>`,
             )}</tbody></table>`
@@ -173,14 +178,14 @@ class UserScreen extends Part {
       <header><h2>About</h2></header>
       <div class="card-body"><dl class="facts">
         ${row('Full name', user.displayName)} ${row('E-mail', user.email)} ${row('Created', date(user.created))}
-        ${row('Canonical id', html`<code>${user.id}</code>`)}
+        ${row('Canonical ID', html`<code>${user.id}</code>`)}
       </dl></div>
     </section>`;
   }
 }
 customElements.define('flare-user', UserScreen);
 
-/** Gives or changes one policy. Its result is the server's warnings. @extends {Dialog<string[]>} */
+/** Adds or edits a policy. Resolves with the server's warnings. @extends {Dialog<string[]>} */
 class PolicyDialog extends Dialog {
   /** @type {import('lit').PropertyDeclarations} */
   static properties = { name: { state: true }, text: { state: true } };
@@ -193,7 +198,7 @@ class PolicyDialog extends Dialog {
 
   connectedCallback() {
     super.connectedCallback();
-    this.heading = this.policy ? `Rights: ${policyName(this.policy)}` : `Rights for ${this.user}`;
+    this.heading = this.policy ? `Policy: ${policyName(this.policy)}` : `Permissions for ${this.user}`;
     this.name = this.policy || 'readonly';
     if (this.policy) {
       void admin(this.path).then((document) => {
@@ -228,17 +233,17 @@ class PolicyDialog extends Dialog {
 
   choice() {
     const own = !this.builtin;
-    return html`<label class="field"><span>What the user may do</span>
+    return html`<label class="field"><span>Permissions</span>
         <select @change=${(/** @type {any} */ event) => {
           this.name = event.target.value;
           this.text = this.name === '' ? bucketPolicy('BUCKET', 'write') : '';
         }}>
-          ${BUILTIN.map(([name, label, words]) => html`<option value=${name} ?selected=${name === this.name}>${label}: ${words}</option>`)}
-          <option value="">Something else, as JSON</option>
+          ${BUILTIN.map(([name, label, description]) => html`<option value=${name} ?selected=${name === this.name}>${label}: ${description}</option>`)}
+          <option value="">Custom policy (JSON)</option>
         </select></label>
       ${
         own
-          ? html`<label class="field"><span>Name of the policy</span><input spellcheck="false" @change=${(/** @type {any} */ event) => {
+          ? html`<label class="field"><span>Policy name</span><input spellcheck="false" @change=${(/** @type {any} */ event) => {
               this.name = event.target.value.trim();
             }} /></label>`
           : nothing

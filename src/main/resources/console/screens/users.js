@@ -1,6 +1,6 @@
 import { html } from 'lit';
 import { count } from '../format.js';
-import { badge, empty, heading, trouble, waitingRows } from '../parts/blocks.js';
+import { badge, empty, errorNote, heading, waitingRows } from '../parts/blocks.js';
 import { icon } from '../parts/icon.js';
 import { Part, Poll } from '../parts/part.js';
 import { BUILTIN, NewUserDialog, SecretDialog } from '../parts/user-dialogs.js';
@@ -9,7 +9,7 @@ import { allUsers } from '../users.js';
 
 /** @typedef {import('../users.js').User} User */
 
-/** Who may use this server, beside the root. */
+/** Lists all users except root. */
 class Users extends Part {
   static properties = { find: { state: true } };
 
@@ -34,7 +34,7 @@ class Users extends Part {
       `${user.name} ${user.displayName ?? ''} ${user.keys.map((key) => key.accessKey)}`.toLowerCase().includes(this.find),
     );
     return html`${heading('Users', html`<button class="button primary" @click=${this.create}>${icon('plus')}New user</button>`)}
-      ${trouble(this.users.failure)}
+      ${errorNote(this.users.failure)}
       <div class="toolbar">
         <div class="find">${icon('search')}<input type="search" aria-label="Find a user or an access key" placeholder="Find a user or an access key" @input=${(
           /** @type {any} */ event,
@@ -46,7 +46,11 @@ class Users extends Part {
       <section class="card" aria-label="Users">
         ${
           all?.length === 0
-            ? empty('users', 'No users yet', 'Give each person and program a user of its own: then one can be shut out without the others.')
+            ? empty(
+                'users',
+                'No users yet',
+                'Create a separate user for each person and application, so that you can revoke their access individually.',
+              )
             : found?.length === 0
               ? empty('search', 'Nothing found', `No user and no access key contains “${this.find}”.`)
               : this.table(found)
@@ -57,7 +61,7 @@ class Users extends Part {
   /** @param {User[] | undefined} users */
   table(users) {
     return html`<table aria-busy=${users === undefined}>
-      <thead><tr><th>Name</th><th>State</th><th class="extra">Rights</th><th class="number extra">Keys</th></tr></thead>
+      <thead><tr><th>Name</th><th>State</th><th class="extra">Permissions</th><th class="number extra">Keys</th></tr></thead>
       <tbody>${
         users === undefined
           ? waitingRows(4, this.users.failure)

@@ -2,13 +2,13 @@ import { html, nothing } from 'lit';
 import { admin } from '../api.js';
 import { ago, count, duration, number, sentence, size } from '../format.js';
 import { WORKERS } from '../health.js';
-import { badge, bar, heading, note, trouble, waiting } from '../parts/blocks.js';
+import { badge, bar, errorNote, heading, note, waiting } from '../parts/blocks.js';
 import '../parts/checks.js';
 import '../parts/open-uploads.js';
 import { Part, Poll } from '../parts/part.js';
-import { tell } from '../parts/toast.js';
+import { toast } from '../parts/toast.js';
 
-/** What the cluster does by itself: how far it is, and how to hurry or pause it. */
+/** Shows the progress of background jobs, with controls to start and pause them. */
 class Work extends Part {
   static properties = { busy: { state: true } };
 
@@ -20,17 +20,17 @@ class Work extends Part {
   balance = new Poll(this, (signal) => admin('rebalance', { signal }), 8);
 
   firstUpdated() {
-    document.title = 'Work – Flare';
+    document.title = 'Jobs – Flare';
   }
 
   /** @param {string} path @param {string} done @param {Poll<any>} shows */
-  async order(path, done, shows) {
+  async request(path, done, shows) {
     this.busy = path;
     try {
       await admin(path, { method: 'POST' });
-      tell(done);
+      toast(done);
     } catch (failure) {
-      tell(sentence(failure));
+      toast(sentence(failure));
     }
     this.busy = '';
     shows.now();
@@ -41,17 +41,17 @@ class Work extends Part {
     try {
       const result = await admin('reclaim', { method: 'POST' });
       const deleted = count(result.copiesDeleted + result.orphansDeleted, 'copy', 'copies');
-      tell(result.complete ? `Done: ${deleted} deleted.` : `${deleted} deleted. ${result.left.map(sentence).join(' ')}`);
+      toast(result.complete ? `Done: ${deleted} deleted.` : `${deleted} deleted. ${result.left.map(sentence).join(' ')}`);
     } catch (failure) {
-      tell(sentence(failure));
+      toast(sentence(failure));
     }
     this.busy = '';
   }
 
   render() {
-    return html`${heading('Work')}
+    return html`${heading('Background jobs')}
       <div class="stack wide">
-        ${trouble(this.status.failure)}
+        ${errorNote(this.status.failure)}
         <div class="jobs">${this.repairing()} ${this.scrubbing()} ${this.balancing()} ${this.expiring()} ${this.space()}</div>
         ${this.workers()}
         <flare-open-uploads></flare-open-uploads>
@@ -59,36 +59,36 @@ class Work extends Part {
       </div>`;
   }
 
-  /** @param {string} title @param {unknown} state @param {unknown} words @param {unknown} actions */
-  job(title, state, words, actions) {
+  /** @param {string} title @param {unknown} state @param {unknown} description @param {unknown} actions */
+  job(title, state, description, actions) {
     return html`<section class="card job" aria-label=${title}>
       <header><h2>${title}</h2>${state}</header>
-      <div class="card-body stack">${words}<div class="actions">${actions}</div></div>
+      <div class="card-body stack">${description}<div class="actions">${actions}</div></div>
     </section>`;
   }
 
   /** @param {string} label @param {string} path @param {string} done @param {Poll<any>} shows */
   button(label, path, done, shows) {
-    return html`<button class="button" ?disabled=${this.busy !== ''} @click=${() => this.order(path, done, shows)}>${label}</button>`;
+    return html`<button class="button" ?disabled=${this.busy !== ''} @click=${() => this.request(path, done, shows)}>${label}</button>`;
   }
 
   repairing() {
     const repair = this.repair.value;
     if (!repair) {
-      return this.job('Copies', nothing, waiting(2), nothing);
+      return this.job('Healing', nothing, waiting(2), nothing);
     }
     const heal = repair.workers.find((/** @type {any} */ each) => each.name === 'heal');
     const left = heal?.secondsLeft ? `, about ${duration(heal.secondsLeft)} left` : '';
     const paused = repair.state === 'paused';
     return this.job(
-      'Copies',
-      paused ? badge('Paused', 'warn') : repair.lacking > 0 ? badge('Being made', 'warn') : badge('Complete', 'good'),
+      'Healing',
+      paused ? badge('Paused', 'warn') : repair.lacking > 0 ? badge('In progress', 'warn') : badge('Complete', 'good'),
       repair.lacking > 0
-        ? html`<p>${count(repair.lacking, 'piece')} of data ${repair.lacking === 1 ? 'lacks' : 'lack'} copies${left}.</p>${heal ? bar(heal.done, heal.done + heal.left, 'Copies made') : nothing}`
-        : html`<p class="muted">All data has as many copies as it should have.</p>`,
+        ? html`<p>${count(repair.lacking, 'chunk')} ${repair.lacking === 1 ? 'is' : 'are'} missing copies${left}.</p>${heal ? bar(heal.done, heal.done + heal.left, 'Copies healed') : nothing}`
+        : html`<p class="muted">No copies are missing.</p>`,
       paused
-        ? this.button('Resume', 'repair/resume', 'Copies are made again.', this.repair)
-        : this.button('Pause', 'repair/pause', 'Paused: no copies are made.', this.repair),
+        ? this.button('Resume', 'repair/resume', 'Healing resumed.', this.repair)
+        : this.button('Pause', 'repair/pause', 'Healing paused.', this.repair),
     );
   }
 
@@ -100,16 +100,16 @@ class Work extends Part {
     const { pass, last } = scrub;
     const paused = scrub.state === 'paused';
     const left = pass && scrub.bytesPerSecond > 0 ? Math.max(0, scrub.heldBytes - pass.bytes) / scrub.bytesPerSecond : 0;
-    const words = pass
+    const description = pass
       ? html`<p>${size(pass.bytes)} of ${size(scrub.heldBytes)} read${left > 0 ? `, about ${duration(left)} left` : ''}.</p>${bar(pass.bytes, scrub.heldBytes, 'Read so far')}${findings(pass)}`
-      : html`<p class="muted">${last ? `Last one ended ${ago(last.ended)}.` : 'A scrub reads every copy to find silent disk corruption.'}</p>${last ? findings(last) : nothing}`;
+      : html`<p class="muted">${last ? `The last scrub ended ${ago(last.ended)}.` : 'A scrub reads every copy to find silent disk corruption.'}</p>${last ? findings(last) : nothing}`;
     return this.job(
       'Scrub',
-      paused ? badge('Paused', 'warn') : pass ? badge('Under way', 'warn') : badge('Waiting', ''),
-      words,
-      html`${paused ? this.button('Resume', 'scrub/resume', 'The scrub continues.', this.scrub) : nothing}
-        ${pass && !paused ? this.button('Pause', 'scrub/pause', 'The scrub is paused.', this.scrub) : nothing}
-        ${pass ? nothing : this.button('Scrub now', 'scrub/start', 'Every copy is being read.', this.scrub)}`,
+      paused ? badge('Paused', 'warn') : pass ? badge('In progress', 'warn') : badge('Idle', ''),
+      description,
+      html`${paused ? this.button('Resume', 'scrub/resume', 'Scrub resumed.', this.scrub) : nothing}
+        ${pass && !paused ? this.button('Pause', 'scrub/pause', 'Scrub paused.', this.scrub) : nothing}
+        ${pass ? nothing : this.button('Scrub now', 'scrub/start', 'Scrub started.', this.scrub)}`,
     );
   }
 
@@ -122,10 +122,10 @@ class Work extends Part {
     return this.job(
       'Rebalance',
       { balanced: badge('Balanced', 'good'), moving: badge('Moving', 'warn'), called_off: badge('Stopped', 'warn') }[String(balance.state)],
-      html`<p class="muted">${moving ? 'Copies move until each node has its share.' : 'Each node holds its share of the data, by its weight.'}</p>`,
+      html`<p class="muted">${moving ? 'Copies move until each node has its share.' : 'Rebalancing distributes the data across nodes in proportion to their weights.'}</p>`,
       moving
-        ? this.button('Stop', 'rebalance/cancel', 'Nothing more moves.', this.balance)
-        : this.button('Rebalance now', 'rebalance/start', 'Copies move to where they should be.', this.balance),
+        ? this.button('Stop', 'rebalance/cancel', 'Rebalance stopped.', this.balance)
+        : this.button('Rebalance now', 'rebalance/start', 'Rebalance started.', this.balance),
     );
   }
 
@@ -136,16 +136,16 @@ class Work extends Part {
     }
     const { state, buckets, last } = lifecycle;
     const deleted = last ? last.objects + last.noncurrent + last.deleteMarkers + last.uploads : 0;
-    const badges = { paused: badge('Paused', 'warn'), restored: badge('Paused', 'warn'), expiring: badge('Under way', 'warn') };
+    const badges = { paused: badge('Paused', 'warn'), restored: badge('Paused', 'warn'), expiring: badge('In progress', 'warn') };
     return this.job(
       'Lifecycle rules',
-      badges[/** @type {keyof typeof badges} */ (state)] ?? badge('Waiting', ''),
+      badges[/** @type {keyof typeof badges} */ (state)] ?? badge('Idle', ''),
       html`<p class="muted">${buckets === 0 ? 'No bucket has lifecycle rules.' : `${count(buckets, 'bucket has', 'buckets have')} lifecycle rules.`}
         ${last ? `The last run ended ${ago(last.ended)} and deleted ${count(deleted, 'item')}.` : nothing}</p>`,
       state === 'paused'
-        ? this.button('Resume', 'lifecycle/resume', 'What is due is deleted again.', this.lifecycle)
+        ? this.button('Resume', 'lifecycle/resume', 'Lifecycle rules resumed.', this.lifecycle)
         : buckets > 0 && state !== 'restored'
-          ? this.button('Pause', 'lifecycle/pause', 'Paused: no rule deletes anything.', this.lifecycle)
+          ? this.button('Pause', 'lifecycle/pause', 'Lifecycle rules paused.', this.lifecycle)
           : nothing,
     );
   }
@@ -154,10 +154,10 @@ class Work extends Part {
     const freed = this.status.value?.space?.raw.freedBytes ?? 0;
     const trash = this.status.value?.space?.raw.trashBytes ?? 0;
     return this.job(
-      'Space of deleted objects',
+      'Reclaim space',
       nothing,
-      html`<p class="muted">${freed + trash > 0 ? `${size(freed + trash)} will be free in a while.` : 'All of it is free again.'}</p>`,
-      html`<button class="button" ?disabled=${this.busy !== ''} @click=${this.reclaim}>${this.busy === 'reclaim' ? 'One moment…' : 'Free it now'}</button>`,
+      html`<p class="muted">${freed + trash > 0 ? `${size(freed + trash)} from deleted objects will be reclaimed soon.` : 'All space from deleted objects has been reclaimed.'}</p>`,
+      html`<button class="button" ?disabled=${this.busy !== ''} @click=${this.reclaim}>${this.busy === 'reclaim' ? 'Please wait…' : 'Reclaim now'}</button>`,
     );
   }
 
@@ -166,10 +166,10 @@ class Work extends Part {
     const busy = workers.filter((/** @type {any} */ each) => ['busy', 'failing'].includes(each.state) || each.alarm);
     return busy.length === 0
       ? nothing
-      : html`<section class="card" aria-label="Under way">
-          <header><h2>Under way</h2></header>
+      : html`<section class="card" aria-label="In progress">
+          <header><h2>In progress</h2></header>
           <table>
-            <thead><tr><th>What</th><th class="number">Left</th><th class="number extra">A second</th><th class="number">Time left</th></tr></thead>
+            <thead><tr><th>Job</th><th class="number">Remaining</th><th class="number extra">Per second</th><th class="number">Time left</th></tr></thead>
             <tbody>${busy.map(
               (/** @type {any} */ each) => html`<tr>
                 <th scope="row">${WORKERS[each.name] ?? each.name}<div class="small muted">${each.alarm ? note(sentence(each.alarm), 'bad') : each.note}</div></th>
@@ -189,11 +189,11 @@ function findings(pass) {
   const bad = pass.corrupt + pass.missing;
   if (pass.damaged > 0) {
     return note(
-      `${count(pass.damaged, 'piece')} of data ${pass.damaged === 1 ? 'has' : 'have'} no good copy left. The log names them.`,
+      `${count(pass.damaged, 'chunk')} ${pass.damaged === 1 ? 'has' : 'have'} no good copy left. See the server log for details.`,
       'bad',
     );
   }
   return bad > 0
-    ? note(`${count(bad, 'bad copy', 'bad copies')} found and made anew from good ones.`, 'good')
+    ? note(`${count(bad, 'bad copy', 'bad copies')} found and repaired.`, 'good')
     : html`<p class="muted">No damage found in ${count(pass.copies, 'chunk copy', 'chunk copies')}.</p>`;
 }

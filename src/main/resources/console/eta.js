@@ -1,23 +1,23 @@
-/** How fast something shrinks, as seen from here, and when it is gone. */
+/** Estimates the remaining time of a task from samples of its remaining work. */
 
 const WINDOW_MILLIS = 90_000;
-/** An estimate needs to have seen something. */
+/** Minimum observation time for an estimate. */
 const LEAST_MILLIS = 8_000;
 
-export class Pace {
+export class Eta {
   /** @type {{ at: number, left: number }[]} */
   #seen = [];
 
   /** @param {number} left @param {number} [at] milliseconds */
   see(left, at = Date.now()) {
     if (this.#seen.length > 0 && left > (this.#seen.at(-1)?.left ?? 0)) {
-      // It grew: what was before says nothing of now.
+      // The remaining work grew, so the earlier samples no longer apply.
       this.#seen = [];
     }
     this.#seen = [...this.#seen.filter((each) => at - each.at <= WINDOW_MILLIS), { at, left }];
   }
 
-  /** @returns {number | null} null: not known */
+  /** @returns {number | null} null if there is no estimate yet */
   get secondsLeft() {
     const first = this.#seen[0];
     const last = this.#seen.at(-1);

@@ -1,4 +1,4 @@
-/** Objects: found, shown, shared, deleted, restored; and names and bytes that try to be more than that. */
+/** Tests for finding, showing, deleting and restoring objects, and for hostile names and content. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -6,7 +6,7 @@ import { crowd, newBucket, open, saved, server, visit, visitLong } from './world
 
 const PAGE = 1000;
 
-/** Objects of the longest test: a million are stored in minutes. */
+/** The number of objects in the longest test. Storing a million takes minutes. */
 const MANY = Number(process.env.CONSOLE_OBJECTS ?? 100_000);
 
 /** @param {string} prefix with the bucket @param {number} count */
@@ -17,7 +17,11 @@ async function fill(prefix, count) {
   }
 }
 
-/** Follows a link until so many rows are there, timed by the page itself. @param {import('playwright-core').Locator} link @param {number} rows */
+/**
+ * Clicks a link and measures, inside the page, the time until the rows appear.
+ * @param {import('playwright-core').Locator} link
+ * @param {number} rows
+ */
 async function opensAtOnce(link, rows) {
   const millis = await link.evaluate((element, wanted) => {
     const begin = performance.now();
@@ -41,10 +45,10 @@ async function showsFolderAtOnce(page, count, beside) {
   await open(page, 'buckets');
   await opensAtOnce(page.getByRole('link', { name: bucket, exact: true }), Math.min(PAGE, beside + 1));
   await opensAtOnce(page.getByRole('link', { name: 'many' }), PAGE);
-  await page.getByText(`${PAGE.toLocaleString('en')} on this page, and there are more`).waitFor();
+  await page.getByText(`${PAGE.toLocaleString('en')} on this page; more available`).waitFor();
   await page.getByRole('link', { name: 'Next page' }).click();
   await page.getByRole('link', { name: '001000.txt' }).waitFor();
-  // What is typed is looked for in the whole folder, not in the rows that are there.
+  // The search covers the whole folder, not only the loaded rows.
   await page.getByRole('searchbox').fill(String(count - 1).padStart(6, '0'));
   await page.getByRole('link', { name: `${String(count - 1).padStart(6, '0')}.txt` }).waitFor();
   await page.getByRole('link', { name: '001000.txt' }).waitFor({ state: 'detached' });
@@ -72,7 +76,7 @@ visit('deletes a file, and restores its old bytes', async (page) => {
   await page.getByRole('button', { name: 'More for this folder' }).click();
   await page.getByRole('button', { name: 'Show deleted objects' }).click();
   await page.getByRole('button', { name: 'Restore notes.txt' }).click();
-  await page.getByText('notes.txt is back.').waitFor();
+  await page.getByText('notes.txt was restored.').waitFor();
   assert.equal(String(await server.s3('GET', `${bucket}/notes.txt`)), 'second');
 
   await open(page, `object/${bucket}/notes.txt`);
@@ -82,7 +86,7 @@ visit('deletes a file, and restores its old bytes', async (page) => {
     .last()
     .click();
   await page.getByRole('button', { name: 'Restore' }).click();
-  await page.getByText('is the newest again').waitFor();
+  await page.getByText(/The version of .* was restored/).waitFor();
   assert.equal(String(await server.s3('GET', `${bucket}/notes.txt`)), 'first');
 });
 
@@ -115,7 +119,7 @@ visit('keeps tags that failed to load when the metadata is saved', async (page) 
   assert.match(String(await server.s3('GET', `${path}?tagging`)), /<Key>keep</);
 });
 
-visit('says how many objects a folder’s deletion takes, with their versions', async (page) => {
+visit('counts the objects and versions before deleting a folder', async (page) => {
   const bucket = await newBucket({ versions: true });
   for (const key of ['a/1', 'a/b/2', 'a/b/2', 'c']) {
     await server.s3('PUT', `${bucket}/${key}`, 'x');
@@ -131,7 +135,7 @@ visit('says how many objects a folder’s deletion takes, with their versions', 
   assert.deepEqual(left.match(/<Key>[^<]*/g), ['<Key>c']);
 });
 
-visit('says that the server does not answer, and goes on by itself when it does', async (page) => {
+visit('reports an unresponsive server, and recovers automatically', async (page) => {
   const bucket = await newBucket();
   await server.s3('PUT', `${bucket}/x.txt`, 'x');
   await page.clock.install();
@@ -140,17 +144,17 @@ visit('says that the server does not answer, and goes on by itself when it does'
   await page.route('**/console/s3/**', () => {});
   await Promise.all([page.waitForRequest('**/console/s3/**'), page.getByRole('link', { name: bucket }).click()]);
   await page.clock.fastForward(5000);
-  await page.getByText('No answer from the server for 5 seconds').waitFor();
+  await page.getByText('No response from the server for 5 seconds').waitFor();
   await page.unroute('**/console/s3/**');
   await page.context().setOffline(true);
   await page.getByRole('searchbox').fill('x');
-  await page.getByText('The server does not answer').waitFor();
+  await page.getByText('The server is not responding').waitFor();
   await page.context().setOffline(false);
   await page.clock.fastForward(3000);
   await page.getByRole('link', { name: 'x.txt' }).waitFor();
 });
 
-visit('renames an object with its metadata and tags, and never over another', async (page) => {
+visit('renames an object with its metadata and tags, but never overwrites another object', async (page) => {
   const bucket = await newBucket();
   await server.s3('PUT', `${bucket}/taken.txt`, 'theirs');
   await server.s3('PUT', `${bucket}/old.txt`, 'mine', { 'Content-Type': 'text/plain' });
@@ -180,7 +184,7 @@ visit('renames an object with its metadata and tags, and never over another', as
   await assert.rejects(server.s3('GET', `${bucket}/old.txt`));
 });
 
-visit('finds names by what is within them, and packs a folder', async (page) => {
+visit('searches within names, and downloads a folder as a ZIP archive', async (page) => {
   const bucket = await newBucket();
   for (const key of ['a/b/My Holiday.txt', 'a/other.txt', 'holiday.txt']) {
     await server.s3('PUT', `${bucket}/${encodeURIComponent(key)}`, key);
@@ -215,7 +219,7 @@ visit('downloads a selection as a ZIP archive', async (page) => {
 
 const MARKUP = '<img src=x onerror="document.title=\'run\'">&amp;\'".txt';
 
-visit('shows names full of markup as they are, everywhere', async (page) => {
+visit('shows markup in names as plain text everywhere', async (page) => {
   const bucket = await newBucket({ versions: true });
   await server.s3('PUT', `${bucket}/${encodeURIComponent(MARKUP)}`, 'x');
   await open(page, `browse/${bucket}`);
@@ -230,7 +234,7 @@ visit('shows names full of markup as they are, everywhere', async (page) => {
   assert.doesNotMatch(await page.title(), /^run/);
 });
 
-visit('never runs a stored page, whatever it is called and said to be', async (page) => {
+visit('never runs a stored page, regardless of its name and content type', async (page) => {
   const bucket = await newBucket();
   const html = '<title>run</title><script>document.title = "run"; fetch("/console/me")</script>';
   const types = { 'x.html': 'text/html', 'x.pdf': 'text/html', 'x.svg': 'image/svg+xml', 'x.png': 'text/html' };
@@ -243,7 +247,7 @@ visit('never runs a stored page, whatever it is called and said to be', async (p
     assert.equal(file.name, key);
     assert.equal(readFileSync(file.path, 'utf8'), html);
   }
-  // An address that somebody typed, or was sent, gives no bytes at all.
+  // Navigating directly to an object's console URL must not return its content.
   const typed = await page.goto(`${server.console}s3/${bucket}/x.html`);
   assert.equal(typed?.status(), 403);
 });

@@ -1,4 +1,4 @@
-/** Uploads: folders, odd names, large files that go on after a reload, names that are taken. */
+/** Tests for uploads: folders, unusual names, resuming after a reload, and existing keys. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -36,7 +36,7 @@ async function dropsFolder(page, count) {
   await open(page, `browse/${bucket}`);
   const target = await page.getByRole('region', { name: 'Objects' }).boundingBox();
   assert.ok(target);
-  // As the system hands it to the browser when it is let go over the page.
+  // Dispatch the same events as a drop from the operating system.
   const devtools = await page.context().newCDPSession(page);
   const data = { items: [], files: [join(directory, top)], dragOperationsMask: 1 };
   for (const type of /** @type {const} */ (['dragEnter', 'dragOver', 'dragOver', 'drop'])) {
@@ -51,19 +51,19 @@ async function dropsFolder(page, count) {
   }
 }
 
-visit('takes a dropped folder of 200 files with its subfolders', (page) => dropsFolder(page, 200));
-visitLong('takes a dropped folder of 5,000 files with its subfolders', (page) => dropsFolder(page, 5000));
+visit('uploads a dropped folder of 200 files with its subfolders', (page) => dropsFolder(page, 200));
+visitLong('uploads a dropped folder of 5,000 files with its subfolders', (page) => dropsFolder(page, 5000));
 
 const NAMES = [
   'Bericht (endgültig) – Kopie.txt', // Windows writes accents as one character
-  'Resume\u0301 Ame\u0301lie.txt', // macOS as two
+  'Resume\u0301 Ame\u0301lie.txt', // macOS writes them as two
   'family 👩‍👩‍👧 & friends 🎉.txt',
   'a+b%20c;d=e&f#g?.txt',
   'trailing space .txt ',
   `${'ü'.repeat(100)}.txt`,
 ];
 
-visit('stores names of all systems, and gives files back the same', async (page) => {
+visit('preserves file names and content from all operating systems', async (page) => {
   const bucket = await newBucket();
   const paths = NAMES.map((name, index) => file(name, `content ${index}`));
   await open(page, `browse/${bucket}`);
@@ -78,7 +78,7 @@ visit('stores names of all systems, and gives files back the same', async (page)
   }
 });
 
-visit('stores and opens a path of 1,024 bytes, and steps that a browser would take', async (page) => {
+visit('stores and opens a path of 1,024 bytes, and keys with dot or empty segments', async (page) => {
   const bucket = await newBucket();
   const top = 'é'.repeat(60);
   const folders = Array.from({ length: 8 }, () => top).join('/');
@@ -93,7 +93,7 @@ visit('stores and opens a path of 1,024 bytes, and steps that a browser would ta
   }
 });
 
-visit('does not replace another object unasked, and takes the same file as done', async (page) => {
+visit('asks before overwriting an object, and skips an identical file', async (page) => {
   const bucket = await newBucket();
   await server.s3('PUT', `${bucket}/a.txt`, 'theirs');
   await server.s3('PUT', `${bucket}/b.txt`, 'same');
@@ -112,11 +112,11 @@ visit('does not replace another object unasked, and takes the same file as done'
 });
 
 /** @param {import('playwright-core').Page} page @param {number} mebibytes */
-async function goesOn(page, mebibytes) {
+async function resumesUpload(page, mebibytes) {
   const bucket = await newBucket();
   const content = seededBytes(mebibytes * MIB);
   const path = file(`large-${mebibytes}.bin`, content);
-  // The third part never arrives, as if the line were cut there.
+  // The third part never arrives, as if the connection had failed.
   const third = (/** @type {URL} */ url) => url.searchParams.get('partNumber') === '3';
   await page.route(third, () => {});
   await open(page, `browse/${bucket}`);
@@ -146,5 +146,5 @@ async function goesOn(page, mebibytes) {
   assert.equal(digest(await server.s3('GET', `${bucket}/large-${mebibytes}.bin`)), digest(content));
 }
 
-visit('goes on with 50 MiB after a reload, and sends only the missing part', (page) => goesOn(page, 50));
-visitLong('goes on with almost 2 GiB after a reload, and sends only the missing part', (page) => goesOn(page, 2047));
+visit('resumes 50 MiB after a reload, and sends only the missing part', (page) => resumesUpload(page, 50));
+visitLong('resumes almost 2 GiB after a reload, and sends only the missing part', (page) => resumesUpload(page, 2047));

@@ -1,13 +1,13 @@
-/** Tries again where that can help, and lets only so many requests go at once. */
-import { Refused, Unreachable } from './api.js';
+/** Retries with exponential backoff, and a semaphore that limits concurrent requests. */
+import { ServerError, Unreachable } from './api.js';
 
 const ATTEMPTS = 10;
 const MAX_PAUSE_SECONDS = 30;
-/** 401: the login ended, and begins anew while the upload waits. */
-const PASSING = new Set([401, 408, 429, 500, 502, 503, 504]);
+/** Retryable statuses. 401 is included because the user can log in again while an upload waits. */
+const RETRYABLE = new Set([401, 408, 429, 500, 502, 503, 504]);
 
 /** @param {unknown} failure */
-const passes = (failure) => failure instanceof Unreachable || (failure instanceof Refused && PASSING.has(failure.status));
+const isRetryable = (failure) => failure instanceof Unreachable || (failure instanceof ServerError && RETRYABLE.has(failure.status));
 
 /**
  * @template T
@@ -15,23 +15,23 @@ const passes = (failure) => failure instanceof Unreachable || (failure instanceo
  * @param {AbortSignal} signal
  * @returns {Promise<T>}
  */
-export async function patiently(work, signal) {
+export async function withRetry(work, signal) {
   for (let attempt = 1; ; attempt++) {
     try {
       return await work();
     } catch (failure) {
-      if (!passes(failure) || attempt === ATTEMPTS || signal.aborted) {
+      if (!isRetryable(failure) || attempt === ATTEMPTS || signal.aborted) {
         throw failure;
       }
-      const asked = failure instanceof Refused ? failure.retryAfter : 0;
-      const seconds = Math.max(asked, Math.min(MAX_PAUSE_SECONDS, 2 ** (attempt - 1)) * (0.5 + Math.random() / 2));
+      const retryAfter = failure instanceof ServerError ? failure.retryAfter : 0;
+      const seconds = Math.max(retryAfter, Math.min(MAX_PAUSE_SECONDS, 2 ** (attempt - 1)) * (0.5 + Math.random() / 2));
       await new Promise((resolve) => setTimeout(resolve, seconds * 1000));
     }
   }
 }
 
-/** So many at once; the others wait in order. */
-export class Lanes {
+/** Limits the number of concurrent tasks. Waiting tasks run in FIFO order. */
+export class Semaphore {
   /** @type {(() => void)[]} */
   #waiting = [];
 

@@ -1,4 +1,4 @@
-/** Pictures of screens as small files: with the 256 colours that they need, a third of the bytes. */
+/** Compresses screenshots to 256-color PNG files, about a third of the original size. */
 import { crc32, deflateSync } from 'node:zlib';
 
 const COLOURS = 256;
@@ -13,10 +13,10 @@ function chunk(type, data) {
 }
 
 /**
- * A PNG file.
+ * Encodes a PNG file.
  * @param {number} width
- * @param {Buffer} rows each behind a zero
- * @param {Buffer} [palette] of three bytes each, where a pixel is a place in it; without one it is three bytes itself
+ * @param {Buffer} rows pixel rows, each preceded by a zero filter byte
+ * @param {Buffer} [palette] RGB entries that the pixels index; without a palette, pixels are RGB triples
  */
 export function png(width, rows, palette) {
   const header = Buffer.alloc(13);
@@ -32,7 +32,7 @@ export function png(width, rows, palette) {
   ]);
 }
 
-/** @param {import('playwright-core').Browser} browser which reads it @param {Buffer} picture a PNG file of any kind */
+/** @param {import('playwright-core').Browser} browser used for decoding @param {Buffer} picture a PNG file of any kind */
 export async function small(browser, picture) {
   const page = await browser.newPage();
   const { width, data } = await page.evaluate(
@@ -73,7 +73,7 @@ function reduced(width, pixels) {
   return png(width, rows, Buffer.from(kept.flatMap((colour) => [colour >> 16, (colour >> 8) & 255, colour & 255])));
 }
 
-/** Its place. @param {number[]} colours @param {number} wanted */
+/** Returns the index of the closest color. @param {number[]} colours @param {number} wanted */
 function nearest(colours, wanted) {
   const away = (/** @type {number} */ colour) =>
     [16, 8, 0].reduce((sum, shift) => sum + (((colour >> shift) & 255) - ((wanted >> shift) & 255)) ** 2, 0);

@@ -1,4 +1,4 @@
-/** Takes the pictures of the documents: of a server of its own, with things that people might keep. Run by console/check --pictures. */
+/** Takes the screenshots for the docs, using a temporary server with sample data. Run by console/check --pictures. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,11 +6,11 @@ import { launch } from './chromium.js';
 import { png, small } from './picture-file.js';
 import { Server } from './server.js';
 
-const FOLDER = fileURLToPath(new URL('../../docs/images', import.meta.url));
+const FOLDER = fileURLToPath(new URL('../../../docs/images', import.meta.url));
 const WIDTH = 960;
 const HEIGHT = 600;
 
-/** A picture of hills at sunset, so that nobody's photograph is needed. */
+/** Draws hills at sunset, so that no third-party photograph is needed. */
 function hills() {
   const rows = Buffer.alloc((WIDTH * 3 + 1) * HEIGHT);
   for (let y = 0; y < HEIGHT; y++) {
@@ -43,7 +43,7 @@ async function fill(server) {
     await server.s3('PUT', bucket);
     await server.s3('PUT', `${bucket}?versioning`, versions);
   }
-  // Photographs are larger; what follows a picture's end is not looked at.
+  // Pad the image to the size of a real photograph. Decoders ignore trailing bytes.
   const picture = hills();
   const photo = (/** @type {number} */ bytes) => new Uint8Array(Buffer.concat([picture, Buffer.alloc(bytes)]));
   for (const [index, name] of ['harbour', 'hills', 'lighthouse', 'market', 'old town', 'waterfall'].entries()) {
@@ -65,7 +65,7 @@ async function fill(server) {
   }
 }
 
-/** Some of what a bucket can be told. @param {Server} server */
+/** Configures some bucket settings. @param {Server} server */
 async function choose(server) {
   const rule =
     '<Rule><ID>raw</ID><Status>Enabled</Status><Filter><Prefix>raw/</Prefix></Filter><Expiration><Days>90</Days></Expiration>' +
@@ -80,7 +80,7 @@ async function choose(server) {
   await fetch(`${server.admin}/admin/buckets/quota?bucket=photos&max-bytes=${50 * 2 ** 30}`, { method: 'POST' });
 }
 
-/** Something for the lines of the overview, which has a point for each ten seconds. @param {Server} server */
+/** Generates traffic for the overview's charts, which have one point per ten seconds. @param {Server} server */
 async function visits(server) {
   for (let second = 0; second < 150; second++) {
     const some = Math.round(5 + 4 * Math.sin(second / 14) + 2 * Math.sin(second / 5));
@@ -92,16 +92,23 @@ async function visits(server) {
   }
 }
 
-/** File, address, what is there once it is complete, and the last part of a picture of the whole screen. @type {[string, string, string, "light" | "dark", string?][]} */
+/**
+ * File name, route, text to wait for, color scheme, and optionally the last panel to include.
+ * @type {[string, string, string, "light" | "dark", string?][]}
+ */
 const PICTURES = [
   ['objects', 'browse/photos/2026/Iceland/', 'waterfall.png', 'light'],
   ['object', 'object/photos/2026/Iceland/hills.png', 'Versions', 'dark'],
-  ['settings', 'bucket/photos', 'It holds', 'light', 'Quota'],
-  ['nodes', 'nodes', 'Leads', 'dark'],
+  ['settings', 'bucket/photos', 'Current usage', 'light', 'Quota'],
+  ['nodes', 'nodes', 'Leader', 'dark'],
   ['overview', '', 'Data nodes', 'light'],
 ];
 
-/** What is above the end of a part, without the navigation beside it. @param {import('playwright-core').Page} page @param {string} part */
+/**
+ * Returns the page area down to the end of a panel, without the navigation.
+ * @param {import('playwright-core').Page} page
+ * @param {string} part
+ */
 async function untilEndOf(page, part) {
   await page.setViewportSize({ width: 1080, height: 2400 });
   const main = await page.locator('main').boundingBox();
@@ -112,7 +119,7 @@ async function untilEndOf(page, part) {
   return { x: main.x, y: main.y, width: main.width, height: last.y + last.height + 16 - main.y };
 }
 
-/** All of them where none is named. */
+/** The screenshots to take; empty for all. */
 const wanted = process.argv.slice(2);
 
 const [server, browser] = await Promise.all([Server.start(), launch()]);
@@ -120,14 +127,14 @@ try {
   mkdirSync(FOLDER, { recursive: true });
   await fill(server);
   await choose(server);
-  for (const [name, address, words, colorScheme, last] of PICTURES.filter(([each]) => wanted.length === 0 || wanted.includes(each))) {
+  for (const [name, address, description, colorScheme, last] of PICTURES.filter(([each]) => wanted.length === 0 || wanted.includes(each))) {
     if (name === 'overview') {
       await visits(server);
     }
     const page = await browser.newPage({ viewport: { width: 1200, height: 750 }, colorScheme });
     await page.goto(`${server.console}#/${address}`);
-    await page.locator('main').getByText(words).first().waitFor({ timeout: 60_000 });
-    await page.waitForTimeout(3000); // pictures and figures within the page
+    await page.locator('main').getByText(description).first().waitFor({ timeout: 60_000 });
+    await page.waitForTimeout(3000); // wait for images and metrics to load
     const picture = await page.screenshot(last ? { clip: await untilEndOf(page, last) } : {});
     writeFileSync(join(FOLDER, `console-${name}.png`), await small(browser, picture));
     await page.close();

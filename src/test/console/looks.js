@@ -1,4 +1,4 @@
-/** Every screen: usable by everybody, light and dark, wide and narrow; and the pictures of the documents. */
+/** Checks the accessibility of every screen, in light and dark mode and at wide and narrow widths. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -7,7 +7,7 @@ import { newBucket, open, server, visit, visitLong } from './world.js';
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 /** @param {import('playwright-core').Page} page @param {string} where */
-async function findsNothing(page, where) {
+async function assertAccessible(page, where) {
   await page.evaluate(AXE);
   const { violations } = await page.evaluate(() => /** @type {any} */ (globalThis).axe.run());
   const found = violations.map(
@@ -29,14 +29,14 @@ async function filled() {
   return bucket;
 }
 
-/** Address, and a text that is there once the screen is. @returns {[string, string | RegExp][]} */
+/** Each screen's route, and a text that appears once it has loaded. @returns {[string, string | RegExp][]} */
 const screens = () => [
   ['', 'Data nodes'],
   ['buckets', bucket],
   [`browse/${bucket}`, 'notes.txt'],
   [`browse/${bucket}?find=nothing`, 'Nothing found'],
   [`object/${bucket}/notes.txt`, 'Versions'],
-  [`bucket/${bucket}`, 'The bucket’s owner'],
+  [`bucket/${bucket}`, 'Bucket owner enforced'],
   ['users', /No users yet|Enabled/],
   ['nodes', 'API nodes'],
   ['work', 'Rebalance'],
@@ -44,25 +44,25 @@ const screens = () => [
 
 for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {
   for (const width of [1280, 360]) {
-    // A short run has each colour and each width once.
+    // A short run covers each color scheme and each width once.
     const test = (colorScheme === 'dark') === (width === 360) ? visit : visitLong;
     test(
-      `has no barriers in ${colorScheme} colours, ${width} pixels wide`,
+      `is accessible in ${colorScheme} mode, ${width} pixels wide`,
       async (page) => {
         await filled();
-        for (const [address, words] of screens()) {
+        for (const [address, description] of screens()) {
           await open(page, address);
-          await page.locator('main').getByText(words).first().waitFor();
-          await findsNothing(page, address);
+          await page.locator('main').getByText(description).first().waitFor();
+          await assertAccessible(page, address);
           const overflow = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
           assert.ok(overflow <= 0, `${address} is ${overflow} pixels too wide`);
         }
         await open(page, 'buckets');
         await page.getByRole('button', { name: 'New bucket' }).click();
-        await findsNothing(page, 'a dialog');
+        await assertAccessible(page, 'a dialog');
         await page.keyboard.press('Escape');
         await page.getByRole('button', { name: `More for ${bucket}` }).click();
-        await findsNothing(page, 'a menu');
+        await assertAccessible(page, 'a menu');
       },
       { colorScheme, viewport: { width, height: 800 } },
     );

@@ -1,11 +1,11 @@
-/** Long tables: thousands of rows would keep a browser busy for seconds, and nobody looks at them all. */
+/** Renders the rows of long tables on scroll, because thousands of rows would block the browser for seconds. */
 import { html, nothing } from 'lit';
 
 const STEP = 200;
-/** So far before its end is seen, a table gets more rows. */
+/** More rows are added when the end of the table is this close to the viewport. */
 const MARGIN = '1000px';
 
-export class Growing {
+export class LazyRows {
   #shown = STEP;
   /** @type {Element | null} */
   #end = null;
@@ -19,7 +19,7 @@ export class Growing {
 
   #grow() {
     this.#shown += STEP;
-    // Looked at anew: it may be in sight still.
+    // Observe the end marker again, because it may still be visible.
     this.#end = null;
     this.host.requestUpdate();
   }

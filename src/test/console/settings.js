@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { crowd, newBucket, open, server, visit, visitLong } from './world.js';
 
-visit('makes a bucket with the keyboard alone, and gives the focus back', async (page) => {
+visit('creates a bucket using only the keyboard, and restores the focus', async (page) => {
   await open(page, 'buckets');
   const button = page.getByRole('button', { name: 'New bucket' });
   await button.focus();
@@ -18,7 +18,7 @@ visit('makes a bucket with the keyboard alone, and gives the focus back', async 
   assert.match(String(await server.s3('GET', `${name}?versioning`)), /Enabled/);
 });
 
-visit('shows the server’s own sentence beside a wrong policy', async (page) => {
+visit('shows the server’s error message for an invalid policy', async (page) => {
   const bucket = await newBucket();
   await open(page, `bucket/${bucket}`);
   const panel = page.getByRole('region', { name: 'Policy' });
@@ -48,33 +48,33 @@ visit('saves each setting, and shows it after a reload', async (page) => {
   await page.getByLabel('Name of tag 1').fill('team');
   await page.getByLabel('Value of tag 1').fill('<b>&"ü"</b>');
   await save('Tags');
-  await panel('Web pages elsewhere').getByRole('button', { name: 'Begin with an example' }).click();
-  await save('Web pages elsewhere');
-  await panel('Protection from public access')
-    .getByRole('checkbox', { name: /Refuse new policies/ })
+  await panel('CORS').getByRole('button', { name: 'Insert an example' }).click();
+  await save('CORS');
+  await panel('Block public access')
+    .getByRole('checkbox', { name: /Block new public bucket policies/ })
     .check();
-  await save('Protection from public access');
+  await save('Block public access');
 
   await page.reload();
   assert.equal(await page.getByLabel('Value of tag 1').inputValue(), '<b>&"ü"</b>');
-  assert.match(await panel('Web pages elsewhere').getByRole('textbox').inputValue(), /www\.example\.com/);
+  assert.match(await panel('CORS').getByRole('textbox').inputValue(), /www\.example\.com/);
   assert.ok(await panel('Versioning').getByRole('radio').first().isChecked());
-  assert.ok(await panel('Protection from public access').getByRole('checkbox').first().isChecked());
-  // The server refuses what the protection forbids, and says so.
-  await panel('Who may use it')
-    .getByRole('radio', { name: /may read its objects/ })
+  assert.ok(await panel('Block public access').getByRole('checkbox').first().isChecked());
+  // Block Public Access makes the server reject the policy, and the panel shows the error.
+  await panel('Permissions')
+    .getByRole('radio', { name: /anyone can read objects/ })
     .check();
-  await panel('Who may use it').getByRole('button', { name: 'Save' }).click();
-  await panel('Who may use it').getByRole('alert').waitFor();
+  await panel('Permissions').getByRole('button', { name: 'Save' }).click();
+  await panel('Permissions').getByRole('alert').waitFor();
 });
 
-visit('encrypts new objects once it is told to', async (page) => {
+visit('encrypts new objects when default encryption is enabled', async (page) => {
   const bucket = await newBucket();
   await open(page, `bucket/${bucket}`);
   const panel = page.getByRole('region', { name: 'Encryption' });
   const put = () =>
-    fetch(`${server.objects}/${bucket}/x`, { method: 'PUT', body: 'x' }).then((answer) =>
-      answer.headers.get('x-amz-server-side-encryption'),
+    fetch(`${server.objects}/${bucket}/x`, { method: 'PUT', body: 'x' }).then((response) =>
+      response.headers.get('x-amz-server-side-encryption'),
     );
   const choose = async (/** @type {RegExp} */ name) => {
     await panel.getByRole('radio', { name }).check();
@@ -84,11 +84,11 @@ visit('encrypts new objects once it is told to', async (page) => {
   assert.equal(await put(), null);
   await choose(/Encrypt new objects/);
   assert.equal(await put(), 'AES256');
-  await choose(/Only if the program/);
+  await choose(/Only if the client/);
   assert.equal(await put(), null);
 });
 
-visit('limits what a bucket may hold', async (page) => {
+visit('sets a bucket quota', async (page) => {
   const bucket = await newBucket();
   await open(page, `bucket/${bucket}`);
   const panel = page.getByRole('region', { name: 'Quota' });
@@ -97,24 +97,24 @@ visit('limits what a bucket may hold', async (page) => {
   await panel.getByRole('button', { name: 'Save' }).click();
   await panel.getByRole('button', { name: 'Save' }).waitFor({ state: 'detached' });
   const put = (/** @type {number} */ bytes) =>
-    fetch(`${server.objects}/${bucket}/x`, { method: 'PUT', body: 'x'.repeat(bytes) }).then((answer) => answer.status);
+    fetch(`${server.objects}/${bucket}/x`, { method: 'PUT', body: 'x'.repeat(bytes) }).then((response) => response.status);
   assert.equal(await put(2 ** 20 + 1), 403);
   assert.equal(await put(2 ** 20), 200);
   await page.reload();
-  await panel.getByText('It holds 1.0 MiB').waitFor();
+  await panel.getByText('Current usage: 1.0 MiB').waitFor();
   assert.equal(await panel.getByLabel('Size').inputValue(), '1');
 });
 
-visit('deletes by age, and keeps rules that say more than it shows', async (page) => {
+visit('edits lifecycle rules, and preserves rules that it cannot display', async (page) => {
   const bucket = await newBucket();
   const tagged =
     '<Rule><ID>by tag</ID><Status>Enabled</Status><Filter><Tag><Key>k</Key><Value>v</Value></Tag></Filter><Expiration><Days>5</Days></Expiration></Rule>';
   await server.s3('PUT', `${bucket}?lifecycle`, `<LifecycleConfiguration>${tagged}</LifecycleConfiguration>`);
   await open(page, `bucket/${bucket}`);
-  const panel = page.getByRole('region', { name: 'Deletion by age' });
-  await panel.getByText('Another program has set it').waitFor();
+  const panel = page.getByRole('region', { name: 'Lifecycle rules' });
+  await panel.getByText('options that the console cannot display').waitFor();
   await panel.getByRole('button', { name: 'Add rule' }).click();
-  await panel.getByLabel('Only names that begin with').fill('logs/');
+  await panel.getByLabel('Key prefix').fill('logs/');
   await panel.getByLabel('Delete objects').fill('');
   await panel.getByLabel('Delete older versions').fill('7');
   await panel.getByRole('button', { name: 'Save' }).click();
@@ -140,7 +140,7 @@ visit('deletes by age, and keeps rules that say more than it shows', async (page
 visit('asks before it saves a new lifecycle rule for the whole bucket', async (page) => {
   const bucket = await newBucket();
   await open(page, `bucket/${bucket}`);
-  const panel = page.getByRole('region', { name: 'Deletion by age' });
+  const panel = page.getByRole('region', { name: 'Lifecycle rules' });
   const save = panel.getByRole('button', { name: 'Save' });
   const dialog = page.getByRole('dialog');
   await panel.getByRole('button', { name: 'Add rule' }).click();
@@ -158,7 +158,7 @@ visit('asks before it saves a new lifecycle rule for the whole bucket', async (p
   // The stored rule is not asked about again, unless it changes.
   await page.reload();
   await panel.getByRole('button', { name: 'Add rule' }).click();
-  await panel.getByLabel('Only names that begin with').last().fill('logs/');
+  await panel.getByLabel('Key prefix').last().fill('logs/');
   await save.click();
   await save.waitFor({ state: 'detached' });
   await page.reload();
@@ -167,13 +167,13 @@ visit('asks before it saves a new lifecycle rule for the whole bucket', async (p
   await dialog.getByText('every object older than 1 day.').waitFor();
 });
 
-visit('locks new objects for a time, which the object’s deletion then names', async (page) => {
+visit('sets a default retention, which then prevents deletion', async (page) => {
   const bucket = await newBucket({ versions: true });
   await open(page, `bucket/${bucket}`);
-  const panel = page.getByRole('region', { name: 'Protection from deletion' });
-  await panel.getByRole('button', { name: 'Switch it on' }).click();
+  const panel = page.getByRole('region', { name: 'Object lock' });
+  await panel.getByRole('button', { name: 'Enable object lock' }).click();
   await panel.getByRole('radio', { name: /^Compliance mode/ }).check();
-  await panel.getByLabel('How long').fill('2');
+  await panel.getByLabel('Retention period', { exact: true }).fill('2');
   await panel.getByRole('button', { name: 'Save' }).click();
   await panel.getByRole('button', { name: 'Save' }).waitFor({ state: 'detached' });
   assert.match(String(await server.s3('GET', `${bucket}?object-lock`)), /COMPLIANCE.*<Days>2</);

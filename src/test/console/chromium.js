@@ -1,4 +1,4 @@
-/** The browser that the tests drive: one that is on this machine. */
+/** Finds and launches a locally installed Chromium. */
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { chromium } from 'playwright-core';
@@ -6,10 +6,10 @@ import { chromium } from 'playwright-core';
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
 const MAC = '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome';
 
-/** What a browser does by itself is of no use here, and fails where there is no internet. */
+/** Disables the browser's background network activity, which fails without internet access. */
 const QUIET = ['--disable-background-networking', '--disable-component-update', '--disable-sync', '--no-first-run'];
 
-/** Empty where there is none. */
+/** Returns the path of the browser, or an empty string if none is installed. */
 export function find() {
   if (process.env.CHROMIUM) {
     return process.env.CHROMIUM;
@@ -18,7 +18,7 @@ export function find() {
     try {
       return execFileSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).trim();
     } catch {
-      // The next one.
+      // Try the next name.
     }
   }
   return existsSync(MAC) ? MAC : '';

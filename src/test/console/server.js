@@ -1,4 +1,4 @@
-/** A Flare in a directory of its own, on free ports. */
+/** Runs a Flare server in a temporary directory, on free ports. */
 import { spawn } from 'node:child_process';
 import { createWriteStream, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const HOME = fileURLToPath(new URL('../..', import.meta.url));
+const HOME = fileURLToPath(new URL('../../..', import.meta.url));
 const PORTS = 8;
 const START_SECONDS = 600;
 const ATTEMPTS = 5;
@@ -19,7 +19,7 @@ const isFree = (port) =>
     server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
   });
 
-/** The first of a run of free ports: data nodes of one process listen on consecutive ones. */
+/** Returns the first of several consecutive free ports, which the data nodes of one process need. */
 async function freePorts() {
   const [from, to] = (process.env.FLARE_TEST_PORTS ?? '20000-32000').split('-').map(Number);
   for (;;) {
@@ -37,10 +37,10 @@ export class Server {
     for (let attempt = 1; ; attempt++) {
       const server = new Server(await freePorts(), environment);
       try {
-        await server.#answers();
+        await server.#awaitReady();
         return server;
       } catch (failure) {
-        // Somebody else may have taken a port since it was found free.
+        // Another process may have taken a port since it was checked.
         if (attempt === ATTEMPTS || !readFileSync(server.log, 'utf8').includes('in use')) {
           throw failure;
         }
@@ -51,10 +51,10 @@ export class Server {
   /** @param {number} first port @param {Record<string, string>} environment */
   constructor(first, environment) {
     this.directory = mkdtempSync(join(tmpdir(), 'flare-console-'));
-    /** Where objects are. */
+    /** The S3 endpoint. */
     this.objects = `http://localhost:${first}`;
     this.admin = `http://localhost:${first + 1}`;
-    /** Of the first data node. */
+    /** The URL of the first data node. */
     this.data = `http://127.0.0.1:${first + 3}`;
     this.console = `${this.admin}/console/`;
     this.log = join(this.directory, 'server.log');
@@ -62,7 +62,7 @@ export class Server {
     this.process = spawn(process.env.FLARE ?? join(HOME, 'flare'), ['server'], {
       cwd: this.directory,
       env: {
-        // Of a server that runs for minutes, the better half of the compiler's work never pays.
+        // The optimizing compiler does not pay off for a server that runs for only minutes.
         FLARE_WARM_UP: 'never',
         FLARE_JAVA_OPTS: '-Xmx1g -XX:TieredStopAtLevel=1',
         ...process.env,
@@ -78,8 +78,8 @@ export class Server {
     this.process.stderr.pipe(output);
   }
 
-  /** A first start builds the server, so this waits long. */
-  async #answers() {
+  /** Waits until the server is ready. The timeout is long because the first start builds the server. */
+  async #awaitReady() {
     for (const end = Date.now() + START_SECONDS * 1000; Date.now() < end && this.process.exitCode === null; ) {
       const ready = await fetch(`${this.admin}/health/ready`).catch(() => null);
       if (ready?.ok) {
@@ -100,7 +100,7 @@ export class Server {
   }
 
   /**
-   * A request to the object port of a server that lets everybody in.
+   * Sends an unsigned S3 request, for servers without authentication.
    * @param {string} method
    * @param {string} path bucket and key, encoded
    * @param {string | Uint8Array<ArrayBuffer>} [body]

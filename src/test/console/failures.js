@@ -1,19 +1,19 @@
-/** A machine that fails, as the console shows it: a data node in a process of its own, added and then killed. */
+/** Tests how the console shows a failed data node. The node runs in its own process and is killed. */
 import { join } from 'node:path';
 import { seededBytes } from './bytes.js';
 import { Server } from './server.js';
 import { open, visitLong } from './world.js';
 
 const MIB = 1024 * 1024;
-const GOOD = 'Works, with a risk';
+const GOOD = 'Healthy, with warnings';
 
-/** How many pieces of data the overview says lack copies. @param {import('playwright-core').Page} page */
+/** Returns the number of chunks that the overview reports as missing copies. @param {import('playwright-core').Page} page */
 async function lacking(page) {
-  const words = await page.getByText(/too few copies/).textContent();
-  return Number(/(\d+) pieces? of data/.exec(words ?? '')?.[1]);
+  const description = await page.getByText(/too few copies/).textContent();
+  return Number(/(\d+) chunks?/.exec(description ?? '')?.[1]);
 }
 
-visitLong('names a killed data node within 15 seconds, and counts down the repair until it is done', async (page) => {
+visitLong('reports a killed data node within 15 seconds, and shows healing progress until it finishes', async (page) => {
   const server = await Server.start({ JAVA_TOOL_OPTIONS: '-Dflare.repair.rate=2MiB' });
   /** @type {Server | undefined} */
   let node;
@@ -27,22 +27,22 @@ visitLong('names a killed data node within 15 seconds, and counts down the repai
     await page.getByLabel('Address').fill(node.data);
     await page.getByRole('dialog').getByRole('button', { name: 'Add node' }).click();
     const row = page.getByRole('row', { name: /^Node 4/ });
-    await row.getByText('Works').waitFor();
+    await row.getByText('Healthy').waitFor();
     await fetch(`${server.admin}/admin/settings?copies=2`, { method: 'POST' });
     await server.s3('PUT', 'kept');
     for (let n = 0; n < 60; n++) {
       await server.s3('PUT', `kept/${n}`, new Uint8Array(seededBytes(2 * MIB)));
     }
     await open(page, '', server);
-    // One API node is a risk of its own, which is told.
+    // A single API node always causes a warning.
     await page.getByText(GOOD).waitFor({ timeout: 60_000 });
 
     node.process.kill('SIGKILL');
-    await page.getByText('Data node 4 takes no new data').waitFor({ timeout: 15_000 });
+    await page.getByText('Data node 4 is not accepting writes').waitFor({ timeout: 15_000 });
     await page.getByRole('link', { name: 'Nodes' }).click();
     await row.getByRole('button', { name: 'More for node 4' }).click();
-    await page.getByRole('button', { name: 'Give it up' }).click();
-    await page.getByRole('button', { name: 'Give up the node' }).click();
+    await page.getByRole('button', { name: 'Mark as lost…' }).click();
+    await page.getByRole('button', { name: 'Mark node as lost' }).click();
     await row.getByText('Lost').waitFor();
     await page.getByRole('link', { name: 'Overview' }).click();
     const first = await lacking(page);

@@ -1,4 +1,4 @@
-/** Logging in, users, their keys and what these open: on a server of its own, with a root key pair. */
+/** Tests for login, users and access keys. They use a separate server with root credentials. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -38,7 +38,12 @@ async function makeBucket(page, name) {
   await page.getByText('This bucket is empty').waitFor();
 }
 
-/** Makes one who may use one bucket; its key is shown in the dialog. @param {import('playwright-core').Page} page @param {string} name @param {string} bucket */
+/**
+ * Creates a user with access to one bucket, and returns the dialog that shows the credentials.
+ * @param {import('playwright-core').Page} page
+ * @param {string} name
+ * @param {string} bucket
+ */
 async function makeUser(page, name, bucket) {
   await page.getByRole('link', { name: 'Users' }).click();
   await page.getByRole('button', { name: 'New user' }).click();
@@ -48,25 +53,25 @@ async function makeUser(page, name, bucket) {
   return page.getByRole('dialog');
 }
 
-/** Runs a text that the console showed, and tells the status of the answer. @param {string} command */
+/** Runs a curl command from the console, and returns the response status. @param {string} command */
 function status(command) {
   const script = command.trim().replace(/^curl /, 'curl -s -o /dev/null -w "%{http_code}" ');
   return execFileSync('sh', ['-c', script], { encoding: 'utf8' });
 }
 
-visit('refuses a wrong secret, lets the root in, and out again', async (page) => {
+visit('rejects a wrong secret, and logs root in and out', async (page) => {
   await open(page, 'buckets', closed);
   await logIn(page, { access: ROOT.access, secret: 'wrong' });
-  await page.getByRole('alert').getByText('These keys are wrong').waitFor();
+  await page.getByRole('alert').getByText('Invalid or disabled credentials').waitFor();
   await logIn(page, ROOT);
   await page.getByRole('heading', { name: 'Buckets', exact: true }).waitFor();
   await page.reload();
-  await page.getByRole('button', { name: /colours and login/ }).click();
+  await page.getByRole('button', { name: /theme and account/ }).click();
   await page.getByRole('button', { name: 'Log out' }).click();
   await page.getByRole('heading', { name: 'Log in' }).waitFor();
 });
 
-visit('makes a user for one bucket, whose shown key opens that bucket alone, until it is disabled', async (page) => {
+visit('creates a user whose key gives access to one bucket until the user is disabled', async (page) => {
   const file = join(directory, 'file.txt');
   writeFileSync(file, 'x');
   await open(page, '', closed);
@@ -85,7 +90,7 @@ visit('makes a user for one bucket, whose shown key opens that bucket alone, unt
   await page.getByRole('heading', { name: 'ada' }).waitFor();
   assert.ok(!(await page.content()).includes(secret));
 
-  // She sees her bucket and what is in it, and nothing of the cluster.
+  // The user sees her own bucket and its contents, but nothing about the cluster.
   const context = await browser.newContext();
   const hers = await context.newPage();
   await open(hers, '', closed);
@@ -155,7 +160,11 @@ visit('shows the warnings about a saved policy', async (page) => {
   await warning.waitFor({ state: 'detached' });
 });
 
-/** What the AWS CLI says to a listing, with the files that the console told to write. @param {string} text @param {string} bucket */
+/**
+ * Writes the configuration files that the console showed, and returns the output of an AWS CLI listing.
+ * @param {string} text
+ * @param {string} bucket
+ */
 function listed(text, bucket) {
   const home = join(directory, 'aws');
   for (const [, name, content] of text.matchAll(/^# into ~\/(\S+)\n((?:(?!# ).*\n)*)/gm)) {
@@ -173,7 +182,7 @@ function listed(text, bucket) {
 const withAws =
   spawnSync('sh', ['-c', 'command -v aws']).status === 0 ? visitLong : (/** @type {string} */ name) => skip(name, 'no aws on the PATH');
 
-withAws('shows lines that have the AWS CLI list one bucket and no other, until the user is disabled', async (page) => {
+withAws('shows an AWS CLI configuration that lists only one bucket, until the user is disabled', async (page) => {
   await open(page, '', closed);
   await logIn(page, ROOT);
   await makeBucket(page, 'shop');
@@ -193,7 +202,7 @@ withAws('shows lines that have the AWS CLI list one bucket and no other, until t
   assert.match(listed(shown, 'shop'), /AccessDenied|InvalidAccessKeyId/);
 });
 
-visit('opens a bucket to everybody, shuts it again, and shares a single object by a link', async (page) => {
+visit('makes a bucket public and private again, and shares an object through a link', async (page) => {
   await open(page, '', closed);
   await logIn(page, ROOT);
   await makeBucket(page, 'open');
@@ -205,14 +214,14 @@ visit('opens a bucket to everybody, shuts it again, and shares a single object b
   assert.equal((await fetch(address)).status, 403);
 
   await open(page, 'bucket/open', closed);
-  const panel = page.getByRole('region', { name: 'Who may use it' });
-  await panel.getByRole('radio', { name: /may read its objects/ }).check();
+  const panel = page.getByRole('region', { name: 'Permissions' });
+  await panel.getByRole('radio', { name: /anyone can read objects/ }).check();
   await panel.getByRole('button', { name: 'Save' }).click();
-  await page.getByText('Who may use it: saved.').waitFor();
+  await page.getByText('Permissions: saved.').waitFor();
   assert.equal(await (await fetch(address)).text(), 'hello');
   assert.equal((await fetch(`${closed.objects}/open`)).status, 403);
 
-  await panel.getByRole('radio', { name: /Only users/ }).check();
+  await panel.getByRole('radio', { name: /^Private: credentials/ }).check();
   await panel.getByRole('button', { name: 'Save' }).click();
   await panel.getByRole('button', { name: 'Save' }).waitFor({ state: 'detached' });
   assert.equal((await fetch(address)).status, 403);
@@ -227,7 +236,7 @@ visit('opens a bucket to everybody, shuts it again, and shares a single object b
   await other.close();
 });
 
-visit('tells a page that another user has logged in beside it', async (page) => {
+visit('warns when a different user has logged in from another tab', async (page) => {
   await open(page, '', closed);
   await logIn(page, ROOT);
   await page.getByRole('link', { name: 'Users' }).click();

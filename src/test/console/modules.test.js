@@ -1,20 +1,20 @@
-/** Modules of the console that need no browser. */
+/** Unit tests for the console modules that need no browser. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { CLIENTS } from '../../src/main/resources/console/clients.js';
-import { checksumOf, crc32c } from '../../src/main/resources/console/crc32c.js';
-import { duration, lastPart, size } from '../../src/main/resources/console/format.js';
-import { decodeWords, encodeWords } from '../../src/main/resources/console/metadata.js';
-import { partBytes } from '../../src/main/resources/console/multipart.js';
-import { Pace } from '../../src/main/resources/console/pace.js';
-import { rightsOf, withRights } from '../../src/main/resources/console/policies.js';
-import { link, parse } from '../../src/main/resources/console/routes.js';
-import { address } from '../../src/main/resources/console/s3.js';
+import { CLIENTS } from '../../main/resources/console/clients.js';
+import { checksumOf, crc32c } from '../../main/resources/console/crc32c.js';
+import { Eta } from '../../main/resources/console/eta.js';
+import { duration, lastPart, size } from '../../main/resources/console/format.js';
+import { decodeWords, encodeWords } from '../../main/resources/console/metadata.js';
+import { partBytes } from '../../main/resources/console/multipart.js';
+import { permissionsOf, withPermissions } from '../../main/resources/console/policies.js';
+import { link, parse } from '../../main/resources/console/routes.js';
+import { address } from '../../main/resources/console/s3.js';
 
-test('computes CRC-32C as RFC 3720 has it, in whatever pieces', () => {
+test('computes CRC-32C as in RFC 3720, however the input is split', () => {
   assert.equal(crc32c(new TextEncoder().encode('123456789')), 0xe3069283);
   assert.equal(crc32c(new Uint8Array(32)), 0x8a9136aa);
   assert.equal(checksumOf(''), 'AAAAAA==');
@@ -24,7 +24,7 @@ test('computes CRC-32C as RFC 3720 has it, in whatever pieces', () => {
   }
 });
 
-test('leads back to the same place by every address', () => {
+test('parses every generated link back to its route', () => {
   for (const path of ['', 'a', 'a/', '/', 'a//b/', 'a/../b', '%2F?#&=+ ü🎉', ' ']) {
     const query = { find: 'x&y=z #1' };
     assert.deepEqual(parse(link('browse', 'bucket', path, query)), { screen: 'browse', name: 'bucket', path, query });
@@ -32,14 +32,14 @@ test('leads back to the same place by every address', () => {
   assert.equal(parse('').screen, 'overview');
 });
 
-test('keeps browsers from taking steps of a key for steps of the address', () => {
+test('prevents browsers from resolving dot segments in a key', () => {
   const reached = (/** @type {string} */ key) => new URL(address('bucket', key), 'http://host/console/').pathname;
   assert.equal(reached('a b/c'), '/console/s3/bucket/a%20b/c');
   assert.equal(reached('a/../b'), '/console/s3/bucket/a%2F..%2Fb');
   assert.equal(reached('/a//b'), '/console/s3/bucket//a//b');
 });
 
-test('needs at most 10,000 parts, the same ones for the same file', () => {
+test('chooses a part size that needs at most 10,000 parts', () => {
   const mebibyte = 1024 * 1024;
   assert.equal(partBytes(17 * mebibyte), 16 * mebibyte);
   for (const bytes of [160_000 * mebibyte, 160_001 * mebibyte, 5 * 1024 * 1024 * mebibyte]) {
@@ -50,12 +50,12 @@ test('needs at most 10,000 parts, the same ones for the same file', () => {
 test('changes its own rules in a policy, and no others', () => {
   const theirs = { Sid: 'Theirs', Effect: 'Deny', Principal: '*', Action: 's3:DeleteObject', Resource: 'arn:aws:s3:::b/*' };
   const before = JSON.stringify({ Version: '2012-10-17', Statement: theirs });
-  const rights = /** @type {const} */ ({ everybody: 'list', users: [{ user: 'ada', level: 'write' }] });
-  const after = withRights(before, 'b', { ...rights, users: [...rights.users] });
-  assert.deepEqual(rightsOf(after), rights);
+  const permissions = /** @type {const} */ ({ everybody: 'list', users: [{ user: 'ada', level: 'write' }] });
+  const after = withPermissions(before, 'b', { ...permissions, users: [...permissions.users] });
+  assert.deepEqual(permissionsOf(after), permissions);
   assert.deepEqual(JSON.parse(after).Statement[0], theirs);
-  assert.deepEqual(JSON.parse(withRights(after, 'b', { everybody: 'no', users: [] })).Statement, [theirs]);
-  assert.equal(withRights('', 'b', { everybody: 'no', users: [] }), '');
+  assert.deepEqual(JSON.parse(withPermissions(after, 'b', { everybody: 'no', users: [] })).Statement, [theirs]);
+  assert.equal(withPermissions('', 'b', { everybody: 'no', users: [] }), '');
 });
 
 test('reads and writes metadata that is not ASCII', () => {
@@ -65,24 +65,24 @@ test('reads and writes metadata that is not ASCII', () => {
   }
 });
 
-test('estimates when something is gone, and not before it has seen enough', () => {
-  const pace = new Pace();
-  pace.see(1000, 0);
-  assert.equal(pace.secondsLeft, null);
-  pace.see(900, 10_000);
-  assert.equal(pace.secondsLeft, 90);
-  pace.see(2000, 11_000);
-  assert.equal(pace.secondsLeft, null);
+test('estimates the remaining time only after enough samples', () => {
+  const eta = new Eta();
+  eta.see(1000, 0);
+  assert.equal(eta.secondsLeft, null);
+  eta.see(900, 10_000);
+  assert.equal(eta.secondsLeft, 90);
+  eta.see(2000, 11_000);
+  assert.equal(eta.secondsLeft, null);
 });
 
-test('shows figures as people read them', () => {
+test('formats sizes, durations and names', () => {
   assert.deepEqual([0, 1023, 1024, 10 * 1024, 1024 ** 3 * 1.5].map(size), ['0 B', '1023 B', '1.0 KiB', '10 KiB', '1.5 GiB']);
   assert.deepEqual([5, 90, 130, 3700, 200_000].map(duration), ['5 s', '90 s', '2 min', '1 h 2 min', '2 days']);
   assert.deepEqual(['a', 'a/b', 'a/b/'].map(lastPart), ['a', 'b', 'b/']);
 });
 
-test('tells clients what the command line tells them', { skip: process.env.CONSOLE_TESTS === 'short' && 'takes long' }, async () => {
-  const flare = process.env.FLARE ?? fileURLToPath(new URL('../../flare', import.meta.url));
+test('generates the same client configurations as the CLI', { skip: process.env.CONSOLE_TESTS === 'short' && 'takes long' }, async () => {
+  const flare = process.env.FLARE ?? fileURLToPath(new URL('../../../flare', import.meta.url));
   const server = { endpoint: 'https://s3.example.com:8443', region: 'eu-1', accessKey: 'KEY', secretKey: 'SECRET-KEY', bucket: 'photos' };
   const options = ['--endpoint', server.endpoint, '--region', server.region, '--access-key', server.accessKey, '--bucket', server.bucket];
   for (const [client, { text }] of Object.entries(CLIENTS)) {

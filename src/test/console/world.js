@@ -1,4 +1,4 @@
-/** What all browser tests share: a server that lets everybody in, a browser, and how people find their way. */
+/** Shared fixtures for the browser tests: a server without authentication, a browser, and navigation helpers. */
 import assert from 'node:assert/strict';
 import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ export async function end() {
 }
 
 /**
- * A page of its own for a test; what went wrong within it fails the test.
+ * Defines a test with its own page. An uncaught error or a CSP violation in the page fails the test.
  * @param {string} name
  * @param {(page: Page) => Promise<void>} steps
  * @param {import('playwright-core').BrowserContextOptions} [options]
@@ -51,26 +51,26 @@ export function visit(name, steps, options = {}) {
   });
 }
 
-/** One that takes long: not with --short. @type {typeof visit} */
+/** Defines a slow test, which --short skips. @type {typeof visit} */
 export const visitLong = (name, steps, options) =>
   short ? skip(name, 'takes long: console/check without --short') : visit(name, steps, options);
 
 /** @param {string} name @param {string} why */
 export const skip = (name, why) => void test(name, { skip: why }, () => {});
 
-/** @param {Page} page @param {string} address behind "#/" */
+/** @param {Page} page @param {string} address the route after "#/" */
 export async function open(page, address, of = server) {
   await page.goto(`${of.console}#/${address}`);
 }
 
-/** How many want each processor: what takes a second alone takes so many. */
+/** Returns the load per processor, by which time limits are multiplied. */
 export const crowd = () => Math.max(1, loadavg()[0] / availableParallelism());
 
 let buckets = 0;
 
-/** A bucket made on the object port. */
+/** Creates a bucket through the S3 endpoint. */
 export async function newBucket({ versions = false } = {}) {
-  // None begins with another's name.
+  // Fixed-width numbers ensure that no name is a prefix of another.
   const name = `test-${process.pid}-${String(buckets++).padStart(4, '0')}`;
   await server.s3('PUT', name);
   if (versions) {
@@ -80,13 +80,18 @@ export async function newBucket({ versions = false } = {}) {
   return name;
 }
 
-/** Gives files to a button that asks for them. @param {Page} page @param {string} button @param {string | string[]} paths */
+/**
+ * Clicks a button that opens a file chooser, and selects the files.
+ * @param {Page} page
+ * @param {string} button
+ * @param {string | string[]} paths
+ */
 export async function choose(page, button, paths) {
   const [chooser] = await Promise.all([page.waitForEvent('filechooser'), page.getByRole('button', { name: button }).click()]);
   await chooser.setFiles(paths);
 }
 
-/** What a click on a download link saves. @param {Page} page @param {import('playwright-core').Locator} link */
+/** Clicks a download link and returns the saved file. @param {Page} page @param {import('playwright-core').Locator} link */
 export async function saved(page, link) {
   const [download] = await Promise.all([page.waitForEvent('download'), link.click()]);
   return { name: download.suggestedFilename(), path: await download.path() };
