@@ -52,9 +52,9 @@ final class Exchange {
     private final Instant arrived;
     private final long startedNanos = System.nanoTime();
     private volatile @Nullable Operation operation;
-    private volatile List<HttpHeader> region = List.of();
+    private volatile List<HttpHeader> regionHeader = List.of();
     private volatile String authority = "";
-    private volatile CompletionStage<List<HttpHeader>> added = CompletableFuture.completedFuture(List.of());
+    private volatile CompletionStage<List<HttpHeader>> extraHeaders = CompletableFuture.completedFuture(List.of());
 
     Exchange(RequestTelemetry telemetry, Origin origin, HttpRequest request, Headers headers, RequestBody body) {
         this.telemetry = telemetry;
@@ -88,40 +88,40 @@ final class Exchange {
     }
 
     /** Records the operation. Every response about a bucket or an object then has the region header. */
-    void isA(Operation known, String in) {
-        operation = known;
-        region = known instanceof Operation.OfService ? List.of() : List.of(RawHeader.create(REGION_HEADER, in));
+    void setOperation(Operation routed, String in) {
+        operation = routed;
+        regionHeader = routed instanceof Operation.OfService ? List.of() : List.of(RawHeader.create(REGION_HEADER, in));
     }
 
     /** Returns the information about the request that is known so far. */
-    RequestInfo asked() {
+    RequestInfo requestInfo() {
         return new RequestInfo(
                 id, telemetry.ids().host(), request.method().value(), target, headers, Optional.ofNullable(operation));
     }
 
     /** Records the host of a virtual-hosted-style request, so that the access log shows the bucket. */
-    void isAt(String host) {
+    void setVirtualHost(String host) {
         authority = (origin.secure() ? "https://" : "http://") + host;
     }
 
     /** Sets headers to add to the response, whether the request succeeds or fails. */
-    void adds(CompletionStage<List<HttpHeader>> headers) {
-        added = headers;
+    void setExtraHeaders(CompletionStage<List<HttpHeader>> headers) {
+        extraHeaders = headers;
     }
 
-    CompletionStage<HttpResponse> withAdded(HttpResponse response) {
-        return added.thenApply(response::addHeaders);
+    CompletionStage<HttpResponse> withExtraHeaders(HttpResponse response) {
+        return extraHeaders.thenApply(response::addHeaders);
     }
 
     /** Returns the request id and host id headers, which every response has. */
-    static List<HttpHeader> names(RequestInfo asked) {
-        return List.of(RawHeader.create(ID_HEADER, asked.id()), RawHeader.create(HOST_HEADER, asked.host()));
+    static List<HttpHeader> idHeaders(RequestInfo info) {
+        return List.of(RawHeader.create(ID_HEADER, info.id()), RawHeader.create(HOST_HEADER, info.host()));
     }
 
     /** Adds the id headers to the response, and records the request when the response completes or fails. */
     HttpResponse finish(HttpResponse response) {
-        HttpResponse identified = response.addHeaders(region).addHeaders(names(asked()));
-        if (body.isAwaitedInVain()) {
+        HttpResponse identified = response.addHeaders(regionHeader).addHeaders(idHeaders(requestInfo()));
+        if (body.expectsContinueWithoutBody()) {
             // If botocore expects "100 Continue" and gets the final response instead, it assumes that the connection
             // closes. On a connection that stays open, it misreads the next response and hangs for a minute.
             identified = identified.addHeader(Connection.create("close"));
@@ -131,18 +131,20 @@ final class Exchange {
             return identified;
         }
         if (response.entity() instanceof HttpEntity.Chunked chunked) {
-            return identified.withEntity(
-                    HttpEntities.createChunked(chunked.getContentType(), counted(response, chunked.getDataBytes())));
+            return identified.withEntity(HttpEntities.createChunked(
+                    chunked.getContentType(), recordOnCompletion(response, chunked.getDataBytes())));
         }
         if (!(response.entity() instanceof HttpEntity.Default streamed)) {
             record(
                     response.status().intValue(),
-                    code(response),
+                    errorCode(response),
                     response.entity().getContentLengthOption().orElse(0));
             return identified;
         }
         return identified.withEntity(HttpEntities.create(
-                streamed.getContentType(), streamed.getContentLength(), counted(response, streamed.getDataBytes())));
+                streamed.getContentType(),
+                streamed.getContentLength(),
+                recordOnCompletion(response, streamed.getDataBytes())));
     }
 
     private boolean hasClientLeft() {
@@ -151,18 +153,19 @@ final class Exchange {
                 .isPresent();
     }
 
-    private Source<ByteString, ?> counted(HttpResponse response, Source<ByteString, ?> body) {
-        return body.via(new ResponseCompletion(sent -> record(response.status().intValue(), code(response), sent)));
+    private Source<ByteString, ?> recordOnCompletion(HttpResponse response, Source<ByteString, ?> body) {
+        return body.via(
+                new ResponseCompletion(sent -> record(response.status().intValue(), errorCode(response), sent)));
     }
 
-    private static String code(HttpResponse response) {
+    private static String errorCode(HttpResponse response) {
         return response.getAttribute(Responses.CODE)
                 .map(Responses.ErrorCode::text)
                 .orElse("");
     }
 
     private void record(int status, String error, long bytesOut) {
-        Operation known = operation;
+        Operation routed = operation;
         telemetry
                 .finished()
                 .accept(new FinishedRequest(
@@ -171,7 +174,7 @@ final class Exchange {
                         origin.toString(),
                         request.method().value(),
                         target.startsWith("/") ? authority + target : target,
-                        known == null ? UNKNOWN : known.name(),
+                        routed == null ? UNKNOWN : routed.name(),
                         status,
                         error,
                         body.received(),

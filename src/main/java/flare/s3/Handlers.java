@@ -46,7 +46,7 @@ final class Handlers {
     private final ObjectHandlers objects;
     private final BucketHandlers buckets;
     private final BucketConfigHandlers configs;
-    private final UnsupportedConfigHandlers unset;
+    private final UnsupportedConfigHandlers unsupported;
     private final Cors cors;
     private final AttributesHandler attributes;
     private final ListHandlers lists;
@@ -83,15 +83,15 @@ final class Handlers {
                 materializer);
         this.objects = new ObjectHandlers(objects, lifecycles, settings.object(), materializer);
         this.configs = new BucketConfigHandlers(services.buckets(), buckets, settings.http(), materializer);
-        this.unset = new UnsupportedConfigHandlers(buckets, settings.http(), materializer);
+        this.unsupported = new UnsupportedConfigHandlers(buckets, settings.http(), materializer);
         this.minioAdminApi = new MinioAdminApi(services.buckets());
         this.cors = new Cors(services.buckets());
         this.attributes = new AttributesHandler(objects, settings.http().maxListPage());
         this.lists = new ListHandlers(objects, owners, settings.http());
-        KeepAliveResponses answers = new KeepAliveResponses(settings.http().longAnswerAfter(), materializer);
-        this.copies = new CopyHandler(objects, buckets, lifecycles, settings.object(), answers);
-        this.uploads =
-                new MultipartHandlers(services.uploads(), buckets, lifecycles, owners, settings, answers, materializer);
+        KeepAliveResponses keepAlive = new KeepAliveResponses(settings.http().longAnswerAfter(), materializer);
+        this.copies = new CopyHandler(objects, buckets, lifecycles, settings.object(), keepAlive);
+        this.uploads = new MultipartHandlers(
+                services.uploads(), buckets, lifecycles, owners, settings, keepAlive, materializer);
         this.tags = new TaggingHandler(objects, settings.http(), materializer);
         this.deletes = new DeleteObjectsHandler(objects, settings.http(), materializer);
         this.forms = new FormHandler(services.objects(), access.forms(), authorizer, settings, materializer);
@@ -100,7 +100,7 @@ final class Handlers {
     }
 
     /** Returns true if other uploads need the memory that slow uploads hold. */
-    boolean isCrowded() {
+    boolean isUnderPressure() {
         return service.isCrowded();
     }
 
@@ -119,20 +119,20 @@ final class Handlers {
     /** Throws or fails with {@link FlareException}. */
     CompletionStage<HttpResponse> handle(Operation operation, AuthorizedRequest request) {
         if (operation instanceof Operation.OfObject of) {
-            return ofObject(of.route(), request.rights().bucket(of.bucket()), of.key(), request);
+            return handleObject(of.route(), request.rights().bucket(of.bucket()), of.key(), request);
         } else if (operation instanceof Operation.OfBucket of) {
-            return ofBucket(of.route(), request.rights().bucket(of.bucket()), request);
+            return handleBucket(of.route(), request.rights().bucket(of.bucket()), request);
         }
-        return ofService(((Operation.OfService) operation).route(), request);
+        return handleService(((Operation.OfService) operation).route(), request);
     }
 
-    private CompletionStage<HttpResponse> ofService(ServiceRoute route, AuthorizedRequest request) {
+    private CompletionStage<HttpResponse> handleService(ServiceRoute route, AuthorizedRequest request) {
         return switch (route) {
             case LIST_BUCKETS -> buckets.list(request);
         };
     }
 
-    private CompletionStage<HttpResponse> ofBucket(BucketRoute route, BucketRef bucket, AuthorizedRequest request) {
+    private CompletionStage<HttpResponse> handleBucket(BucketRoute route, BucketRef bucket, AuthorizedRequest request) {
         return switch (route) {
             case CREATE_BUCKET -> buckets.create(bucket, request);
             case HEAD_BUCKET -> buckets.head(bucket);
@@ -182,13 +182,13 @@ final class Handlers {
                     GET_INVENTORY,
                     GET_ANALYTICS,
                     GET_METRICS,
-                    GET_TIERING -> unset.get(route, bucket, request);
-            case PUT_LOGGING, PUT_NOTIFICATION -> unset.put(route, bucket, request);
-            case DELETE_REPLICATION, DELETE_WEBSITE -> unset.delete(bucket);
+                    GET_TIERING -> unsupported.get(route, bucket, request);
+            case PUT_LOGGING, PUT_NOTIFICATION -> unsupported.put(route, bucket, request);
+            case DELETE_REPLICATION, DELETE_WEBSITE -> unsupported.delete(bucket);
         };
     }
 
-    private CompletionStage<HttpResponse> ofObject(
+    private CompletionStage<HttpResponse> handleObject(
             ObjectRoute route, BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         return switch (route) {
             case PUT_OBJECT -> objects.put(bucket, key, request);

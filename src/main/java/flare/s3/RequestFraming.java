@@ -20,12 +20,12 @@ final class RequestFraming {
     private RequestFraming() {}
 
     /** Operations that store their body. Without a length, they would store an empty object by accident. */
-    private static final Set<S3Route> STORING =
+    private static final Set<S3Route> UPLOAD_ROUTES =
             Set.of(ObjectRoute.PUT_OBJECT, ObjectRoute.UPLOAD_PART, BucketRoute.POST_OBJECT);
 
-    private static final Set<String> WITH_BODY = Set.of("PUT", "POST");
+    private static final Set<String> METHODS_WITH_BODY = Set.of("PUT", "POST");
 
-    private static final Pattern WHOLE = Pattern.compile("bytes 0-(\\d{1,18})/(\\d{1,18})");
+    private static final Pattern FULL_RANGE = Pattern.compile("bytes 0-(\\d{1,18})/(\\d{1,18})");
 
     /** Throws {@link FlareException} with INVALID_REQUEST, NOT_IMPLEMENTED or SLOW_DOWN. */
     static void check(Headers headers) {
@@ -45,7 +45,7 @@ final class RequestFraming {
      * Throws MISSING_CONTENT_LENGTH for an upload without a length. Other requests then have no body (RFC 9112 6.3).
      */
     static void requireLength(Operation operation, Headers headers) {
-        if (STORING.contains(operation.route()) && headers.has(GuardHeaders.NO_LENGTH)) {
+        if (UPLOAD_ROUTES.contains(operation.route()) && headers.has(GuardHeaders.NO_LENGTH)) {
             throw new FlareException(
                     Fault.MISSING_CONTENT_LENGTH,
                     operation.name() + " requires a Content-Length header or chunked transfer encoding");
@@ -56,13 +56,14 @@ final class RequestFraming {
      * Throws NOT_IMPLEMENTED if Content-Range marks the body as partial, because storing it would replace the whole
      * object. A range that covers the whole body, as {@code curl -C - -T} sends, is accepted.
      */
-    static void requireWhole(Operation operation, Headers headers, Optional<Long> length) {
+    static void requireWholeBody(Operation operation, Headers headers, Optional<Long> length) {
         Optional<String> range = headers.first("content-range");
-        if (range.isEmpty() || !WITH_BODY.contains(operation.route().rule().method())) {
+        if (range.isEmpty()
+                || !METHODS_WITH_BODY.contains(operation.route().rule().method())) {
             return;
         }
         Optional<String> bytes = headers.first("x-amz-decoded-content-length").or(() -> length.map(String::valueOf));
-        Matcher whole = WHOLE.matcher(range.get());
+        Matcher whole = FULL_RANGE.matcher(range.get());
         boolean isWhole = bytes.isPresent()
                 && whole.matches()
                 && whole.group(2).equals(bytes.get())

@@ -77,13 +77,13 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     /**
      * Headers removed from console requests. They concern the console's page and login, and its host is not a bucket.
      */
-    private static final Set<String> OF_THE_CONSOLE =
+    private static final Set<String> CONSOLE_HEADERS =
             Set.of("host", GuardHeaders.HOST, "origin", "cookie", "authorization");
 
     private static final Logger LOG = LoggerFactory.getLogger(S3Endpoint.class);
 
     private final Settings settings;
-    private final ClientAddressResolver origins;
+    private final ClientAddressResolver clientAddresses;
     private final BucketHosts hosts;
     private final AmzHeaders amzHeaders;
     private final Access access;
@@ -113,14 +113,14 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
             RequestTelemetry telemetry,
             Materializer materializer) {
         this.settings = settings;
-        this.origins = new ClientAddressResolver(settings.http());
+        this.clientAddresses = new ClientAddressResolver(settings.http());
         this.hosts = new BucketHosts(settings.s3().domain());
         this.amzHeaders =
                 new AmzHeaders(settings.s3().ignoredHeaders(), settings.s3().storageClasses());
-        if (!amzHeaders.learnt().isEmpty()) {
+        if (!amzHeaders.noLongerIgnored().isEmpty()) {
             LOG.warn(
                     "flare.s3.ignored-headers lists {}, which this version supports and no longer ignores",
-                    String.join(", ", amzHeaders.learnt()));
+                    String.join(", ", amzHeaders.noLongerIgnored()));
         }
         this.access = access;
         this.handlers = handlers.apply(access);
@@ -171,22 +171,22 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
      */
     public CompletionStage<HttpResponse> answer(HttpRequest request, String target, Login login) {
         Headers headers = Headers.of(request.getHeaders())
-                .only(name -> !OF_THE_CONSOLE.contains(name))
+                .only(name -> !CONSOLE_HEADERS.contains(name))
                 .with(GuardHeaders.RAW_TARGET, target);
         return answer(request, headers, new LoginAuthenticator(login.principal()));
     }
 
-    private CompletionStage<HttpResponse> answer(HttpRequest request, Headers headers, Authenticator who) {
+    private CompletionStage<HttpResponse> answer(HttpRequest request, Headers headers, Authenticator authenticator) {
         RequestBody body = new RequestBody(
                 request.entity(),
                 headers,
                 settings.http(),
                 settings.object().maxObjectSize().bytes(),
-                handlers::isCrowded);
-        Exchange exchange = new Exchange(telemetry, origins.of(peer(request), headers), request, headers, body);
-        return handled(exchange, headers, who)
-                .exceptionally(failure -> refused(exchange, failure))
-                .thenCompose(exchange::withAdded)
+                handlers::isUnderPressure);
+        Exchange exchange = new Exchange(telemetry, clientAddresses.of(peer(request), headers), request, headers, body);
+        return handle(exchange, headers, authenticator)
+                .exceptionally(failure -> errorResponse(exchange, failure))
+                .thenCompose(exchange::withExtraHeaders)
                 .thenCompose(response -> body.settle(materializer).thenApply(done -> exchange.finish(response)));
     }
 
@@ -199,10 +199,10 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
                 request.getAttribute(HttpServer.TLS_VERSION).orElse(null));
     }
 
-    private CompletionStage<HttpResponse> handled(Exchange exchange, Headers headers, Authenticator who) {
+    private CompletionStage<HttpResponse> handle(Exchange exchange, Headers headers, Authenticator authenticator) {
         return step(exchange, () -> {
             if (hosts.isBelowDomain(headers)) {
-                exchange.isAt(headers.first(GuardHeaders.HOST).orElseThrow());
+                exchange.setVirtualHost(headers.first(GuardHeaders.HOST).orElseThrow());
             }
             RequestFraming.check(headers);
             RawTarget target = RawTarget.parse(exchange.target());
@@ -210,36 +210,39 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
             if (hostBucket.isEmpty() && MinioAdminApi.matches(target)) {
                 return handlers.minioAdminApi()
                         .requireObjectRequest(target, headers)
-                        .thenCompose(passed -> step(exchange, () -> route(exchange, target, hostBucket, who)));
+                        .thenCompose(
+                                passed -> step(exchange, () -> route(exchange, target, hostBucket, authenticator)));
             }
-            return route(exchange, target, hostBucket, who);
+            return route(exchange, target, hostBucket, authenticator);
         });
     }
 
     private CompletionStage<HttpResponse> route(
-            Exchange exchange, RawTarget target, Optional<BucketName> hostBucket, Authenticator who) {
-        RequestInfo asked = exchange.asked();
-        String method = asked.method();
-        Headers headers = asked.headers();
+            Exchange exchange, RawTarget target, Optional<BucketName> hostBucket, Authenticator authenticator) {
+        RequestInfo info = exchange.requestInfo();
+        String method = info.method();
+        Headers headers = info.headers();
         Operation operation = Router.route(method, target, headers, hostBucket);
-        exchange.isA(operation, settings.s3().region());
+        exchange.setOperation(operation, settings.s3().region());
         RequestFraming.requireLength(operation, headers);
-        RequestFraming.requireWhole(operation, headers, exchange.body().announced());
+        RequestFraming.requireWholeBody(operation, headers, exchange.body().announced());
         if (operation instanceof Operation.OfPreflight preflight) {
             return handlers.cors().preflight(preflight.bucket(), headers);
         }
-        operation.inBucket().ifPresent(bucket -> exchange.adds(handlers.cors().headers(bucket, method, headers)));
+        operation
+                .inBucket()
+                .ifPresent(bucket -> exchange.setExtraHeaders(handlers.cors().headers(bucket, method, headers)));
         S3Request head = new S3Request(
-                exchange.asked(), exchange.origin(), exchange.arrived(), method, target, headers, hostBucket);
+                exchange.requestInfo(), exchange.origin(), exchange.arrived(), method, target, headers, hostBucket);
         VirtualHostCheck.requireKey(operation, head);
-        return who.authenticate(operation, head, exchange.body()).thenCompose(request -> {
+        return authenticator.authenticate(operation, head, exchange.body()).thenCompose(request -> {
             amzHeaders.check(request.head().headers(), operation.route());
-            return authorized(exchange, operation, request);
+            return authorizeAndHandle(exchange, operation, request);
         });
     }
 
     /** Authorizes the request and runs its handler. A form is signed in its body, so its handler authorizes it. */
-    private CompletionStage<HttpResponse> authorized(
+    private CompletionStage<HttpResponse> authorizeAndHandle(
             Exchange exchange, Operation operation, AuthenticatedRequest request) {
         if (operation.route() == BucketRoute.POST_OBJECT) {
             return step(exchange, () -> handlers.handle(operation, AuthorizedRequest.of(request, Rights.ALL)));
@@ -252,19 +255,20 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
                                         exchange,
                                         () -> handlers.handle(operation, AuthorizedRequest.of(request, rights)))
                                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                                        hidden(S3Errors.of(failure), operation, request.principal(), rights)))));
+                                        hideExistence(S3Errors.of(failure), operation, request.principal(), rights)))));
     }
 
     /** Hides missing keys and delete markers from callers who may not list the bucket. */
-    private static FlareException hidden(FlareException refusal, Operation operation, Principal who, Rights rights) {
-        boolean tells = refusal.fault() == Fault.NO_SUCH_KEY || refusal.fault() == Fault.NO_SUCH_VERSION;
-        if (tells && !rights.mayList()) {
-            return Authorization.denied(who, operation.name());
+    private static FlareException hideExistence(
+            FlareException error, Operation operation, Principal authenticator, Rights rights) {
+        boolean revealsExistence = error.fault() == Fault.NO_SUCH_KEY || error.fault() == Fault.NO_SUCH_VERSION;
+        if (revealsExistence && !rights.mayList()) {
+            return Authorization.denied(authenticator, operation.name());
         }
         // The response headers describe the target of a copy, so they must not report a source's delete marker.
-        return operation.route().rule().copies() && refusal.deleteMarker().isPresent()
-                ? new FlareException(refusal.fault(), String.valueOf(refusal.getMessage()), refusal)
-                : refusal;
+        return operation.route().rule().copies() && error.deleteMarker().isPresent()
+                ? new FlareException(error.fault(), String.valueOf(error.getMessage()), error)
+                : error;
     }
 
     /** Runs a step with the request id in the logging context, and turns an exception into a failed stage. */
@@ -279,9 +283,9 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         }
     }
 
-    private static HttpResponse refused(Exchange exchange, Throwable failure) {
-        FlareException refusal = S3Errors.of(failure);
-        S3Errors.log(exchange.id(), refusal);
-        return Responses.error(refusal, exchange.asked(), Optional.empty());
+    private static HttpResponse errorResponse(Exchange exchange, Throwable failure) {
+        FlareException error = S3Errors.of(failure);
+        S3Errors.log(exchange.id(), error);
+        return Responses.error(error, exchange.requestInfo(), Optional.empty());
     }
 }

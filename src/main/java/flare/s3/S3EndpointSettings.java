@@ -18,7 +18,7 @@ public final class S3EndpointSettings {
     public static ServerSettings of(ServerSettings base, RequestTelemetry telemetry) {
         // URI parsing can be relaxed because keys come from the raw request target, not from the parsed URI.
         ServerSettings settings = asSent(base);
-        return ParseRefusals.installed(
+        return ParseErrorHandler.install(
                 settings.withParserSettings(settings.getParserSettings().withUriParsingMode(Uri.RELAXED)), telemetry);
     }
 

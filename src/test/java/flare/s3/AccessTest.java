@@ -17,11 +17,11 @@ class AccessTest {
 
     private static final UsersPort users = new UsersPort();
     private static final TestPort port = users.port;
-    private static final Who ROOT = users.root;
-    private static final Who NOBODY = users.nobody;
-    private static final Who ALICE = users.alice;
-    private static final Who BOB = users.bob;
-    private static final Who CAROL = users.carol;
+    private static final TestCaller ROOT = users.root;
+    private static final TestCaller NOBODY = users.nobody;
+    private static final TestCaller ALICE = users.alice;
+    private static final TestCaller BOB = users.bob;
+    private static final TestCaller CAROL = users.carol;
 
     @AfterAll
     static void stop() {
@@ -34,7 +34,7 @@ class AccessTest {
         assertThat(ALICE.put(bucket + "/own-1")).isEqualTo(200);
         assertThat(ALICE.get(bucket + "/own-1")).isEqualTo(200);
         assertThat(ROOT.get(bucket + "/own-1")).isEqualTo(200);
-        for (Who other : new Who[] {BOB, CAROL, NOBODY}) {
+        for (TestCaller other : new TestCaller[] {BOB, CAROL, NOBODY}) {
             refused(other.ask("GET", bucket + "/own-1", ""), 403, "AccessDenied");
             refused(other.ask("GET", bucket + "/not-there", ""), 403, "AccessDenied");
             refused(other.ask("GET", bucket, ""), 403, "AccessDenied");
@@ -232,7 +232,7 @@ class AccessTest {
         String bucket = users.bucketOf(ALICE);
         assertThat(ALICE.status("GET", bucket, "", "x-amz-expected-bucket-owner", id('a')))
                 .isEqualTo(200);
-        for (Who who : new Who[] {ALICE, ROOT}) {
+        for (TestCaller who : new TestCaller[] {ALICE, ROOT}) {
             refused(who.ask("GET", bucket, "", "x-amz-expected-bucket-owner", id('b')), 403, "AccessDenied");
         }
     }

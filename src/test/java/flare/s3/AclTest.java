@@ -19,11 +19,11 @@ class AclTest {
 
     private static final UsersPort users = new UsersPort();
     private static final TestPort port = users.port;
-    private static final Who ROOT = users.root;
-    private static final Who NOBODY = users.nobody;
-    private static final Who ALICE = users.alice;
-    private static final Who BOB = users.bob;
-    private static final Who CAROL = users.carol;
+    private static final TestCaller ROOT = users.root;
+    private static final TestCaller NOBODY = users.nobody;
+    private static final TestCaller ALICE = users.alice;
+    private static final TestCaller BOB = users.bob;
+    private static final TestCaller CAROL = users.carol;
 
     @AfterAll
     static void stop() {
@@ -40,7 +40,7 @@ class AclTest {
                     ALICE, "x-amz-object-ownership", Ownership.OBJECT_WRITER.label(), "x-amz-acl", canned.label());
             String key = bucket + "/acl-" + canned.label();
             assertThat(ALICE.put(key, "x-amz-acl", canned.label())).isEqualTo(200);
-            for (Who who : new Who[] {BOB, CAROL, NOBODY}) {
+            for (TestCaller who : new TestCaller[] {BOB, CAROL, NOBODY}) {
                 int reads = (who.signer().isEmpty() ? all : signed) ? 200 : 403;
                 String as = canned + " " + who;
                 assertThat(who.get(key)).as(as).isEqualTo(reads);
@@ -129,7 +129,7 @@ class AclTest {
     @Test
     void writersMaySendPrivateAclWhenAclsAreDisabled() throws IOException {
         String bucket = users.bucketOf(ROOT);
-        Who writer = users.user("writer", 'e', Optional.of(BuiltinPolicy.WRITEONLY.json()));
+        TestCaller writer = users.user("writer", 'e', Optional.of(BuiltinPolicy.WRITEONLY.json()));
         assertThat(writer.put(bucket + "/private", "x-amz-acl", "private")).isEqualTo(200);
         assertThat(ROOT.status(
                         "PUT", bucket + "/copy", "", "x-amz-acl", "private", "x-amz-copy-source", bucket + "/private"))
@@ -189,10 +189,10 @@ class AclTest {
     void writerByBucketAclChoosesObjectSettings() throws IOException {
         String bucket =
                 users.bucketOf(ALICE, "x-amz-object-ownership", "ObjectWriter", "x-amz-acl", "public-read-write");
-        Map<String, Who> writers = Map.of("b", BOB, "c", CAROL, "n", NOBODY);
-        for (Map.Entry<String, Who> entry : writers.entrySet()) {
+        Map<String, TestCaller> writers = Map.of("b", BOB, "c", CAROL, "n", NOBODY);
+        for (Map.Entry<String, TestCaller> entry : writers.entrySet()) {
             String key = bucket + "/with-" + entry.getKey();
-            Who who = entry.getValue();
+            TestCaller who = entry.getValue();
             assertThat(who.put(key)).isEqualTo(200);
             refused(NOBODY.ask("GET", key, ""), 403, "AccessDenied");
             assertThat(who.put(key, "x-amz-acl", "public-read", "x-amz-tagging", "a=b"))

@@ -198,7 +198,7 @@ class AmzHeadersTest {
 
     @Test
     void returnsS3DefaultContentType() throws IOException {
-        assertThat(port.ask(RawClient.head("PUT /object/untyped", "Content-Length: 1") + "x")
+        assertThat(port.send(RawClient.head("PUT /object/untyped", "Content-Length: 1") + "x")
                         .status())
                 .isEqualTo(200);
         assertThat(port.get("/object/untyped").headers().firstValue("content-type"))
@@ -212,7 +212,7 @@ class AmzHeadersTest {
         for (int i = 1; i < headers.length; i++) {
             headers[i] = "x-amz-meta-k" + i + ": v";
         }
-        assertThat(port.ask(RawClient.head("PUT /object/entries", headers) + "x")
+        assertThat(port.send(RawClient.head("PUT /object/entries", headers) + "x")
                         .status())
                 .isEqualTo(200);
         assertThat(port.get("/object/entries").headers().map()).containsKey("x-amz-meta-k100");
@@ -279,7 +279,7 @@ class AmzHeadersTest {
                     .append("\r\n");
         }
         body.append('0').append(signature).append("\r\n");
-        return port.ask("PUT /object/" + key + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length()
+        return port.send("PUT /object/" + key + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length()
                 + "\r\nx-amz-content-sha256: STREAMING-AWS4-HMAC-SHA256-PAYLOAD\r\n"
                 + "x-amz-decoded-content-length: " + length + "\r\n\r\n" + body);
     }

@@ -62,25 +62,25 @@ class BadInputTest {
     @ParameterizedTest
     @ValueSource(strings = {"a%00b", "a%FFb", "%ED%A0%80", "a%zz", "a%4", "%"})
     void row41RejectsKeysThatAreNotValidText(String key) throws IOException {
-        RawClient.Response response = port.ask(RawClient.head("GET /object/" + key));
+        RawClient.Response response = port.send(RawClient.head("GET /object/" + key));
         assertThat(response.status()).isEqualTo(400);
         assertThat(response.body()).containsAnyOf("<Code>InvalidURI</Code>", "<Code>InvalidRequest</Code>");
     }
 
     @Test
     void row43RejectsLongTarget() throws IOException {
-        refused(port.ask(RawClient.head("GET /object/" + "k".repeat(9000))), 414, "RequestURITooLong");
+        refused(port.send(RawClient.head("GET /object/" + "k".repeat(9000))), 414, "RequestURITooLong");
     }
 
     @Test
     void row44RejectsOversizedOrTooManyHeaders() throws IOException {
-        assertThat(port.ask(RawClient.head("GET /object/k", "X-Long: " + "v".repeat(9000)))
+        assertThat(port.send(RawClient.head("GET /object/k", "X-Long: " + "v".repeat(9000)))
                         .status())
                 .isIn(400, 431);
-        assertThat(port.ask(RawClient.head("GET /object/k", "X-A: b\r\n".repeat(300) + "X-B: c"))
+        assertThat(port.send(RawClient.head("GET /object/k", "X-A: b\r\n".repeat(300) + "X-B: c"))
                         .status())
                 .isIn(400, 431);
-        assertThat(port.ask(RawClient.head("GET /object/k", "X-A: b\r\n".repeat(10_000) + "X-B: c"))
+        assertThat(port.send(RawClient.head("GET /object/k", "X-A: b\r\n".repeat(10_000) + "X-B: c"))
                         .status())
                 .isIn(400, 431);
     }
@@ -97,7 +97,7 @@ class BadInputTest {
 
     @Test
     void row46PreventsHeaderInjection() throws IOException {
-        RawClient.Response put = port.ask(
+        RawClient.Response put = port.send(
                 RawClient.head("PUT /object/injected", "Content-Length: 1", "x-amz-meta-a: b\rSet-Cookie: c") + "x");
         assertThat(put.status()).isEqualTo(400);
         String form = FormUploadTest.form("key", "injected", "x-amz-meta-a", "b\r\nSet-Cookie: c");
@@ -113,20 +113,20 @@ class BadInputTest {
                 "GET http://other/object/k HTTP/1.1\r\nHost: a\r\n\r\n"
             })
     void row47RejectsInvalidHosts(String request) throws IOException {
-        refused(port.ask(request), 400, "InvalidRequest");
+        refused(port.send(request), 400, "InvalidRequest");
     }
 
     @Test
     void row48RejectsOtherMethods() throws IOException {
-        refused(port.ask(RawClient.head("PATCH /object/k", "Content-Length: 0")), 405, "MethodNotAllowed");
-        refused(port.ask(RawClient.head("TRACE /object/k")), 405, "MethodNotAllowed");
-        refused(port.ask(RawClient.head("POST /object/k", "Content-Length: 0")), 405, "MethodNotAllowed");
-        refused(port.ask(RawClient.head("FOO /object/k")), 501, "NotImplemented");
+        refused(port.send(RawClient.head("PATCH /object/k", "Content-Length: 0")), 405, "MethodNotAllowed");
+        refused(port.send(RawClient.head("TRACE /object/k")), 405, "MethodNotAllowed");
+        refused(port.send(RawClient.head("POST /object/k", "Content-Length: 0")), 405, "MethodNotAllowed");
+        refused(port.send(RawClient.head("FOO /object/k")), 501, "NotImplemented");
     }
 
     @Test
     void reportsParserErrorsToTelemetry() throws IOException {
-        RawClient.Response response = port.ask(RawClient.head("FOO /object/k"));
+        RawClient.Response response = port.send(RawClient.head("FOO /object/k"));
         String id = response.header("x-amz-request-id");
         assertThat(id).matches("[0-9A-F]{16}");
         assertThat(response.body()).contains("<RequestId>" + id + "</RequestId>");

@@ -121,7 +121,7 @@ class ChecksumHeadersTest {
     private static RawClient.Response chunked(String announced, String trailer) throws IOException {
         String body = "9\r\n" + BODY + "\r\n0\r\n" + trailer + "\r\n";
         String target = trailer.contains(CRC32) && !announced.isEmpty() ? "/object/trailed" : "/object/wrong";
-        return port.ask("PUT " + target + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length()
+        return port.send("PUT " + target + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length()
                 + "\r\nx-amz-content-sha256: STREAMING-UNSIGNED-PAYLOAD-TRAILER\r\n"
                 + "x-amz-decoded-content-length: " + BODY.length() + "\r\n"
                 + (announced.isEmpty() ? "" : "x-amz-trailer: " + announced + "\r\n")

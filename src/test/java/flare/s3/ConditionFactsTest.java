@@ -142,7 +142,7 @@ class ConditionFactsTest {
     }
 
     /** @param objects the content of each Object element */
-    private String deleteObjects(Who who, String... objects) throws IOException {
+    private String deleteObjects(TestCaller who, String... objects) throws IOException {
         String delete = "<Delete><Object>" + String.join("</Object><Object>", objects) + "</Object></Delete>";
         CRC32 crc = new CRC32();
         crc.update(SignedClient.bytes(delete));
@@ -267,7 +267,7 @@ class ConditionFactsTest {
                 .contains(
                         "user alice is not allowed to perform s3:PutObject, because of a Deny statement in the policy of bucket "
                                 + bucket.substring(1));
-        Who dave = users.user(
+        TestCaller dave = users.user(
                 "dave", 'd', Optional.of(UsersPort.policy("{'Effect': 'Deny', 'Action': '*', 'Resource': '*'}")));
         assertThat(dave.ask("GET", bucket, "").body()).contains("a Deny statement in one of the user");
         assertThat(users.nobody.ask("GET", bucket, "").body())
@@ -288,11 +288,11 @@ class ConditionFactsTest {
     }
 
     /** Writes an object with these settings and returns the status. */
-    private int write(Who who, Carrier carrier, Map<String, String> settings) throws IOException {
+    private int write(TestCaller who, Carrier carrier, Map<String, String> settings) throws IOException {
         if (carrier == Carrier.FORM) {
             Map<String, String> fields = new HashMap<>(settings);
             fields.put("key", "written");
-            return JudgedRequestsTest.post(who, bucket, fields).status();
+            return PolicyEvaluationRequestsTest.post(who, bucket, fields).status();
         }
         if (carrier == Carrier.HEADER) {
             WireRequest request = SignedClient.request("PUT", bucket + "/written", 1);
@@ -309,6 +309,6 @@ class ConditionFactsTest {
         WireRequest presigned = who.signer()
                 .orElseThrow()
                 .presign(SignedClient.request("PUT", target.toString(), 1), Instant.now(), Duration.ofMinutes(5));
-        return new Who(users.port, Optional.empty()).send(presigned, "x").status();
+        return new TestCaller(users.port, Optional.empty()).send(presigned, "x").status();
     }
 }

@@ -40,7 +40,7 @@ class DocumentRowsTest {
     }
 
     private static RawClient.Response delete(byte[] document) throws IOException {
-        return port.ask(RawClient.head(
+        return port.send(RawClient.head(
                         "POST /object?delete", "Content-Length: " + document.length, "Content-MD5: " + md5(document))
                 + new String(document, StandardCharsets.ISO_8859_1));
     }
@@ -161,7 +161,7 @@ class DocumentRowsTest {
 
     @Test
     void row67RejectsOversizedDocumentWithOrWithoutLength() throws IOException {
-        RawClient.Response announced = port.ask(RawClient.head(
+        RawClient.Response announced = port.send(RawClient.head(
                 "POST /object?delete", "Content-Length: 1073741824", "Content-MD5: AAAAAAAAAAAAAAAAAAAAAA=="));
         refused(announced, 400, "EntityTooLarge");
         try (RawClient raw = port.connect()) {
@@ -191,9 +191,9 @@ class DocumentRowsTest {
     void row69RejectsDeleteObjectsWithoutDigest() throws IOException {
         String document = "<Delete>" + NAMED + "</Delete>";
         RawClient.Response response =
-                port.ask(RawClient.head("POST /object?delete", "Content-Length: " + document.length()) + document);
+                port.send(RawClient.head("POST /object?delete", "Content-Length: " + document.length()) + document);
         refused(response, 400, "InvalidRequest");
-        RawClient.Response other = port.ask(RawClient.head(
+        RawClient.Response other = port.send(RawClient.head(
                         "POST /object?delete",
                         "Content-Length: " + document.length(),
                         "Content-MD5: " + md5("other".getBytes(StandardCharsets.UTF_8)))

@@ -65,7 +65,7 @@ class FormRowsTest {
         body.append("--edge\r\nContent-Disposition: form-data; name=\"file\"; filename=\"f\"\r\n\r\n")
                 .append(file)
                 .append("\r\n--edge--\r\n");
-        return port.port.ask(RawClient.head(
+        return port.port.send(RawClient.head(
                         "POST /object",
                         "Content-Type: multipart/form-data; boundary=edge",
                         "Content-Length: " + body.length())
@@ -147,7 +147,7 @@ class FormRowsTest {
                 "--edge\r\nContent-Disposition: form-data; name=\"key\"\r\n\r\nprecious\r\n--edge--\r\n",
                 "--edge\r\nContent-Disposition: form-data; name=\"file\"\r\nevil",
                 "key=precious&file=evil")) {
-            RawClient.Response response = port.port.ask(RawClient.head(
+            RawClient.Response response = port.port.send(RawClient.head(
                             "POST /object",
                             "Content-Type: multipart/form-data; boundary=edge",
                             "Content-Length: " + body.length())
@@ -155,7 +155,7 @@ class FormRowsTest {
             port.refusedAndUnchanged(response, 400, "MalformedPOSTRequest");
         }
         RawClient.Response text =
-                port.port.ask(RawClient.head("POST /object", "Content-Type: text/plain", "Content-Length: 0"));
+                port.port.send(RawClient.head("POST /object", "Content-Type: text/plain", "Content-Length: 0"));
         assertThat(text.status()).isEqualTo(412);
     }
 }

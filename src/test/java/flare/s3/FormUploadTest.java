@@ -102,7 +102,7 @@ public class FormUploadTest {
                 b\r
                 --edge--\r
                 """;
-        RawClient.Response response = port.ask(
+        RawClient.Response response = port.send(
                 RawClient.head("POST /object", "Content-Type: " + FORM_TYPE, "Content-Length: " + form.length())
                         + form);
         assertThat(response.status()).isEqualTo(204);
@@ -182,7 +182,7 @@ public class FormUploadTest {
                         Source.empty())
                 .toCompletableFuture()
                 .join();
-        RawClient.Response head = port.ask("HEAD /object/stored-before HTTP/1.1\r\nHost: localhost\r\n\r\n");
+        RawClient.Response head = port.send("HEAD /object/stored-before HTTP/1.1\r\nHost: localhost\r\n\r\n");
         assertThat(head.status()).isEqualTo(200);
         assertThat(head.header("x-amz-meta-a")).isEqualTo("said");
         assertThat(head.header("x-amz-meta-b")).isEmpty();

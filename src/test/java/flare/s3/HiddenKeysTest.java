@@ -64,7 +64,7 @@ class HiddenKeysTest {
         }
     }
 
-    private static RawClient.Response[] answers(Who who) throws IOException {
+    private static RawClient.Response[] answers(TestCaller who) throws IOException {
         return new RawClient.Response[] {
             who.ask("GET", bucket + "/deleted", ""),
             who.ask("GET", bucket + "/deleted?partNumber=1", ""),

@@ -37,13 +37,13 @@ class ListBucketsTest {
     void builtinPoliciesShowTheBucketsThatTheyAllowToList() throws IOException {
         char id = '0';
         for (BuiltinPolicy policy : List.of(BuiltinPolicy.READONLY, BuiltinPolicy.READWRITE, BuiltinPolicy.ADMIN)) {
-            Who user = users.user(policy.label(), id++, Optional.of(policy.json()));
+            TestCaller user = users.user(policy.label(), id++, Optional.of(policy.json()));
             assertThat(teamBuckets(user)).containsExactly("team-alice", "team-bob", "team-root");
         }
         assertThat(teamBuckets(users.alice)).containsExactly("team-alice");
         assertThat(teamBuckets(users.root)).containsExactly("team-alice", "team-bob", "team-root");
-        Who writer = users.user("writer", id, Optional.of(BuiltinPolicy.WRITEONLY.json()));
-        for (Who denied : List.of(writer, users.carol, users.nobody)) {
+        TestCaller writer = users.user("writer", id, Optional.of(BuiltinPolicy.WRITEONLY.json()));
+        for (TestCaller denied : List.of(writer, users.carol, users.nobody)) {
             UsersPort.refused(denied.ask("GET", "/", ""), 403, "AccessDenied");
         }
     }
@@ -82,7 +82,7 @@ class ListBucketsTest {
     @Test
     void anExplicitDenyRejectsTheRequestOrHidesTheBucket() throws IOException {
         String all = statement("Allow", "s3:*", "*");
-        Who denied = user('6', all, statement("Deny", "s3:ListAllMyBuckets", "*"));
+        TestCaller denied = user('6', all, statement("Deny", "s3:ListAllMyBuckets", "*"));
         UsersPort.refused(denied.ask("GET", "/", ""), 403, "AccessDenied");
         assertThat(teamBuckets(user('7', all, statement("Deny", "s3:ListBucket", "team-bob"))))
                 .containsExactly("team-alice", "team-root");
@@ -90,7 +90,7 @@ class ListBucketsTest {
 
     @Test
     void listAllMyBucketsAloneShowsOnlyOwnBuckets() throws IOException {
-        Who user =
+        TestCaller user =
                 user('8', statement("Allow", "s3:ListAllMyBuckets", "*"), statement("Allow", "s3:CreateBucket", "*"));
         assertThat(user.status("PUT", "/created", "")).isEqualTo(200);
         assertThat(elements("Name", user.ask("GET", "/", "").body())).containsExactly("created");
@@ -101,7 +101,7 @@ class ListBucketsTest {
         for (int i = 0; i < 2500; i++) {
             users.port.objects.buckets.create(new BucketName("many-%04d".formatted(i)), "", Map.of());
         }
-        Who user = user(
+        TestCaller user = user(
                 '9',
                 statement("Allow", "s3:ListBucket", "many-?999"),
                 statement("Allow", "s3:ListBucket", "many-2400"));
@@ -117,7 +117,7 @@ class ListBucketsTest {
         assertThat(pages).containsExactly(List.of("many-0999", "many-1999"), List.of("many-2400"));
     }
 
-    private static Who user(char id, String... statements) {
+    private static TestCaller user(char id, String... statements) {
         return users.user("user-" + id, id, Optional.of(UsersPort.policy(statements)));
     }
 
@@ -125,7 +125,7 @@ class ListBucketsTest {
         return "{'Effect': '%s', 'Action': '%s', 'Resource': 'arn:aws:s3:::%s'}".formatted(effect, action, bucket);
     }
 
-    private static List<String> teamBuckets(Who who) throws IOException {
+    private static List<String> teamBuckets(TestCaller who) throws IOException {
         RawClient.Response response = who.ask("GET", "/?prefix=team-", "");
         assertThat(response.status()).isEqualTo(200);
         return elements("Name", response.body());

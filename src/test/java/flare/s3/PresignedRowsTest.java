@@ -226,7 +226,7 @@ class PresignedRowsTest {
                 "Flare-Token: v1.x.1.y"
             })
     void row37IgnoresForgedInternalHeaders(String header) throws IOException {
-        refused(port.port.ask(RawClient.head("GET /object/precious", header)), 403, "AccessDenied");
+        refused(port.port.send(RawClient.head("GET /object/precious", header)), 403, "AccessDenied");
         int colon = header.indexOf(':');
         WireRequest signed = port.client.signed(request("GET", "/object/precious", 0), Payload.UNSIGNED);
         WireRequest more = SignedClient.with(
@@ -240,6 +240,6 @@ class PresignedRowsTest {
     void row37RejectsPrincipalInAmzHeaders() throws IOException {
         WireRequest signed = port.client.signed(request("GET", "/object/precious", 0), Payload.UNSIGNED);
         refused(port.client.send(SignedClient.with(signed, "x-amz-principal", "root"), ""), 403, "AccessDenied");
-        refused(port.port.ask(RawClient.head("GET /object/precious", "X-Amz-Principal: root")), 501, "NotImplemented");
+        refused(port.port.send(RawClient.head("GET /object/precious", "X-Amz-Principal: root")), 501, "NotImplemented");
     }
 }

@@ -44,9 +44,9 @@ class RequestFramingTest {
 
     @Test
     void row50RequiresLength() throws IOException {
-        assertThat(port.ask(RawClient.head("PUT /object/no-length")).status()).isEqualTo(411);
-        assertThat(port.ask(RawClient.head("POST /object")).body()).contains("<Code>MissingContentLength</Code>");
-        assertThat(port.ask(RawClient.head("PUT /object/zero", "Content-Length: 0"))
+        assertThat(port.send(RawClient.head("PUT /object/no-length")).status()).isEqualTo(411);
+        assertThat(port.send(RawClient.head("POST /object")).body()).contains("<Code>MissingContentLength</Code>");
+        assertThat(port.send(RawClient.head("PUT /object/zero", "Content-Length: 0"))
                         .status())
                 .isEqualTo(200);
         assertThat(port.objects.keys()).contains("zero").doesNotContain("no-length");
@@ -66,17 +66,17 @@ class RequestFramingTest {
     /** To create a bucket, curl -X PUT sends neither a length nor a body, and S3 accepts that. */
     @Test
     void treatsMissingLengthAsEmptyBodyUnlessUploading() throws IOException {
-        assertThat(port.ask(RawClient.head("PUT /without-length")).status()).isEqualTo(200);
+        assertThat(port.send(RawClient.head("PUT /without-length")).status()).isEqualTo(200);
     }
 
     /** {@code curl -C 5 -T} sends only the tail of a file. Storing it would replace the whole object. */
     @ParameterizedTest
     @ValueSource(strings = {"bytes 5-9/10", "bytes 0-4/10", "bytes 5-9/*", "bytes */10", "bytes 0-4/*", "nonsense"})
     void rejectsPartialContentRange(String range) throws IOException {
-        port.ask(RawClient.head("PUT /object/resumed", "Content-Length: 10") + "0123456789");
+        port.send(RawClient.head("PUT /object/resumed", "Content-Length: 10") + "0123456789");
         for (String target : new String[] {"/object/resumed", "/object/resumed?partNumber=1&uploadId=u"}) {
-            RawClient.Response response =
-                    port.ask(RawClient.head("PUT " + target, "Content-Length: 5", "Content-Range: " + range) + "56789");
+            RawClient.Response response = port.send(
+                    RawClient.head("PUT " + target, "Content-Length: 5", "Content-Range: " + range) + "56789");
             assertThat(response.body()).contains("<Code>NotImplemented</Code>", "Content-Range");
             assertThat(response.status()).isEqualTo(501);
         }
@@ -87,11 +87,11 @@ class RequestFramingTest {
     @Test
     void acceptsContentRangeThatCoversWholeBody() throws IOException {
         String range = "Content-Range: bytes 0-4/5";
-        assertThat(port.ask(RawClient.head("PUT /object/from-start", "Content-Length: 5", range) + "01234")
+        assertThat(port.send(RawClient.head("PUT /object/from-start", "Content-Length: 5", range) + "01234")
                         .status())
                 .isEqualTo(200);
         assertThat(port.get("/object/from-start").body()).isEqualTo("01234");
-        assertThat(port.ask(RawClient.head("PUT /object/longer", "Content-Length: 6", range) + "012345")
+        assertThat(port.send(RawClient.head("PUT /object/longer", "Content-Length: 6", range) + "012345")
                         .status())
                 .isEqualTo(501);
     }
@@ -177,7 +177,7 @@ class RequestFramingTest {
 
     @Test
     void row58RejectsOversizedBodyBeforeReadingIt() throws IOException {
-        RawClient.Response announced = port.ask(RawClient.head("PUT /object/long", "Content-Length: 5368709121"));
+        RawClient.Response announced = port.send(RawClient.head("PUT /object/long", "Content-Length: 5368709121"));
         assertThat(announced.status()).isEqualTo(400);
         assertThat(announced.body()).contains("<Code>EntityTooLarge</Code>");
         try (RawClient raw = port.connect()) {

@@ -47,7 +47,7 @@ class S3EndpointTest {
         assertThat(get.headers().firstValue("server")).contains("Flare");
         assertThat(get.headers().firstValue("date")).isPresent();
 
-        RawClient.Response head = port.ask("HEAD /object/a HTTP/1.1\r\nHost: x\r\n\r\n");
+        RawClient.Response head = port.send("HEAD /object/a HTTP/1.1\r\nHost: x\r\n\r\n");
         assertThat(head.status()).isEqualTo(200);
         assertThat(head.header("content-length")).isEqualTo("5");
 
@@ -92,9 +92,9 @@ class S3EndpointTest {
                 "Content-Encoding: gzip",
                 "X-Amz-Meta-Name: gr\u00c3\u00bc\u00c3\u009fe, you",
                 "x-amz-meta-empty:");
-        RawClient.Response put = port.ask(head + "x");
+        RawClient.Response put = port.send(head + "x");
         assertThat(put.status()).isEqualTo(200);
-        RawClient.Response get = port.ask("GET /object/attributes HTTP/1.1\r\nHost: x\r\n\r\n");
+        RawClient.Response get = port.send("GET /object/attributes HTTP/1.1\r\nHost: x\r\n\r\n");
         assertThat(get.header("content-type")).isEqualTo("text/x-odd");
         assertThat(get.header("cache-control")).isEqualTo("max-age=5,  public");
         assertThat(get.header("expires")).isEqualTo("never");
@@ -138,7 +138,7 @@ class S3EndpointTest {
 
     @Test
     void servesExistingBucket() throws IOException {
-        assertThat(port.ask("HEAD /object HTTP/1.1\r\nHost: x\r\n\r\n").status())
+        assertThat(port.send("HEAD /object HTTP/1.1\r\nHost: x\r\n\r\n").status())
                 .isEqualTo(200);
         assertThat(port.get("/object?location").body()).contains("LocationConstraint");
         HttpResponse<String> create = port.send("PUT", "/object", "");
@@ -194,7 +194,7 @@ class S3EndpointTest {
     /** Returns true if the client sees a complete download. A connection reset at any point counts as incomplete. */
     private static boolean completes(String target) {
         try {
-            return port.ask(RawClient.head("GET " + target)).complete();
+            return port.send(RawClient.head("GET " + target)).complete();
         } catch (IOException e) {
             return false;
         }
@@ -257,12 +257,12 @@ class S3EndpointTest {
                 "/object/k/e%CC%81");
         for (String target : targets) {
             String body = "body of " + target;
-            RawClient.Response put = port.ask("PUT " + target + " HTTP/1.1\r\nHost: x\r\nContent-Length: "
+            RawClient.Response put = port.send("PUT " + target + " HTTP/1.1\r\nHost: x\r\nContent-Length: "
                     + body.getBytes(StandardCharsets.UTF_8).length + "\r\n\r\n" + body);
             assertThat(put.status()).as(target).isEqualTo(200);
         }
         for (String target : targets) {
-            assertThat(port.ask("GET " + target + " HTTP/1.1\r\nHost: x\r\n\r\n")
+            assertThat(port.send("GET " + target + " HTTP/1.1\r\nHost: x\r\n\r\n")
                             .body())
                     .isEqualTo("body of " + target);
         }

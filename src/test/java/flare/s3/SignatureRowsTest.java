@@ -69,13 +69,13 @@ class SignatureRowsTest {
                 "PUT /other"
             })
     void row1RejectsUnsignedRequest(String request) throws IOException {
-        port.refusedAndUnchanged(port.port.ask(RawClient.head(request, "Content-Length: 0")), 403, "AccessDenied");
+        port.refusedAndUnchanged(port.port.send(RawClient.head(request, "Content-Length: 0")), 403, "AccessDenied");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Authorization:", "Authorization: ", "Authorization: \t"})
     void row2RejectsEmptyAuthorization(String header) throws IOException {
-        refused(port.port.ask(RawClient.head("GET /object/precious", header)), 403, "AccessDenied");
+        refused(port.port.send(RawClient.head("GET /object/precious", header)), 403, "AccessDenied");
     }
 
     @ParameterizedTest
@@ -87,7 +87,7 @@ class SignatureRowsTest {
             })
     void row3RejectsOtherSchemes(String value) throws IOException {
         refused(
-                port.port.ask(RawClient.head("GET /object/precious", "Authorization: " + value)),
+                port.port.send(RawClient.head("GET /object/precious", "Authorization: " + value)),
                 400,
                 "InvalidRequest");
     }
@@ -96,7 +96,7 @@ class SignatureRowsTest {
     @ValueSource(strings = {"Basic cm9vdDpyb290", "Bearer token"})
     void row3RejectsMalformedAuthorization(String value) throws IOException {
         refused(
-                port.port.ask(RawClient.head("GET /object/precious", "Authorization: " + value)),
+                port.port.send(RawClient.head("GET /object/precious", "Authorization: " + value)),
                 400,
                 "InvalidArgument");
     }

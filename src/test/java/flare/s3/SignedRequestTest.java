@@ -74,7 +74,7 @@ class SignedRequestTest {
                 .forEach((name, values) -> values.forEach(
                         value -> text.append(name).append(": ").append(value).append("\r\n")));
         text.append("\r\n").append(new String(body, StandardCharsets.ISO_8859_1));
-        return port.ask(text.toString());
+        return port.send(text.toString());
     }
 
     private static byte[] bytes(String text) {
@@ -130,12 +130,12 @@ class SignedRequestTest {
 
     @Test
     void rejectsUnsignedRequests() throws IOException {
-        refused(port.ask(RawClient.head("GET /object/k")), 403, "AccessDenied");
-        refused(port.ask(RawClient.head("GET /")), 403, "AccessDenied");
-        refused(port.ask(RawClient.head("GET /object/k", "Authorization: ")), 403, "AccessDenied");
-        refused(port.ask(RawClient.head("GET /object/k", "Authorization: AWS HAHA")), 400, "InvalidRequest");
+        refused(port.send(RawClient.head("GET /object/k")), 403, "AccessDenied");
+        refused(port.send(RawClient.head("GET /")), 403, "AccessDenied");
+        refused(port.send(RawClient.head("GET /object/k", "Authorization: ")), 403, "AccessDenied");
+        refused(port.send(RawClient.head("GET /object/k", "Authorization: AWS HAHA")), 400, "InvalidRequest");
         refused(
-                port.ask(RawClient.head("PUT /object/k", "Content-Length: 5", "Expect: 100-continue")),
+                port.send(RawClient.head("PUT /object/k", "Content-Length: 5", "Expect: 100-continue")),
                 403,
                 "AccessDenied");
         assertThat(port.objects.keys()).doesNotContain("k");
@@ -157,7 +157,7 @@ class SignedRequestTest {
         String[] fields = route.rule().copies()
                 ? new String[] {"Content-Length: 0", Router.COPY_SOURCE + ": /object/k"}
                 : new String[] {"Content-Length: 0"};
-        RawClient.Response response = port.ask(RawClient.head(route.rule().method() + " " + path + query, fields));
+        RawClient.Response response = port.send(RawClient.head(route.rule().method() + " " + path + query, fields));
         assertThat(response.status()).isEqualTo(403);
     }
 
@@ -215,7 +215,7 @@ class SignedRequestTest {
                 send(SIGNER.presign(plain, now, Duration.ofSeconds(604_801)), new byte[0]),
                 400,
                 "AuthorizationQueryParametersError");
-        refused(port.ask(RawClient.head("GET /object/presigned?response-content-type=a/b")), 403, "AccessDenied");
+        refused(port.send(RawClient.head("GET /object/presigned?response-content-type=a/b")), 403, "AccessDenied");
     }
 
     @Test
@@ -274,7 +274,7 @@ class SignedRequestTest {
         body.append("--edge\r\nContent-Disposition: form-data; name=\"file\"; filename=\"f\"\r\n\r\n")
                 .append(file)
                 .append("\r\n--edge--\r\n");
-        return port.ask(RawClient.head(
+        return port.send(RawClient.head(
                         "POST " + target,
                         "Content-Type: multipart/form-data; boundary=edge",
                         "Content-Length: " + body.length())
@@ -304,11 +304,11 @@ class SignedRequestTest {
         byte[] signature = mac.doFinal(bytes("PUT\n\n\n" + expires + "\n/object/old-upload"));
         String signed = "PUT /object/old-upload?AWSAccessKeyId=" + KEY + "&Expires=" + expires + "&Signature="
                 + URLEncoder.encode(Base64.getEncoder().encodeToString(signature), StandardCharsets.UTF_8);
-        assertThat(port.ask(RawClient.head(signed, "Content-Length: 4") + "body")
+        assertThat(port.send(RawClient.head(signed, "Content-Length: 4") + "body")
                         .status())
                 .isEqualTo(200);
         refused(
-                port.ask(RawClient.head(signed, "Content-Length: 4", "Content-Type: text/plain") + "body"),
+                port.send(RawClient.head(signed, "Content-Length: 4", "Content-Type: text/plain") + "body"),
                 403,
                 "SignatureDoesNotMatch");
     }
@@ -322,11 +322,11 @@ class SignedRequestTest {
         byte[] signature = mac.doFinal(bytes("GET\n\n\n" + expires + "\n/object/old"));
         String signed = "GET /object/old?AWSAccessKeyId=" + KEY + "&Expires=" + expires + "&Signature="
                 + URLEncoder.encode(Base64.getEncoder().encodeToString(signature), StandardCharsets.UTF_8);
-        assertThat(port.ask(RawClient.head(signed)).body()).isEqualTo("x");
-        refused(port.ask(RawClient.head(signed + "&attributes")), 400, "AuthorizationQueryParametersError");
-        refused(port.ask(RawClient.head(signed.replace("old", "other"))), 403, "SignatureDoesNotMatch");
+        assertThat(port.send(RawClient.head(signed)).body()).isEqualTo("x");
+        refused(port.send(RawClient.head(signed + "&attributes")), 400, "AuthorizationQueryParametersError");
+        refused(port.send(RawClient.head(signed.replace("old", "other"))), 403, "SignatureDoesNotMatch");
         refused(
-                port.ask(RawClient.head("GET /object/old?AWSAccessKeyId=a&Signature=b&Expires=1")),
+                port.send(RawClient.head("GET /object/old?AWSAccessKeyId=a&Signature=b&Expires=1")),
                 403,
                 "AccessDenied");
     }

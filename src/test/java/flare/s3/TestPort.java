@@ -94,7 +94,7 @@ public final class TestPort implements AutoCloseable {
     }
 
     /** Sends one raw request on a new connection. */
-    RawClient.Response ask(String request) throws IOException {
+    RawClient.Response send(String request) throws IOException {
         try (RawClient raw = connect()) {
             return raw.send(request).response(request.startsWith("HEAD"));
         }

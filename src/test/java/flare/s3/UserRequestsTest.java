@@ -85,7 +85,7 @@ class UserRequestsTest {
         String body = method.equals("PUT") ? "bytes" : "";
         WireRequest request = SignedClient.request(method, target, target.lastIndexOf('/') > 0 ? body.length() : 0);
         WireRequest signed = signer.sign(request, Payload.UNSIGNED, Instant.now());
-        return to.ask(SignedClient.text(signed, target.lastIndexOf('/') > 0 ? body : ""));
+        return to.send(SignedClient.text(signed, target.lastIndexOf('/') > 0 ? body : ""));
     }
 
     private static RawClient.Response asAnna(String method, String target) throws IOException {

@@ -30,11 +30,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class UsersPort implements AutoCloseable {
 
     final TestPort port;
-    final Who root;
-    final Who nobody;
-    final Who alice;
-    final Who bob;
-    final Who carol;
+    final TestCaller root;
+    final TestCaller nobody;
+    final TestCaller alice;
+    final TestCaller bob;
+    final TestCaller carol;
 
     private final AtomicInteger buckets = new AtomicInteger();
 
@@ -47,8 +47,8 @@ final class UsersPort implements AutoCloseable {
                         Clock.systemUTC()),
                 "",
                 users);
-        root = new Who(port, Optional.of(SignedClient.SIGNER));
-        nobody = new Who(port, Optional.empty());
+        root = new TestCaller(port, Optional.of(SignedClient.SIGNER));
+        nobody = new TestCaller(port, Optional.empty());
         alice = user("alice", 'a', Optional.of(BuiltinPolicy.OWNER.json()));
         bob = user("bob", 'b', Optional.of(BuiltinPolicy.OWNER.json()));
         carol = user("carol", 'c', Optional.empty());
@@ -58,7 +58,7 @@ final class UsersPort implements AutoCloseable {
         return String.valueOf(letter).repeat(CanonicalId.LENGTH);
     }
 
-    Who user(String name, char letter, Optional<String> policy) {
+    TestCaller user(String name, char letter, Optional<String> policy) {
         CanonicalId id = new CanonicalId(id(letter));
         String secret = "a-secret-of-" + name;
         UserProfile profile = new UserProfile(id, new UserName(name), Optional.empty(), Optional.empty());
@@ -67,7 +67,8 @@ final class UsersPort implements AutoCloseable {
                 .toCompletableFuture()
                 .join();
         policy.ifPresent(json -> give(id, json));
-        return new Who(port, Optional.of(new Signer(new AccessKeyId(name), SecretKey.of(secret), SignedClient.REGION)));
+        return new TestCaller(
+                port, Optional.of(new Signer(new AccessKeyId(name), SecretKey.of(secret), SignedClient.REGION)));
     }
 
     private void give(CanonicalId user, String policy) {
@@ -78,7 +79,7 @@ final class UsersPort implements AutoCloseable {
     }
 
     /** Creates a bucket and returns its path, {@code /name}. */
-    String bucketOf(Who who, String... headers) throws IOException {
+    String bucketOf(TestCaller who, String... headers) throws IOException {
         String name = "bucket-" + buckets.incrementAndGet();
         assertThat(who.status("PUT", "/" + name, "", headers)).isEqualTo(200);
         return "/" + name;

@@ -62,7 +62,7 @@ class VirtualHostTest {
 
     private static RawClient.Response ask(String method, String host, String target, String body) throws IOException {
         String length = method.equals("GET") ? "" : "Content-Length: " + body.length() + "\r\n";
-        return open.ask(method + " " + target + " HTTP/1.1\r\nHost: " + host + "\r\n" + length + "\r\n" + body);
+        return open.send(method + " " + target + " HTTP/1.1\r\nHost: " + host + "\r\n" + length + "\r\n" + body);
     }
 
     private static void refused(RawClient.Response response, int status, String code) {
@@ -126,7 +126,7 @@ class VirtualHostTest {
                 "GET http://other.s3.example/k HTTP/1.1\r\nHost: photos.s3.example\r\n\r\n",
             })
     void row47RejectsInvalidHosts(String request) throws IOException {
-        refused(open.ask(request), 400, "InvalidRequest");
+        refused(open.send(request), 400, "InvalidRequest");
     }
 
     @Test
@@ -154,11 +154,11 @@ class VirtualHostTest {
         String form = FormUploadTest.form("key", "posted here", "success_action_status", "201");
         String fields = "Content-Type: " + FormUploadTest.FORM_TYPE + "\r\nContent-Length: " + form.length();
         RawClient.Response hosted =
-                open.ask("POST / HTTP/1.1\r\nHost: photos.s3.example:81\r\n" + fields + "\r\n\r\n" + form);
+                open.send("POST / HTTP/1.1\r\nHost: photos.s3.example:81\r\n" + fields + "\r\n\r\n" + form);
         assertThat(hosted.header("location")).isEqualTo("http://photos.s3.example:81/posted%20here");
         assertThat(hosted.body()).contains("<Location>http://photos.s3.example:81/posted%20here</Location>");
         RawClient.Response path =
-                open.ask("POST /photos HTTP/1.1\r\nHost: s3.example\r\n" + fields + "\r\n\r\n" + form);
+                open.send("POST /photos HTTP/1.1\r\nHost: s3.example\r\n" + fields + "\r\n\r\n" + form);
         assertThat(path.header("location")).isEqualTo("http://s3.example/photos/posted%20here");
         assertThat(ask("GET", "photos.s3.example", "/posted%20here", "").status())
                 .isEqualTo(200);
@@ -183,7 +183,7 @@ class VirtualHostTest {
         request.headers()
                 .forEach((name, values) ->
                         text.append(name).append(": ").append(values.get(0)).append("\r\n"));
-        return signed.ask(text.append("\r\n").append(body).toString());
+        return signed.send(text.append("\r\n").append(body).toString());
     }
 
     private static RawClient.Response sign(String method, String host, String target, String body) throws IOException {
@@ -291,7 +291,7 @@ class VirtualHostTest {
         String body = FormUploadTest.form(fields.entrySet().stream()
                 .flatMap(field -> List.of(field.getKey(), field.getValue()).stream())
                 .toArray(String[]::new));
-        return signed.ask("POST " + target + " HTTP/1.1\r\nHost: " + host + "\r\nContent-Type: "
+        return signed.send("POST " + target + " HTTP/1.1\r\nHost: " + host + "\r\nContent-Type: "
                 + FormUploadTest.FORM_TYPE + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
     }
 

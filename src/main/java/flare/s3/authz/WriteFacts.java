@@ -48,7 +48,7 @@ final class WriteFacts {
             addObjectSettings(facts, headers, now);
         }
         if (what.route() == ObjectRoute.COPY_OBJECT && headers.has(DIRECTIVE)) {
-            facts.put("s3:" + DIRECTIVE, CopySource.givesMetadata(headers) ? "REPLACE" : "COPY");
+            facts.put("s3:" + DIRECTIVE, CopySource.replacesMetadata(headers) ? "REPLACE" : "COPY");
         }
         if (what.route() == BucketRoute.CREATE_BUCKET) {
             facts.put("s3:" + OWNERSHIP, headers.first(OWNERSHIP));

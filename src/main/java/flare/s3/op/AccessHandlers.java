@@ -61,7 +61,7 @@ public final class AccessHandlers {
     }
 
     public CompletionStage<HttpResponse> policy(BucketRef name) {
-        return buckets.with(
+        return buckets.withBucket(
                 name,
                 bucket -> CompletableFuture.completedFuture(bucket.document(DocumentKind.POLICY)
                         .map(json -> Responses.empty(200)
@@ -71,8 +71,8 @@ public final class AccessHandlers {
     }
 
     public CompletionStage<HttpResponse> putPolicy(BucketRef name, AuthorizedRequest request) {
-        return document(request)
-                .thenCompose(json -> buckets.with(name, bucket -> {
+        return readBody(request)
+                .thenCompose(json -> buckets.withBucket(name, bucket -> {
                     Policy policy = Policy.ofBucketToPut(json, bucket.name());
                     if (policy.isPublic()
                             && BucketAccess.of(bucket, EnumSet.of(DocumentKind.PUBLIC_ACCESS_BLOCK))
@@ -92,7 +92,7 @@ public final class AccessHandlers {
     }
 
     public CompletionStage<HttpResponse> policyStatus(BucketRef name) {
-        return buckets.with(name, bucket -> {
+        return buckets.withBucket(name, bucket -> {
             boolean isPublic = BucketAccess.of(bucket).isPublic();
             return CompletableFuture.completedFuture(Responses.xml(200, XmlWriter.document(out -> {
                 out.root("PolicyStatus");
@@ -102,7 +102,7 @@ public final class AccessHandlers {
     }
 
     public CompletionStage<HttpResponse> ownership(BucketRef name) {
-        return buckets.with(name, bucket -> {
+        return buckets.withBucket(name, bucket -> {
             Ownership ownership = BucketAccess.of(bucket)
                     .ownership()
                     .orElseThrow(() -> new FlareException(
@@ -117,11 +117,11 @@ public final class AccessHandlers {
     }
 
     public CompletionStage<HttpResponse> putOwnership(BucketRef name, AuthorizedRequest request) {
-        return document(request).thenCompose(document -> {
+        return readBody(request).thenCompose(document -> {
             String label = XmlElement.parse(document, "OwnershipControls")
-                    .knowing("Rule")
+                    .allowOnly("Rule")
                     .only("Rule")
-                    .knowing("ObjectOwnership")
+                    .allowOnly("ObjectOwnership")
                     .only("ObjectOwnership")
                     .text()
                     .strip();
@@ -130,7 +130,7 @@ public final class AccessHandlers {
                             "Invalid ObjectOwnership '" + label
                                     + "'; expected BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter",
                             null));
-            return buckets.with(name, bucket -> {
+            return buckets.withBucket(name, bucket -> {
                 requireNoGrants(BucketAccess.of(bucket, EnumSet.of(DocumentKind.ACL)), ownership);
                 return set(bucket, DocumentKind.OWNERSHIP_CONTROLS, bytes(ownership.label()), 200);
             });
@@ -138,15 +138,15 @@ public final class AccessHandlers {
     }
 
     /** Requires grants to be revoked explicitly before ACLs are disabled, so that nobody loses access by accident. */
-    private static void requireNoGrants(BucketAccess bucket, Ownership wanted) {
+    private static void requireNoGrants(BucketAccess bucket, Ownership requested) {
         Grantee owner = new Grantee.User(bucket.owner());
         boolean granting = bucket.acl().grants(bucket.owner(), bucket.owner()).stream()
                 .anyMatch(grant -> !grant.grantee().equals(owner));
-        if (!wanted.hasAcls() && granting) {
+        if (!requested.hasAcls() && granting) {
             throw new FlareException(
                     Fault.ACL_CONTRADICTS_OWNERSHIP,
                     "The ACL of bucket " + bucket.name()
-                            + " grants access to others. Make the ACL private before setting " + wanted.label());
+                            + " grants access to others. Make the ACL private before setting " + requested.label());
         }
     }
 
@@ -155,7 +155,7 @@ public final class AccessHandlers {
     }
 
     public CompletionStage<HttpResponse> publicAccess(BucketRef name) {
-        return buckets.with(name, bucket -> {
+        return buckets.withBucket(name, bucket -> {
             PublicAccessBlock block = BucketAccess.of(bucket)
                     .block()
                     .orElseThrow(() -> new FlareException(
@@ -171,9 +171,9 @@ public final class AccessHandlers {
     }
 
     public CompletionStage<HttpResponse> putPublicAccess(BucketRef name, AuthorizedRequest request) {
-        return document(request).thenCompose(document -> {
+        return readBody(request).thenCompose(document -> {
             XmlElement root = XmlElement.parse(document, "PublicAccessBlockConfiguration")
-                    .knowing(PublicAccessBlock.NAMES.toArray(String[]::new));
+                    .allowOnly(PublicAccessBlock.NAMES.toArray(String[]::new));
             Set<String> blocked = new HashSet<>();
             for (String part : PublicAccessBlock.NAMES) {
                 String value =
@@ -185,7 +185,7 @@ public final class AccessHandlers {
                 }
             }
             byte[] text = bytes(PublicAccessBlock.of(blocked).text());
-            return buckets.with(name, bucket -> set(bucket, DocumentKind.PUBLIC_ACCESS_BLOCK, text, 200));
+            return buckets.withBucket(name, bucket -> set(bucket, DocumentKind.PUBLIC_ACCESS_BLOCK, text, 200));
         });
     }
 
@@ -194,17 +194,17 @@ public final class AccessHandlers {
     }
 
     public CompletionStage<HttpResponse> acl(BucketRef name) {
-        return buckets.with(name, bucket -> {
+        return buckets.withBucket(name, bucket -> {
             BucketAccess access = BucketAccess.of(bucket);
             Acl acl = access.hasAcls() ? access.acl() : Acl.DEFAULT;
-            return told(access.owner(), acl.grants(access.owner(), access.owner()));
+            return aclResponse(access.owner(), acl.grants(access.owner(), access.owner()));
         });
     }
 
     public CompletionStage<HttpResponse> putAcl(BucketRef name, AuthorizedRequest request) {
-        return buckets.with(name, bucket -> {
+        return buckets.withBucket(name, bucket -> {
             BucketAccess access = BucketAccess.of(bucket, WrittenAcl.RULES);
-            return asked(request, access.owner()).thenCompose(acl -> {
+            return requestedAcl(request, access.owner()).thenCompose(acl -> {
                 requireAllowed(access, acl);
                 return set(bucket, DocumentKind.ACL, bytes(acl.text()), 200);
             });
@@ -212,25 +212,27 @@ public final class AccessHandlers {
     }
 
     public CompletionStage<HttpResponse> acl(VersionRef object, AuthorizedRequest request) {
-        return buckets.with(
+        return buckets.withBucket(
                 object.bucket(),
                 bucket -> services.objects().head(object.in(bucket)).thenCompose(info -> {
                     request.rights().reading().accept(info);
                     BucketAccess access = BucketAccess.of(bucket);
-                    ObjectAccess of = ObjectAccess.of(info);
+                    ObjectAccess objectAccess = ObjectAccess.of(info);
                     return (access.hasAcls()
-                                    ? told(of.owner(), of.acl().grants(of.owner(), access.owner()))
-                                    : told(access.owner(), Acl.DEFAULT.grants(access.owner(), access.owner())))
+                                    ? aclResponse(
+                                            objectAccess.owner(),
+                                            objectAccess.acl().grants(objectAccess.owner(), access.owner()))
+                                    : aclResponse(access.owner(), Acl.DEFAULT.grants(access.owner(), access.owner())))
                             .thenApply(response -> response.addHeaders(ObjectHeaders.version(info)));
                 }));
     }
 
     public CompletionStage<HttpResponse> putAcl(VersionRef object, AuthorizedRequest request) {
-        return buckets.with(object.bucket(), bucket -> {
+        return buckets.withBucket(object.bucket(), bucket -> {
             BucketAccess access = BucketAccess.of(bucket, WrittenAcl.RULES);
             CompletionStage<ObjectInfo> found = services.objects().head(object.in(bucket));
             return found.thenCompose(
-                            info -> asked(request, info.extras().owner().orElse("")))
+                            info -> requestedAcl(request, info.extras().owner().orElse("")))
                     .thenCompose(acl -> {
                         requireAllowed(access, acl);
                         return services.objects().setAcl(object.in(bucket), acl.text());
@@ -250,41 +252,41 @@ public final class AccessHandlers {
     }
 
     /** Parses the requested ACL from the headers or from the body. */
-    private CompletionStage<Acl> asked(AuthorizedRequest request, String owner) {
-        Optional<Acl> ofHeaders = AclHeaders.parse(request.head().headers());
-        return document(request).thenCompose(document -> {
-            if (ofHeaders.isEmpty() && document.length == 0) {
+    private CompletionStage<Acl> requestedAcl(AuthorizedRequest request, String owner) {
+        Optional<Acl> fromHeaders = AclHeaders.parse(request.head().headers());
+        return readBody(request).thenCompose(document -> {
+            if (fromHeaders.isEmpty() && document.length == 0) {
                 throw new FlareException(
                                 Fault.MISSING_SECURITY_HEADER,
                                 "The request has no ACL. Specify it in headers or in the body")
                         .with("MissingHeaderName", AclHeaders.CANNED);
             }
-            if (ofHeaders.isPresent() && document.length > 0) {
+            if (fromHeaders.isPresent() && document.length > 0) {
                 throw new FlareException(
                         Fault.INVALID_REQUEST, "Specify the ACL either in headers or in the body, not in both");
             }
-            if (ofHeaders.isPresent()) {
-                return grantees.known(ofHeaders.get());
+            if (fromHeaders.isPresent()) {
+                return grantees.known(fromHeaders.get());
             }
-            AclXml.Read read = AclXml.parse(document);
+            AclXml.Parsed parsed = AclXml.parse(document);
             String ownerId = owners.id(owner);
-            if (!read.owner().isEmpty() && !read.owner().equals(ownerId)) {
+            if (!parsed.owner().isEmpty() && !parsed.owner().equals(ownerId)) {
                 throw new FlareException(
                         Fault.ACCESS_DENIED, "Access denied: an ACL cannot change the owner, which is " + ownerId);
             }
-            return grantees.known(read.acl());
+            return grantees.known(parsed.acl());
         });
     }
 
-    private CompletionStage<HttpResponse> told(String owner, List<Grant> grants) {
+    private CompletionStage<HttpResponse> aclResponse(String owner, List<Grant> grants) {
         Stream<Optional<String>> users = grants.stream()
                 .filter(grant -> grant.grantee() instanceof Grantee.User)
                 .map(grant -> Optional.of(((Grantee.User) grant.grantee()).id()));
-        return owners.named(Stream.concat(Stream.of(Optional.of(owner)), users))
+        return owners.resolve(Stream.concat(Stream.of(Optional.of(owner)), users))
                 .thenApply(named -> Responses.xml(200, AclXml.document(named.of(Optional.of(owner)), grants, named)));
     }
 
-    private CompletionStage<byte[]> document(AuthorizedRequest request) {
+    private CompletionStage<byte[]> readBody(AuthorizedRequest request) {
         return DocumentBody.read(request, settings.http(), materializer);
     }
 
@@ -295,7 +297,7 @@ public final class AccessHandlers {
     }
 
     private CompletionStage<HttpResponse> remove(BucketRef name, DocumentKind kind) {
-        return buckets.with(
+        return buckets.withBucket(
                 name,
                 bucket -> services.buckets()
                         .setDocument(bucket.id(), kind, Optional.empty())

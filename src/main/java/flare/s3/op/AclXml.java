@@ -22,28 +22,28 @@ final class AclXml {
     private AclXml() {}
 
     /** @param owner the owner id in the document, or empty if it has none */
-    record Read(String owner, Acl acl) {}
+    record Parsed(String owner, Acl acl) {}
 
     /** Throws {@link FlareException} with MALFORMED_ACL, INVALID_ARGUMENT, UNRESOLVABLE_GRANTEE. */
-    static Read parse(byte[] document) {
+    static Parsed parse(byte[] document) {
         try {
             XmlElement root = XmlElement.parse(document, "AccessControlPolicy", MAX_ELEMENTS)
-                    .knowing("Owner", "AccessControlList");
+                    .allowOnly("Owner", "AccessControlList");
             String owner = root.child("Owner")
-                    .flatMap(element -> element.knowing("ID", "DisplayName").child("ID"))
+                    .flatMap(element -> element.allowOnly("ID", "DisplayName").child("ID"))
                     .map(id -> id.text().strip())
                     .orElse("");
             List<Grant> grants = new ArrayList<>();
             for (XmlElement grant :
-                    root.only("AccessControlList").knowing("Grant").all("Grant")) {
-                grants.add(grant(grant.knowing("Grantee", "Permission")));
+                    root.only("AccessControlList").allowOnly("Grant").all("Grant")) {
+                grants.add(grant(grant.allowOnly("Grantee", "Permission")));
             }
             if (grants.size() > Acl.MAX_GRANTS) {
                 throw XmlElement.malformed(
                         "An ACL can have at most " + Acl.MAX_GRANTS + " grants, but this one has " + grants.size(),
                         null);
             }
-            return new Read(owner, new Acl.Granted(grants));
+            return new Parsed(owner, new Acl.Granted(grants));
         } catch (FlareException e) {
             throw e.fault() == Fault.MALFORMED_XML
                     ? new FlareException(Fault.MALFORMED_ACL, String.valueOf(e.getMessage()), e)
@@ -58,7 +58,7 @@ final class AclXml {
                         "Invalid Permission '" + name + "'; expected READ, WRITE, READ_ACP, WRITE_ACP or FULL_CONTROL",
                         null));
         // Type is not in S3's schema, but clients that were written for MinIO send it.
-        XmlElement grantee = grant.only("Grantee").knowing("ID", "DisplayName", "URI", "EmailAddress", "Type");
+        XmlElement grantee = grant.only("Grantee").allowOnly("ID", "DisplayName", "URI", "EmailAddress", "Type");
         if (grantee.child("EmailAddress").isPresent()) {
             throw AclHeaders.email(grantee.only("EmailAddress").text().strip());
         }
@@ -74,7 +74,7 @@ final class AclXml {
                 permission);
     }
 
-    static byte[] document(Owners.Owner owner, List<Grant> grants, Owners.Named named) {
+    static byte[] document(Owners.Owner owner, List<Grant> grants, Owners.Resolver named) {
         return XmlWriter.document(out -> {
             out.root("AccessControlPolicy");
             out.owner(owner);
@@ -82,10 +82,10 @@ final class AclXml {
             for (Grant grant : grants) {
                 out.open("Grant");
                 if (grant.grantee() instanceof Grantee.User user) {
-                    Owners.Owner who = named.of(Optional.of(user.id()));
+                    Owners.Owner grantee = named.of(Optional.of(user.id()));
                     out.grantee("CanonicalUser");
-                    out.element("ID", who.id());
-                    who.displayName().ifPresent(name -> out.element("DisplayName", name));
+                    out.element("ID", grantee.id());
+                    grantee.displayName().ifPresent(name -> out.element("DisplayName", name));
                 } else {
                     out.grantee("Group");
                     out.element("URI", ((Grantee.Group) grant.grantee()).uri());

@@ -70,36 +70,36 @@ public final class AttributesHandler {
 
     public CompletionStage<HttpResponse> get(VersionRef object, AuthorizedRequest request) {
         Headers headers = request.head().headers();
-        Set<Attribute> asked = asked(headers);
+        Set<Attribute> requested = requestedAttributes(headers);
         Page page = new Page(
                 PageSizes.marker(HeaderList.PART_MARKER, headers.first(HeaderList.PART_MARKER), PartInfo.MAX_NUMBER),
                 PageSizes.parse(HeaderList.MAX_PARTS, headers.first(HeaderList.MAX_PARTS), maxPage));
-        CompletionStage<PartsPage> found = asked.contains(Attribute.OBJECT_PARTS) && page.limit() > 0
+        CompletionStage<PartsPage> found = requested.contains(Attribute.OBJECT_PARTS) && page.limit() > 0
                 ? objects.parts(object, page.after(), page.limit())
                 : objects.head(object).thenApply(info -> new PartsPage(info, List.of(), false));
         Optional<CustomerKey> customerKey =
-                EncryptionHeaders.ofExisting(headers, request.head().origin());
+                EncryptionHeaders.keyForRead(headers, request.head().origin());
         return found.thenApply(parts -> {
             ObjectInfo info = parts.info();
             request.rights().reading().accept(info);
             CustomerKey.require(info.extras().encryption(), customerKey);
-            return Responses.xml(200, AttributesXml.of(asked, page, parts))
+            return Responses.xml(200, AttributesXml.of(requested, page, parts))
                     .addHeader(RawHeader.create("Last-Modified", HttpDate.format(info.lastModified())))
                     .addHeaders(ObjectHeaders.version(info));
         });
     }
 
-    private static Set<Attribute> asked(Headers headers) {
-        Set<Attribute> asked = EnumSet.noneOf(Attribute.class);
+    private static Set<Attribute> requestedAttributes(Headers headers) {
+        Set<Attribute> requested = EnumSet.noneOf(Attribute.class);
         for (String name : headers.joined(HeaderList.ATTRIBUTES).orElse("").split(",", -1)) {
             if (!name.isBlank()) {
-                asked.add(Attribute.of(name.strip()));
+                requested.add(Attribute.of(name.strip()));
             }
         }
-        if (asked.isEmpty()) {
+        if (requested.isEmpty()) {
             throw new FlareException(
                     Fault.INVALID_REQUEST, "The header " + HeaderList.ATTRIBUTES + " must name at least one attribute");
         }
-        return asked;
+        return requested;
     }
 }

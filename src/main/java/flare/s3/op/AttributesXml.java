@@ -16,25 +16,26 @@ final class AttributesXml {
 
     private AttributesXml() {}
 
-    static byte[] of(Set<Attribute> asked, Page page, PartsPage parts) {
+    static byte[] of(Set<Attribute> requested, Page page, PartsPage parts) {
         ObjectInfo info = parts.info();
         return XmlWriter.document(out -> {
             out.root("GetObjectAttributesResponse");
-            if (asked.contains(Attribute.ETAG)) {
+            if (requested.contains(Attribute.ETAG)) {
                 out.element("ETag", info.etag());
             }
-            if (asked.contains(Attribute.CHECKSUM) && info.extras().checksum().isPresent()) {
+            if (requested.contains(Attribute.CHECKSUM)
+                    && info.extras().checksum().isPresent()) {
                 out.open("Checksum");
                 out.checksum(info.extras().checksum().map(AttributesXml::withoutPartCount));
                 out.close();
             }
-            if (asked.contains(Attribute.OBJECT_PARTS) && info.parts() > 0) {
-                parts(out, page, parts);
+            if (requested.contains(Attribute.OBJECT_PARTS) && info.parts() > 0) {
+                writeParts(out, page, parts);
             }
-            if (asked.contains(Attribute.STORAGE_CLASS)) {
+            if (requested.contains(Attribute.STORAGE_CLASS)) {
                 out.element("StorageClass", StorageClass.of(info.attributes()));
             }
-            if (asked.contains(Attribute.OBJECT_SIZE)) {
+            if (requested.contains(Attribute.OBJECT_SIZE)) {
                 out.element("ObjectSize", Long.toString(info.size()));
             }
         });
@@ -46,16 +47,16 @@ final class AttributesXml {
     }
 
     /** Returns 0 for an empty page, as S3 does, so that clients that page until there is no marker stop. */
-    private static int last(List<ObjectPart> parts) {
+    private static int lastPartNumber(List<ObjectPart> parts) {
         return parts.isEmpty() ? 0 : parts.get(parts.size() - 1).number();
     }
 
-    private static void parts(XmlWriter out, Page page, PartsPage parts) {
+    private static void writeParts(XmlWriter out, Page page, PartsPage parts) {
         out.open("ObjectParts");
         out.element("IsTruncated", Boolean.toString(parts.more()));
         out.element("MaxParts", Integer.toString(page.limit()));
         out.element("PartNumberMarker", Integer.toString(page.after()));
-        out.element("NextPartNumberMarker", Integer.toString(last(parts.parts())));
+        out.element("NextPartNumberMarker", Integer.toString(lastPartNumber(parts.parts())));
         for (ObjectPart part : parts.parts()) {
             out.open("Part");
             out.element("PartNumber", Integer.toString(part.number()));

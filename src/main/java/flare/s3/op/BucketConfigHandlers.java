@@ -29,14 +29,14 @@ public final class BucketConfigHandlers {
     static final int MAX_TAGS = 50;
 
     private final BucketService buckets;
-    private final BucketHandlers byName;
+    private final BucketHandlers bucketHandlers;
     private final HttpSettings limits;
     private final Materializer materializer;
 
     public BucketConfigHandlers(
-            BucketService buckets, BucketHandlers byName, HttpSettings limits, Materializer materializer) {
+            BucketService buckets, BucketHandlers bucketHandlers, HttpSettings limits, Materializer materializer) {
         this.buckets = buckets;
-        this.byName = byName;
+        this.bucketHandlers = bucketHandlers;
         this.limits = limits;
         this.materializer = materializer;
     }
@@ -89,14 +89,16 @@ public final class BucketConfigHandlers {
 
     /** Returns the request payment configuration. The bucket owner pays by default. */
     public CompletionStage<HttpResponse> requestPayment(BucketRef bucket) {
-        return byName.with(
+        return bucketHandlers.withBucket(
                 bucket,
                 found -> CompletableFuture.completedFuture(Responses.xml(
-                        200, found.document(DocumentKind.REQUEST_PAYMENT).orElseGet(() -> paidBy(Payer.BucketOwner)))));
+                        200,
+                        found.document(DocumentKind.REQUEST_PAYMENT)
+                                .orElseGet(() -> paymentDocument(Payer.BucketOwner)))));
     }
 
     public CompletionStage<HttpResponse> setRequestPayment(BucketRef bucket, AuthorizedRequest request) {
-        return put(bucket, DocumentKind.REQUEST_PAYMENT, request, document -> paidBy(payer(document)), 200);
+        return put(bucket, DocumentKind.REQUEST_PAYMENT, request, document -> paymentDocument(payer(document)), 200);
     }
 
     /** The constants are spelled as in the XML document. */
@@ -105,7 +107,7 @@ public final class BucketConfigHandlers {
         Requester
     }
 
-    private static byte[] paidBy(Payer payer) {
+    private static byte[] paymentDocument(Payer payer) {
         return XmlWriter.document(out -> {
             out.root("RequestPaymentConfiguration");
             out.element("Payer", payer.name());
@@ -114,7 +116,7 @@ public final class BucketConfigHandlers {
 
     private static Payer payer(byte[] document) {
         String text = XmlElement.parse(document, "RequestPaymentConfiguration")
-                .knowing("Payer")
+                .allowOnly("Payer")
                 .only("Payer")
                 .text()
                 .strip();
@@ -127,7 +129,7 @@ public final class BucketConfigHandlers {
     }
 
     private CompletionStage<HttpResponse> get(BucketRef bucket, DocumentKind kind, Fault missing, String message) {
-        return byName.with(
+        return bucketHandlers.withBucket(
                 bucket,
                 found -> CompletableFuture.completedFuture(Responses.xml(
                         200,
@@ -135,19 +137,23 @@ public final class BucketConfigHandlers {
                                 .orElseThrow(() -> new FlareException(missing, "Bucket " + bucket + " " + message)))));
     }
 
-    /** @param written validates the request body and returns the document to store */
+    /** @param normalize validates the request body and returns the document to store */
     private CompletionStage<HttpResponse> put(
-            BucketRef bucket, DocumentKind kind, AuthorizedRequest request, UnaryOperator<byte[]> written, int status) {
+            BucketRef bucket,
+            DocumentKind kind,
+            AuthorizedRequest request,
+            UnaryOperator<byte[]> normalize,
+            int status) {
         return DocumentBody.read(request, limits, materializer).thenCompose(document -> {
-            Optional<byte[]> kept = Optional.of(written.apply(document));
-            return byName.with(
+            Optional<byte[]> stored = Optional.of(normalize.apply(document));
+            return bucketHandlers.withBucket(
                     bucket,
-                    found -> buckets.setDocument(found.id(), kind, kept).thenApply(done -> Responses.empty(status)));
+                    found -> buckets.setDocument(found.id(), kind, stored).thenApply(done -> Responses.empty(status)));
         });
     }
 
     private CompletionStage<HttpResponse> delete(BucketRef bucket, DocumentKind kind) {
-        return byName.with(
+        return bucketHandlers.withBucket(
                 bucket,
                 found -> buckets.setDocument(found.id(), kind, Optional.empty())
                         .thenApply(done -> Responses.empty(204)));

@@ -38,35 +38,40 @@ public final class BucketHandlers {
 
     private static final int MAX_BUCKETS = 10_000;
     /** The only region in which S3 returns 200 if the owner creates an existing bucket again. */
-    private static final String FIRST_REGION = "us-east-1";
+    private static final String LEGACY_REGION = "us-east-1";
 
     /** The errors that result from parsing an object's data as a CreateBucketConfiguration. */
-    private static final Set<Fault> NO_CONFIGURATION = EnumSet.of(Fault.MALFORMED_XML, Fault.ENTITY_TOO_LARGE);
+    private static final Set<Fault> NOT_A_CONFIGURATION = EnumSet.of(Fault.MALFORMED_XML, Fault.ENTITY_TOO_LARGE);
 
     private final BucketService buckets;
     private final Owners owners;
-    private final NewBucketConfig birth;
-    private final VirtualHostCheck misread;
+    private final NewBucketConfig initialConfig;
+    private final VirtualHostCheck virtualHostCheck;
     private final Settings settings;
     private final Materializer materializer;
 
     public BucketHandlers(
-            BucketService buckets, Owners owners, NewBucketConfig birth, Settings settings, Materializer materializer) {
+            BucketService buckets,
+            Owners owners,
+            NewBucketConfig initialConfig,
+            Settings settings,
+            Materializer materializer) {
         this.buckets = buckets;
         this.owners = owners;
-        this.birth = birth;
-        this.misread = new VirtualHostCheck(new BucketHosts(settings.s3().domain()), buckets);
+        this.initialConfig = initialConfig;
+        this.virtualHostCheck =
+                new VirtualHostCheck(new BucketHosts(settings.s3().domain()), buckets);
         this.settings = settings;
         this.materializer = materializer;
     }
 
     /** Looks up the bucket and runs the action on it. Fails with NO_SUCH_BUCKET. */
-    <T> CompletionStage<T> with(BucketRef name, Function<BucketInfo, CompletionStage<T>> act) {
+    <T> CompletionStage<T> withBucket(BucketRef name, Function<BucketInfo, CompletionStage<T>> action) {
         return name.authorized()
-                .map(act)
+                .map(action)
                 .orElseGet(() -> buckets.find(name.name())
                         .thenApply(found -> found.orElseThrow(() -> S3Errors.noSuchBucket(name.name())))
-                        .thenCompose(act));
+                        .thenCompose(action));
     }
 
     public CompletionStage<HttpResponse> list(AuthorizedRequest request) {
@@ -76,18 +81,18 @@ public final class BucketHandlers {
         int limit = PageSizes.parse("max-buckets", target.parameter("max-buckets"), MAX_BUCKETS);
         String after = target.parameter("continuation-token")
                 .filter(token -> !token.isEmpty())
-                .map(token -> ContinuationToken.text(token, scope))
+                .map(token -> ContinuationToken.decodeText(token, scope))
                 .orElse("");
         if (limit == 0) {
             throw FlareException.ofArgument("max-buckets", "0", "max-buckets must be between 1 and " + MAX_BUCKETS);
         }
-        String here = settings.s3().region();
+        String serverRegion = settings.s3().region();
         Optional<String> region = ServiceRoute.LIST_BUCKETS.rule().parameters().stream()
                         .anyMatch(name -> target.parameter(name).isPresent())
-                ? Optional.of(here)
+                ? Optional.of(serverRegion)
                 : Optional.empty();
         if (target.parameter("bucket-region")
-                .filter(asked -> !asked.equals(here))
+                .filter(requested -> !requested.equals(serverRegion))
                 .isPresent()) {
             return CompletableFuture.completedFuture(Responses.xml(
                     200,
@@ -106,16 +111,16 @@ public final class BucketHandlers {
                                         page.buckets(),
                                         region,
                                         prefix,
-                                        page.next().map(next -> ContinuationToken.ofText(next, scope))))));
+                                        page.next().map(next -> ContinuationToken.encodeText(next, scope))))));
     }
 
     public CompletionStage<HttpResponse> create(BucketRef name, AuthorizedRequest request) {
-        return configuration(name, request).thenCompose(tags -> {
+        return readConfiguration(name, request).thenCompose(tags -> {
             CompletionStage<Void> allowed = tags.isEmpty()
                     ? CompletableFuture.completedFuture(null)
                     : request.rights().tagging().allow(tags);
-            return allowed.thenCompose(done -> birth.of(request, tags))
-                    .thenCompose(documents -> made(name, documents, request))
+            return allowed.thenCompose(done -> initialConfig.of(request, tags))
+                    .thenCompose(documents -> createBucket(name, documents, request))
                     .thenApply(done -> Responses.empty(200)
                             .addHeader(RawHeader.create("Location", "/" + name))
                             .addHeader(arn(name)));
@@ -126,17 +131,19 @@ public final class BucketHandlers {
      * Reads the CreateBucketConfiguration and returns its tags. If the host name matches another bucket, the request
      * may be a misrouted upload, so a valid configuration is then required.
      */
-    private CompletionStage<Map<String, String>> configuration(BucketRef name, AuthorizedRequest request) {
-        return misread.otherBucket(name.name(), request.head())
+    private CompletionStage<Map<String, String>> readConfiguration(BucketRef name, AuthorizedRequest request) {
+        return virtualHostCheck
+                .otherBucket(name.name(), request.head())
                 .thenCompose(other -> CompletableFuture.completedFuture(other)
                         .thenCompose(same -> DocumentBody.read(request, settings.http(), materializer))
-                        .thenApply(document ->
-                                document.length == 0 && other.isEmpty() ? Map.<String, String>of() : tags(document))
+                        .thenApply(document -> document.length == 0 && other.isEmpty()
+                                ? Map.<String, String>of()
+                                : parseConfiguration(document))
                         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                                 other.isPresent()
-                                                && NO_CONFIGURATION.contains(
+                                                && NOT_A_CONFIGURATION.contains(
                                                         S3Errors.of(failure).fault())
-                                        ? VirtualHostCheck.refusal(other.get(), request.head())
+                                        ? VirtualHostCheck.error(other.get(), request.head())
                                         : failure)));
     }
 
@@ -145,7 +152,7 @@ public final class BucketHandlers {
                 "x-amz-bucket-arn", AccessRequest.bucket(bucket.name().value()));
     }
 
-    private CompletionStage<Void> made(
+    private CompletionStage<Void> createBucket(
             BucketRef name, Map<DocumentKind, Document> documents, AuthorizedRequest request) {
         return buckets.create(
                         name.name(),
@@ -154,10 +161,10 @@ public final class BucketHandlers {
                         Authorization.enablesObjectLock(request.head().headers()))
                 .<Void>thenApply(id -> null)
                 .exceptionallyCompose(failure -> {
-                    boolean again = S3Errors.of(failure).fault() == Fault.BUCKET_ALREADY_OWNED
-                            && settings.s3().region().equals(FIRST_REGION);
-                    return again
-                            ? with(name, bucket -> {
+                    boolean alreadyOwned = S3Errors.of(failure).fault() == Fault.BUCKET_ALREADY_OWNED
+                            && settings.s3().region().equals(LEGACY_REGION);
+                    return alreadyOwned
+                            ? withBucket(name, bucket -> {
                                 NewBucketConfig.requireSame(
                                         bucket, documents, request.head().headers());
                                 return CompletableFuture.completedFuture(null);
@@ -167,8 +174,8 @@ public final class BucketHandlers {
     }
 
     /** Parses a CreateBucketConfiguration, rejects unsupported options, and returns its tags. */
-    private Map<String, String> tags(byte[] document) {
-        XmlElement configuration = known(XmlElement.parse(document, "CreateBucketConfiguration"));
+    private Map<String, String> parseConfiguration(byte[] document) {
+        XmlElement configuration = requireSupported(XmlElement.parse(document, "CreateBucketConfiguration"));
         requireRegion(configuration);
         return configuration
                 .child("Tags")
@@ -177,30 +184,30 @@ public final class BucketHandlers {
     }
 
     /** Rejects the elements that request a directory bucket, and unknown elements. */
-    private static XmlElement known(XmlElement configuration) {
+    private static XmlElement requireSupported(XmlElement configuration) {
         for (String element : List.of("Location", "Bucket")) {
             if (configuration.child(element).isPresent()) {
                 throw new FlareException(
                         Fault.NOT_IMPLEMENTED, element + " in CreateBucketConfiguration is not implemented");
             }
         }
-        return configuration.knowing("LocationConstraint", "Tags");
+        return configuration.allowOnly("LocationConstraint", "Tags");
     }
 
     private void requireRegion(XmlElement configuration) {
-        Optional<String> asked =
+        Optional<String> requested =
                 configuration.child("LocationConstraint").map(XmlElement::text).map(String::strip);
-        if (asked.isPresent() && !asked.get().equals(settings.s3().region())) {
+        if (requested.isPresent() && !requested.get().equals(settings.s3().region())) {
             throw new FlareException(
                             Fault.INVALID_LOCATION,
-                            "Invalid location constraint '" + asked.get() + "'; this server's region is "
+                            "Invalid location constraint '" + requested.get() + "'; this server's region is "
                                     + settings.s3().region())
-                    .with("LocationConstraint", asked.get());
+                    .with("LocationConstraint", requested.get());
         }
     }
 
     public CompletionStage<HttpResponse> head(BucketRef name) {
-        return with(
+        return withBucket(
                 name,
                 bucket -> CompletableFuture.completedFuture(Responses.empty(200)
                         .addHeader(arn(name))
@@ -208,18 +215,18 @@ public final class BucketHandlers {
     }
 
     public CompletionStage<HttpResponse> delete(BucketRef name) {
-        return with(name, bucket -> buckets.delete(bucket.id()).thenApply(done -> Responses.empty(204)));
+        return withBucket(name, bucket -> buckets.delete(bucket.id()).thenApply(done -> Responses.empty(204)));
     }
 
     public CompletionStage<HttpResponse> location(BucketRef name) {
-        return with(
+        return withBucket(
                 name,
                 bucket -> CompletableFuture.completedFuture(
                         Responses.xml(200, S3Xml.location(settings.s3().region()))));
     }
 
     public CompletionStage<HttpResponse> versioning(BucketRef name) {
-        return with(
+        return withBucket(
                 name,
                 bucket -> CompletableFuture.completedFuture(Responses.xml(200, S3Xml.versioning(bucket.versioning()))));
     }
@@ -227,7 +234,7 @@ public final class BucketHandlers {
     public CompletionStage<HttpResponse> setVersioning(BucketRef name, AuthorizedRequest request) {
         return DocumentBody.read(request, settings.http(), materializer).thenCompose(document -> {
             XmlElement root =
-                    XmlElement.parse(document, "VersioningConfiguration").knowing("Status", "MfaDelete");
+                    XmlElement.parse(document, "VersioningConfiguration").allowOnly("Status", "MfaDelete");
             String mfaDelete =
                     root.child("MfaDelete").map(XmlElement::text).orElse("").strip();
             if (mfaDelete.equals("Enabled")) {
@@ -241,7 +248,7 @@ public final class BucketHandlers {
                 case "Suspended" -> false;
                 default -> throw XmlElement.malformed("Status must be Enabled or Suspended", null);
             };
-            return with(
+            return withBucket(
                     name,
                     bucket -> buckets.setVersioning(bucket.id(), enabled)
                             .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withS3Message(failure)))

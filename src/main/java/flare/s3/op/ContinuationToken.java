@@ -19,18 +19,18 @@ final class ContinuationToken {
 
     private ContinuationToken() {}
 
-    static String ofText(String position, String scope) {
+    static String encodeText(String position, String scope) {
         return encode(position.getBytes(StandardCharsets.UTF_8), scope);
     }
 
-    static String text(String token, String scope) {
+    static String decodeText(String token, String scope) {
         return new String(decode(token, scope), StandardCharsets.UTF_8);
     }
 
     static String encode(byte[] position, String scope) {
         byte[] bytes = ByteBuffer.allocate(HEADER_BYTES + position.length)
                 .put(VERSION)
-                .putInt(check(position, scope))
+                .putInt(checksum(position, scope))
                 .put(position)
                 .array();
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
@@ -48,13 +48,13 @@ final class ContinuationToken {
             throw invalid(token);
         }
         byte[] position = Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length);
-        if (ByteBuffer.wrap(bytes).getInt(1) != check(position, scope)) {
+        if (ByteBuffer.wrap(bytes).getInt(1) != checksum(position, scope)) {
             throw invalid(token);
         }
         return position;
     }
 
-    private static int check(byte[] position, String scope) {
+    private static int checksum(byte[] position, String scope) {
         CRC32C crc = new CRC32C();
         crc.update(position);
         crc.update(scope.getBytes(StandardCharsets.UTF_8));

@@ -52,25 +52,25 @@ public final class CopyHandler {
     private final BucketHandlers buckets;
     private final LifecycleHandlers lifecycles;
     private final ObjectSettings limits;
-    private final KeepAliveResponses answers;
+    private final KeepAliveResponses keepAlive;
 
     public CopyHandler(
             ObjectService objects,
             BucketHandlers buckets,
             LifecycleHandlers lifecycles,
             ObjectSettings limits,
-            KeepAliveResponses answers) {
+            KeepAliveResponses keepAlive) {
         this.objects = objects;
         this.lifecycles = lifecycles;
         this.buckets = buckets;
         this.limits = limits;
-        this.answers = answers;
+        this.keepAlive = keepAlive;
     }
 
     public CompletionStage<HttpResponse> copy(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         Headers headers = request.head().headers();
         CopySource source = CopySource.parse(headers.first(Router.COPY_SOURCE).orElseThrow());
-        boolean replaces = CopySource.givesMetadata(headers);
+        boolean replaces = CopySource.replacesMetadata(headers);
         boolean retags = CopySource.givesTags(headers);
         boolean ontoItself = source.bucket().equals(bucket.name())
                 && source.key().equals(key)
@@ -80,17 +80,17 @@ public final class CopyHandler {
         UnaryOperator<ObjectAttributes> attributes = replaces
                 ? replacing(
                         ObjectHeaders.attributes(headers, request.content().contentType(), limits.maxUserMetadata()))
-                : ObjectHeaders.keeping(headers);
+                : ObjectHeaders.copiedAttributes(headers);
         Optional<Map<String, String>> tags = retags ? Optional.of(TagSet.ofHeader(headers)) : Optional.empty();
         Optional<ChecksumAlgorithm> algorithm = ChecksumHeaders.algorithm(headers);
-        Consumer<ObjectInfo> onSource = sourceCheck(request);
-        Optional<CustomerKey> ofSource =
-                EncryptionHeaders.ofSource(headers, request.head().origin());
+        Consumer<ObjectInfo> checkSource = sourceCheck(request);
+        Optional<CustomerKey> sourceKey =
+                EncryptionHeaders.sourceKey(headers, request.head().origin());
         // As with S3, naming a storage class or an encryption counts as a change, even if the object already has it.
-        boolean changes = replaces || headers.has(HeaderList.STORAGE_CLASS) || ofSource.isPresent();
+        boolean changes = replaces || headers.has(HeaderList.STORAGE_CLASS) || sourceKey.isPresent();
         BiFunction<BucketInfo, BucketInfo, CompletionStage<Copied>> copying =
                 (from, to) -> objects.copy(new ObjectService.CopyRequest(
-                        from(from, source, onSource, ofSource),
+                        toServiceSource(from, source, checkSource, sourceKey),
                         bucket,
                         key,
                         attributes,
@@ -99,10 +99,12 @@ public final class CopyHandler {
                         request.rights().writer(),
                         Optional.of(request.rights().acl().orElse(Acl.DEFAULT).text()),
                         LockHeaders.of(headers),
-                        EncryptionHeaders.orOf(to, encryption),
+                        EncryptionHeaders.orBucketDefault(to, encryption),
                         Conditions.of(headers).forWrite()));
-        CompletionStage<HttpResponse> copied = buckets.with(bucket, to -> {
-            if (ontoItself && !changes && EncryptionHeaders.orOf(to, encryption).isEmpty()) {
+        CompletionStage<HttpResponse> copied = buckets.withBucket(bucket, to -> {
+            if (ontoItself
+                    && !changes
+                    && EncryptionHeaders.orBucketDefault(to, encryption).isEmpty()) {
                 throw new FlareException(
                         Fault.INVALID_REQUEST,
                         "Cannot copy an object onto itself without changing its metadata, storage class or "
@@ -110,17 +112,19 @@ public final class CopyHandler {
             }
             return (source.bucket().equals(bucket.name())
                             ? copying.apply(to, to)
-                            : buckets.with(request.rights().bucket(source.bucket()), from -> copying.apply(from, to)))
-                    .thenCompose(made -> {
+                            : buckets.withBucket(
+                                    request.rights().bucket(source.bucket()), from -> copying.apply(from, to)))
+                    .thenCompose(result -> {
                         CrashPoint.BEFORE_RESPONSE.reached();
-                        HttpResponse response = Responses.xml(200, S3Xml.copied(made.copy()))
-                                .addHeaders(version(made.copy(), to))
-                                .addHeaders(sourceVersion(made.source()))
-                                .addHeaders(EncryptionHeaders.told(made.copy(), encryption.flatMap(Encryption::key)));
-                        return lifecycles.telling(response, BucketRef.of(to), made.copy());
+                        HttpResponse response = Responses.xml(200, S3Xml.copied(result.copy()))
+                                .addHeaders(version(result.copy(), to))
+                                .addHeaders(sourceVersion(result.source()))
+                                .addHeaders(EncryptionHeaders.responseHeaders(
+                                        result.copy(), encryption.flatMap(Encryption::key)));
+                        return lifecycles.withExpiration(response, BucketRef.of(to), result.copy());
                     });
         });
-        return answers.answer(request.head(), copied);
+        return keepAlive.respond(request.head(), copied);
     }
 
     private static UnaryOperator<ObjectAttributes> replacing(ObjectAttributes said) {
@@ -132,7 +136,7 @@ public final class CopyHandler {
         return ObjectHeaders.version(to.versioning() == BucketInfo.Versioning.SUSPENDED ? copy.withVisibleId() : copy);
     }
 
-    static ObjectService.CopySource from(
+    static ObjectService.CopySource toServiceSource(
             BucketInfo bucket, CopySource source, Consumer<ObjectInfo> check, Optional<CustomerKey> key) {
         return new ObjectService.CopySource(bucket.id(), source.key(), source.version(), check, key);
     }
@@ -154,13 +158,13 @@ public final class CopyHandler {
     private static void check(Conditions conditions, ObjectInfo info, Instant arrived) {
         try {
             conditions.checkRead(info.etag(), info.lastModified(), arrived);
-        } catch (FlareException refusal) {
+        } catch (FlareException error) {
             throw new FlareException(
                             Fault.PRECONDITION_FAILED,
-                            "A precondition on the copy source failed: " + refusal.getMessage())
+                            "A precondition on the copy source failed: " + error.getMessage())
                     .with(
                             Conditions.CONDITION,
-                            Router.COPY_SOURCE + "-" + refusal.details().get(Conditions.CONDITION));
+                            Router.COPY_SOURCE + "-" + error.details().get(Conditions.CONDITION));
         }
     }
 

@@ -46,24 +46,24 @@ public final class Cors {
         String origin = headers.first(ORIGIN)
                 .orElseThrow(() -> new FlareException(
                         Fault.BAD_PREFLIGHT, "Insufficient information. Origin request header needed."));
-        String method = headers.first(PreflightRoute.METHOD_TO_COME).orElse("null");
+        String method = headers.first(PreflightRoute.REQUEST_METHOD_HEADER).orElse("null");
         if (!CorsRules.METHODS.contains(method)) {
             throw new FlareException(Fault.BAD_PREFLIGHT, "Invalid Access-Control-Request-Method: " + method);
         }
-        CorsRules.Request request = new CorsRules.Request(origin, method, requested(headers));
+        CorsRules.Request request = new CorsRules.Request(origin, method, requestedHeaders(headers));
         return buckets.find(bucket).thenApply(found -> {
             BucketInfo info = found.orElseThrow(() -> S3Errors.noSuchBucket(bucket));
             CorsRules rules = rules(info)
                     .orElseThrow(() -> new FlareException(
                             Fault.CORS_FORBIDDEN, "CORSResponse: CORS is not enabled for this bucket."));
-            CorsRules.Rule rule = rules.allowing(request)
+            CorsRules.Rule rule = rules.findMatch(request)
                     .orElseThrow(
                             () -> new FlareException(
                                     Fault.CORS_FORBIDDEN,
                                     "CORSResponse: This CORS request is not allowed. This is usually because the evaluation of"
                                             + " Origin, request method / Access-Control-Request-Method or"
                                             + " Access-Control-Request-Headers are not whitelisted by the resource's CORS spec."));
-            HttpResponse response = Responses.empty(200).addHeaders(allowing(rule, request));
+            HttpResponse response = Responses.empty(200).addHeaders(responseHeaders(rule, request));
             return request.headers().isEmpty()
                     ? response
                     : response.addHeader(RawHeader.create(
@@ -82,11 +82,13 @@ public final class Cors {
             return CompletableFuture.completedFuture(List.of());
         }
         CorsRules.Request request = new CorsRules.Request(
-                origin.get(), headers.first(PreflightRoute.METHOD_TO_COME).orElse(method), requested(headers));
+                origin.get(),
+                headers.first(PreflightRoute.REQUEST_METHOD_HEADER).orElse(method),
+                requestedHeaders(headers));
         return buckets.find(bucket)
                 .thenApply(found -> found.flatMap(Cors::rules)
-                        .flatMap(rules -> rules.allowing(request))
-                        .map(rule -> allowing(rule, request))
+                        .flatMap(rules -> rules.findMatch(request))
+                        .map(rule -> responseHeaders(rule, request))
                         .orElse(List.of()))
                 .exceptionally(failure -> {
                     LOG.debug(
@@ -101,11 +103,11 @@ public final class Cors {
         return bucket.document(DocumentKind.CORS).map(CorsRules::parse);
     }
 
-    private static List<HttpHeader> allowing(CorsRules.Rule rule, CorsRules.Request request) {
+    private static List<HttpHeader> responseHeaders(CorsRules.Rule rule, CorsRules.Request request) {
         List<HttpHeader> headers = new ArrayList<>();
         headers.add(RawHeader.create(
                 "Access-Control-Allow-Origin",
-                rule.isForAll() ? CorsRules.ANY : ObjectHeaders.asLatin1(request.origin())));
+                rule.allowsAnyOrigin() ? CorsRules.ANY : ObjectHeaders.asLatin1(request.origin())));
         headers.add(RawHeader.create("Access-Control-Allow-Methods", String.join(", ", rule.methods())));
         if (!rule.exposed().isEmpty()) {
             headers.add(RawHeader.create("Access-Control-Expose-Headers", String.join(", ", rule.exposed())));
@@ -113,14 +115,14 @@ public final class Cors {
         rule.maxAgeSeconds()
                 .ifPresent(
                         seconds -> headers.add(RawHeader.create("Access-Control-Max-Age", Integer.toString(seconds))));
-        if (!rule.isForAll()) {
+        if (!rule.allowsAnyOrigin()) {
             headers.add(RawHeader.create("Access-Control-Allow-Credentials", "true"));
         }
         headers.add(VARY);
         return headers;
     }
 
-    private static List<String> requested(Headers headers) {
+    private static List<String> requestedHeaders(Headers headers) {
         List<String> requested = new ArrayList<>();
         for (String name : headers.joined(HEADERS).orElse("").split(",", -1)) {
             if (!name.isBlank()) {

@@ -57,7 +57,7 @@ record CorsRules(List<Rule> rules) {
         }
 
         /** Returns true if the rule allows every origin. */
-        boolean isForAll() {
+        boolean allowsAnyOrigin() {
             return origins.contains(ANY);
         }
     }
@@ -73,7 +73,7 @@ record CorsRules(List<Rule> rules) {
         rules = List.copyOf(rules);
     }
 
-    Optional<Rule> allowing(Request request) {
+    Optional<Rule> findMatch(Request request) {
         return rules.stream().filter(rule -> rule.allows(request)).findFirst();
     }
 
@@ -90,7 +90,7 @@ record CorsRules(List<Rule> rules) {
     /** Parses a CORSConfiguration. Throws MALFORMED_XML, INVALID_REQUEST or INVALID_ARGUMENT. */
     static CorsRules parse(byte[] document) {
         List<XmlElement> listed = XmlElement.parse(document, "CORSConfiguration")
-                .knowing("CORSRule")
+                .allowOnly("CORSRule")
                 .all("CORSRule");
         if (listed.isEmpty() || listed.size() > MAX_RULES) {
             throw XmlElement.malformed(
@@ -100,7 +100,7 @@ record CorsRules(List<Rule> rules) {
     }
 
     private static Rule rule(XmlElement rule) {
-        rule.knowing("ID", "AllowedMethod", "AllowedOrigin", "AllowedHeader", "ExposeHeader", "MaxAgeSeconds");
+        rule.allowOnly("ID", "AllowedMethod", "AllowedOrigin", "AllowedHeader", "ExposeHeader", "MaxAgeSeconds");
         Optional<String> id = rule.child("ID").map(XmlElement::text);
         if (id.filter(text -> text.length() > MAX_ID).isPresent()) {
             throw invalid("The ID must be at most " + MAX_ID + " characters long");

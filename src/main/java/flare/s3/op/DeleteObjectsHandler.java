@@ -30,7 +30,7 @@ import org.apache.pekko.stream.javadsl.Source;
  */
 public final class DeleteObjectsHandler {
 
-    private static final int AT_ONCE = 64;
+    private static final int PARALLELISM = 64;
 
     private final ObjectService objects;
     private final HttpSettings limits;
@@ -43,26 +43,26 @@ public final class DeleteObjectsHandler {
     }
 
     /** One Object element of the request. */
-    record Asked(String key, Optional<String> version, Optional<String> etag) {}
+    record Entry(String key, Optional<String> version, Optional<String> etag) {}
 
     /** The outcome for one key: either a deletion or an error. */
-    record Result(Asked asked, Optional<Deletion> done, Optional<FlareException> error) {}
+    record Result(Entry entry, Optional<Deletion> deletion, Optional<FlareException> error) {}
 
     public CompletionStage<HttpResponse> delete(BucketRef bucket, AuthorizedRequest request) {
-        if (!DocumentBody.isVouchedFor(request)) {
+        if (!DocumentBody.hasChecksum(request)) {
             throw new FlareException(
                     Fault.INVALID_REQUEST, "DeleteObjects requires a Content-MD5 or x-amz-checksum-* header");
         }
         return DocumentBody.read(request, limits, materializer).thenCompose(document -> {
-            XmlElement root = XmlElement.parse(document, "Delete").knowing("Object", "Quiet");
+            XmlElement root = XmlElement.parse(document, "Delete").allowOnly("Object", "Quiet");
             boolean quiet = root.child("Quiet")
                     .map(XmlElement::text)
                     .map(String::strip)
                     .filter("true"::equals)
                     .isPresent();
-            List<Asked> asked = asked(root);
-            return Source.from(asked)
-                    .mapAsync(AT_ONCE, one -> deleteOne(bucket, one, request))
+            List<Entry> requested = parseEntries(root);
+            return Source.from(requested)
+                    .mapAsync(PARALLELISM, one -> deleteOne(bucket, one, request))
                     .runWith(Sink.seq(), materializer)
                     .thenApply(results -> {
                         String id = request.head().id();
@@ -72,7 +72,7 @@ public final class DeleteObjectsHandler {
         });
     }
 
-    private List<Asked> asked(XmlElement root) {
+    private List<Entry> parseEntries(XmlElement root) {
         List<XmlElement> listed = root.all("Object");
         int max = limits.maxDeletes();
         if (listed.isEmpty() || listed.size() > max) {
@@ -82,47 +82,48 @@ public final class DeleteObjectsHandler {
                     null);
         }
         return listed.stream()
-                .map(object -> object.knowing("Key", "VersionId", "ETag", "LastModifiedTime", "Size"))
-                .map(DeleteObjectsHandler::one)
+                .map(object -> object.allowOnly("Key", "VersionId", "ETag", "LastModifiedTime", "Size"))
+                .map(DeleteObjectsHandler::parseEntry)
                 .toList();
     }
 
-    private static Asked one(XmlElement object) {
+    private static Entry parseEntry(XmlElement object) {
         for (String condition : List.of("LastModifiedTime", "Size")) {
             if (object.child(condition).isPresent()) {
                 throw new FlareException(Fault.NOT_IMPLEMENTED, condition + " in DeleteObjects is not implemented");
             }
         }
         // An empty VersionId means none: clients that serialize all fields send it for unversioned objects.
-        return new Asked(
+        return new Entry(
                 object.only("Key").text(),
                 object.child("VersionId").map(version -> version.text().strip()).filter(text -> !text.isEmpty()),
                 object.child("ETag").map(etag -> etag.text().strip().replace("\"", "")));
     }
 
-    private CompletionStage<Result> deleteOne(BucketRef bucket, Asked asked, AuthorizedRequest request) {
-        WriteCondition condition = asked.etag()
+    private CompletionStage<Result> deleteOne(BucketRef bucket, Entry requested, AuthorizedRequest request) {
+        WriteCondition condition = requested
+                .etag()
                 .map(etag -> new WriteCondition(List.of(etag), List.of()))
                 .orElse(WriteCondition.NONE);
         try {
             ObjectService.VersionRef object = new ObjectService.VersionRef(
-                    bucket, ObjectKey.of(asked.key()), asked.version().map(VersionId::parse));
+                    bucket, ObjectKey.of(requested.key()), requested.version().map(VersionId::parse));
             return request.rights()
                     .keys()
-                    .allowDelete(asked.key(), asked.version(), asked.etag())
-                    .thenCompose(allowed ->
-                            objects.delete(object, condition, ObjectLockHandler.bypasses(request, asked.key())))
-                    .thenApply(deletion -> new Result(asked, Optional.of(deletion), Optional.empty()))
+                    .allowDelete(requested.key(), requested.version(), requested.etag())
+                    .thenCompose(allowed -> objects.delete(
+                            object, condition, ObjectLockHandler.bypassesGovernance(request, requested.key())))
+                    .thenApply(deletion -> new Result(requested, Optional.of(deletion), Optional.empty()))
                     .exceptionally(failure -> {
-                        FlareException refusal = S3Errors.of(failure);
-                        if (refusal.fault() == Fault.NO_SUCH_BUCKET) {
+                        FlareException error = S3Errors.of(failure);
+                        if (error.fault() == Fault.NO_SUCH_BUCKET) {
                             // This error applies to every key, and clients that check only the status must see it.
-                            throw refusal;
+                            throw error;
                         }
-                        return new Result(asked, Optional.empty(), Optional.of(refusal));
+                        return new Result(requested, Optional.empty(), Optional.of(error));
                     });
-        } catch (FlareException refusal) {
-            return CompletableFuture.completedFuture(new Result(asked, Optional.empty(), Optional.of(refusal)));
+        } catch (FlareException error) {
+            return CompletableFuture.completedFuture(new Result(requested, Optional.empty(), Optional.of(error)));
         }
     }
 
@@ -134,26 +135,26 @@ public final class DeleteObjectsHandler {
                 if (result.error().isPresent()) {
                     FlareException error = result.error().get();
                     out.open("Error");
-                    out.element("Key", result.asked().key());
-                    if (result.asked().version().isPresent()) {
-                        out.element("VersionId", result.asked().version().get());
+                    out.element("Key", result.entry().key());
+                    if (result.entry().version().isPresent()) {
+                        out.element("VersionId", result.entry().version().get());
                     }
                     out.element("Code", ErrorMapping.of(error.fault()).code());
                     out.element("Message", S3Errors.message(error));
                     out.close();
                 } else if (!quiet) {
-                    deleted(out, result);
+                    writeDeleted(out, result);
                 }
             }
         });
     }
 
-    private static void deleted(XmlWriter out, Result result) {
-        Deletion done = result.done().orElseThrow();
+    private static void writeDeleted(XmlWriter out, Result result) {
+        Deletion done = result.deletion().orElseThrow();
         out.open("Deleted");
-        out.element("Key", result.asked().key());
-        if (result.asked().version().isPresent()) {
-            out.element("VersionId", result.asked().version().get());
+        out.element("Key", result.entry().key());
+        if (result.entry().version().isPresent()) {
+            out.element("VersionId", result.entry().version().get());
         }
         if (done.deleteMarker()) {
             out.element("DeleteMarker", "true");

@@ -28,7 +28,7 @@ final class DocumentBody {
         Headers headers = request.head().headers();
         BodyChecks checks = ChecksumHeaders.of(headers, request.content(), Optional.empty());
         Optional<byte[]> md5 = ObjectHeaders.contentMd5(headers);
-        return whole(request, limits, materializer).thenApply(bytes -> {
+        return readAll(request, limits, materializer).thenApply(bytes -> {
             checks.verified(bytes);
             byte[] document = bytes.toArray();
             if (md5.isPresent() && !MessageDigest.isEqual(md5.get(), md5(document))) {
@@ -41,12 +41,12 @@ final class DocumentBody {
     }
 
     /** Reads the body of a request whose checksum headers describe the object instead. Fails with ENTITY_TOO_LARGE. */
-    static CompletionStage<byte[]> unchecked(
+    static CompletionStage<byte[]> readUnverified(
             AuthorizedRequest request, HttpSettings limits, Materializer materializer) {
-        return whole(request, limits, materializer).thenApply(ByteString::toArray);
+        return readAll(request, limits, materializer).thenApply(ByteString::toArray);
     }
 
-    private static CompletionStage<ByteString> whole(
+    private static CompletionStage<ByteString> readAll(
             AuthorizedRequest request, HttpSettings limits, Materializer materializer) {
         long maxBytes = limits.maxDocument().bytes();
         if (request.content().length().orElse(0L) > maxBytes) {
@@ -68,9 +68,9 @@ final class DocumentBody {
     }
 
     /** Returns true if the request declares a checksum of its body. Throws if the checksum is malformed. */
-    static boolean isVouchedFor(AuthorizedRequest request) {
+    static boolean hasChecksum(AuthorizedRequest request) {
         Headers headers = request.head().headers();
-        return ObjectHeaders.contentMd5(headers).isPresent() || ChecksumHeaders.isThere(headers, request.content());
+        return ObjectHeaders.contentMd5(headers).isPresent() || ChecksumHeaders.hasChecksum(headers, request.content());
     }
 
     private static byte[] md5(byte[] document) {

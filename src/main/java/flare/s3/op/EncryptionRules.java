@@ -27,8 +27,8 @@ public final class EncryptionRules {
 
     /** Returns the document to store. Throws {@link FlareException} with MALFORMED_XML, or NOT_IMPLEMENTED for KMS keys. */
     static byte[] parse(byte[] document) {
-        XmlElement root = XmlElement.parse(document, ROOT).knowing("Rule");
-        XmlElement rule = root.only("Rule").knowing(BY_DEFAULT, BUCKET_KEY, BLOCKED);
+        XmlElement root = XmlElement.parse(document, ROOT).allowOnly("Rule");
+        XmlElement rule = root.only("Rule").allowOnly(BY_DEFAULT, BUCKET_KEY, BLOCKED);
         List<String> blocked =
                 rule.child(BLOCKED).map(EncryptionRules::blockedTypes).orElse(List.of());
         // As in S3, a rule may name only the blocked types. The default is then SSE-S3.
@@ -39,7 +39,7 @@ public final class EncryptionRules {
     }
 
     private static void requireSseS3(XmlElement byDefault) {
-        byDefault.knowing("SSEAlgorithm", "KMSMasterKeyID");
+        byDefault.allowOnly("SSEAlgorithm", "KMSMasterKeyID");
         String algorithm = byDefault.only("SSEAlgorithm").text().strip();
         if (!List.of(AES256, "aws:kms", "aws:kms:dsse").contains(algorithm)) {
             throw XmlElement.malformed("SSEAlgorithm must be AES256, but is '" + algorithm + "'", null);
@@ -53,7 +53,7 @@ public final class EncryptionRules {
     }
 
     private static List<String> blockedTypes(XmlElement blocked) {
-        List<String> types = blocked.knowing(TYPE).children().stream()
+        List<String> types = blocked.allowOnly(TYPE).children().stream()
                 .map(type -> type.text().strip())
                 .distinct()
                 .toList();

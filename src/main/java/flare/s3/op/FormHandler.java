@@ -70,37 +70,41 @@ public final class FormHandler {
     }
 
     private CompletionStage<HttpResponse> store(BucketRef bucket, AuthorizedRequest request, FormUpload form) {
-        return ready(bucket, request, form)
-                .whenComplete((put, refusal) -> {
-                    if (refusal != null) {
+        return prepare(bucket, request, form)
+                .whenComplete((put, error) -> {
+                    if (error != null) {
                         form.file().runWith(Sink.cancelled(), materializer);
                     }
                 })
-                .thenCompose(ready -> objects.put(ready.put(), ready.bytes()).thenApply(stored -> {
-                    CrashPoint.BEFORE_RESPONSE.reached();
-                    return ready.answer()
-                            .to(bucket.name(), stored, request.head().url(bucket.name(), stored.key()));
-                }));
+                .thenCompose(prepared -> objects.put(prepared.put(), prepared.bytes())
+                        .thenApply(stored -> {
+                            CrashPoint.BEFORE_RESPONSE.reached();
+                            return prepared.response()
+                                    .render(
+                                            bucket.name(),
+                                            stored,
+                                            request.head().url(bucket.name(), stored.key()));
+                        }));
     }
 
     /** A validated and authorized upload whose file has not been read yet. */
-    private record Ready(PutRequest put, Source<ByteString, ?> bytes, FormAnswer answer) {}
+    private record PreparedUpload(PutRequest put, Source<ByteString, ?> bytes, FormResponse response) {}
 
-    private CompletionStage<Ready> ready(BucketRef bucket, AuthorizedRequest request, FormUpload form) {
+    private CompletionStage<PreparedUpload> prepare(BucketRef bucket, AuthorizedRequest request, FormUpload form) {
         try {
-            Headers fields = HeaderList.saying(Headers.of(form.fields()));
+            Headers fields = HeaderList.withoutBlank(Headers.of(form.fields()));
             amzHeaders.check(fields, ObjectRoute.PUT_OBJECT);
-            FormAnswer answer = FormAnswer.of(fields);
+            FormResponse response = FormResponse.of(fields);
             ObjectKey key = ObjectKey.of(key(form, fields));
             Map<String, String> tags = tags(fields);
-            Map<String, String> named = new HashMap<>(form.fields());
-            named.put("key", key.text());
-            Operation storing = new Operation.OfObject(ObjectRoute.PUT_OBJECT, bucket.name(), key);
-            return forms.check(request.principal(), bucket.name(), named)
+            Map<String, String> policyFields = new HashMap<>(form.fields());
+            policyFields.put("key", key.text());
+            Operation putObject = new Operation.OfObject(ObjectRoute.PUT_OBJECT, bucket.name(), key);
+            return forms.check(request.principal(), bucket.name(), policyFields)
                     .thenCompose(signed -> authorizer
-                            .authorize(signed.signer(), storing, head(request, fields, tags, signed))
-                            .thenApply(rights -> new Ready(
-                                    request(
+                            .authorize(signed.signer(), putObject, head(request, fields, tags, signed))
+                            .thenApply(rights -> new PreparedUpload(
+                                    putRequest(
                                             rights.bucket(bucket.name()),
                                             key,
                                             rights,
@@ -108,10 +112,10 @@ public final class FormHandler {
                                             fields,
                                             tags,
                                             request.head().origin()),
-                                    within(signed.length(), form.file()),
-                                    answer)));
-        } catch (FlareException refusal) {
-            return CompletableFuture.failedFuture(refusal);
+                                    enforceLength(signed.length(), form.file()),
+                                    response)));
+        } catch (FlareException error) {
+            return CompletableFuture.failedFuture(error);
         }
     }
 
@@ -133,7 +137,7 @@ public final class FormHandler {
     }
 
     /** Enforces the policy's length range. An empty element marks the end, so a failed body skips the final check. */
-    private static Source<ByteString, ?> within(AllowedLength allowed, Source<ByteString, ?> file) {
+    private static Source<ByteString, ?> enforceLength(AllowedLength allowed, Source<ByteString, ?> file) {
         if (allowed.equals(AllowedLength.ANY)) {
             return file;
         }
@@ -150,7 +154,7 @@ public final class FormHandler {
                 });
     }
 
-    private PutRequest request(
+    private PutRequest putRequest(
             BucketRef bucket,
             ObjectKey key,
             Rights rights,

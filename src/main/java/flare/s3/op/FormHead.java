@@ -24,13 +24,13 @@ final class FormHead {
     /**
      * Throws INVALID_ARGUMENT if fields conflict, or if a field is valid only as a header.
      *
-     * @param checked true if the body is verified against {@code x-amz-content-sha256}, as it is for signed headers
+     * @param payloadVerified true if the body is verified against {@code x-amz-content-sha256}, as it is for signed headers
      * @param tags the parsed {@code tagging} field
      */
-    static Headers of(Headers sent, boolean checked, Headers fields, Map<String, String> tags) {
+    static Headers of(Headers sent, boolean payloadVerified, Headers fields, Map<String, String> tags) {
         Headers all = sent.only(name -> !HeaderList.isHeader(name)
                 || name.equals(ExpectedOwner.OF_BUCKET)
-                || (checked && name.equals(SignatureAuthenticator.PAYLOAD_HEADER)));
+                || (payloadVerified && name.equals(SignatureAuthenticator.PAYLOAD_HEADER)));
         for (String name : fields.names()) {
             if (HeaderList.isHeader(name) && !name.equals(SignatureAuthenticator.PAYLOAD_HEADER)) {
                 all = with(all, name, fields.first(name).orElseThrow());
@@ -49,7 +49,7 @@ final class FormHead {
     }
 
     private static Headers with(Headers all, String name, String value) {
-        if (all.first(name).filter(said -> !said.equals(value)).isPresent()) {
+        if (all.first(name).filter(existing -> !existing.equals(value)).isPresent()) {
             throw FlareException.ofArgument(name, value, "The form specifies " + name + " twice with different values");
         }
         return all.with(name, value);

@@ -45,7 +45,7 @@ record FormUpload(
     private static final int MAX_FIELD_BYTES = 20 * 1024;
 
     /** The file is read after a metadata lookup, which can exceed Pekko's default of 5 s during a leader election. */
-    private static final Attributes PATIENT = ActorAttributes.streamSubscriptionTimeout(
+    private static final Attributes SUBSCRIPTION_TIMEOUT = ActorAttributes.streamSubscriptionTimeout(
             Duration.ofMinutes(2), StreamSubscriptionTimeoutTerminationMode.cancel());
 
     /** A stream element: first the file's headers with the preceding fields, then the file's bytes. */
@@ -64,8 +64,8 @@ record FormUpload(
      * malformed form causes MALFORMED_FORM, either here or later in the {@link #file} stream.
      */
     static CompletionStage<FormUpload> parse(RequestContent content, Materializer materializer) {
-        String said = content.contentType().orElse("").toLowerCase(Locale.ROOT);
-        if (!said.startsWith(MEDIA_TYPE)) {
+        String contentType = content.contentType().orElse("").toLowerCase(Locale.ROOT);
+        if (!contentType.startsWith(MEDIA_TYPE)) {
             throw new FlareException(
                             Fault.PRECONDITION_FAILED,
                             "A POST request to a bucket must have the Content-Type " + MEDIA_TYPE)
@@ -86,8 +86,8 @@ record FormUpload(
                 .statefulMapConcat(() -> new Parts(boundary)::read)
                 .prefixAndTail(1)
                 .map(split -> of(split.first(), split.second()))
-                .mapError(RuntimeException.class, FormUpload::asRefusal)
-                .addAttributes(PATIENT)
+                .mapError(RuntimeException.class, FormUpload::toFlareException)
+                .addAttributes(SUBSCRIPTION_TIMEOUT)
                 .runWith(Sink.head(), materializer);
     }
 
@@ -104,7 +104,7 @@ record FormUpload(
             throw malformed("The form has no part named '" + FILE + "'", null);
         }
         Source<ByteString, ?> bytes =
-                rest.map(FormUpload::bytesOf).mapError(RuntimeException.class, FormUpload::asRefusal);
+                rest.map(FormUpload::bytesOf).mapError(RuntimeException.class, FormUpload::toFlareException);
         return new FormUpload(file.fields(), file.filename(), file.contentType(), bytes);
     }
 
@@ -180,7 +180,7 @@ record FormUpload(
         }
     }
 
-    private static Throwable asRefusal(RuntimeException cause) {
+    private static Throwable toFlareException(RuntimeException cause) {
         return cause instanceof FlareException
                 ? cause
                 : malformed("The form is malformed: " + cause.getMessage(), cause);

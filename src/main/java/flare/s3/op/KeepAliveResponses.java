@@ -35,54 +35,54 @@ public final class KeepAliveResponses {
     private static final ByteString SPACE = ByteString.fromString("\n");
     private static final String DECLARATION_END = "?>";
 
-    private final Duration patience;
+    private final Duration interval;
     private final Materializer materializer;
 
-    /** @param patience the delay before the response starts, and the interval between keep-alive bytes */
-    public KeepAliveResponses(Duration patience, Materializer materializer) {
-        this.patience = patience;
+    /** @param interval the delay before the response starts, and the interval between keep-alive bytes */
+    public KeepAliveResponses(Duration interval, Materializer materializer) {
+        this.interval = interval;
         this.materializer = materializer;
     }
 
     /** @param work the operation; its response must have a strict XML entity */
-    public CompletionStage<HttpResponse> answer(S3Request request, CompletionStage<HttpResponse> work) {
-        return Timeouts.within(patience, work, () -> begun(request, work), materializer.system());
+    public CompletionStage<HttpResponse> respond(S3Request request, CompletionStage<HttpResponse> work) {
+        return Timeouts.within(interval, work, () -> startStreaming(request, work), materializer.system());
     }
 
-    private HttpResponse begun(S3Request request, CompletionStage<HttpResponse> work) {
+    private HttpResponse startStreaming(S3Request request, CompletionStage<HttpResponse> work) {
         String document = new String(XmlWriter.document(out -> out.open("Any")), StandardCharsets.UTF_8);
         ByteString declaration = ByteString.fromString(document.substring(0, afterDeclaration(document)));
         CompletableFuture<String> code = new CompletableFuture<>();
         CompletionStage<ByteString> rest = work.handle((response, failure) -> {
-            HttpResponse known = response != null ? response : late(request, failure);
-            known.getAttribute(Responses.CODE).ifPresent(refused -> code.complete(refused.text()));
-            return rest(known);
+            HttpResponse result = response != null ? response : errorResponse(request, failure);
+            result.getAttribute(Responses.CODE).ifPresent(errorCode -> code.complete(errorCode.text()));
+            return withoutDeclaration(result);
         });
         // Keep-alive bytes start after the declaration, because XML allows no white space before it.
         Source<ByteString, ?> bytes =
-                Source.single(declaration).concat(Source.completionStage(rest).keepAlive(patience, () -> SPACE));
+                Source.single(declaration).concat(Source.completionStage(rest).keepAlive(interval, () -> SPACE));
         return Responses.empty(200)
                 .withEntity(
                         HttpEntities.createChunked(MediaTypes.APPLICATION_XML.toContentTypeWithMissingCharset(), bytes))
                 .addAttribute(Responses.CODE, () -> code.getNow(""));
     }
 
-    private static ByteString rest(HttpResponse response) {
+    private static ByteString withoutDeclaration(HttpResponse response) {
         String document = ((HttpEntity.Strict) response.entity()).getData().utf8String();
         return ByteString.fromString(document.substring(afterDeclaration(document)));
     }
 
-    private static HttpResponse late(S3Request request, @Nullable Throwable failure) {
-        FlareException refusal = S3Errors.of(
+    private static HttpResponse errorResponse(S3Request request, @Nullable Throwable failure) {
+        FlareException error = S3Errors.of(
                 failure == null
                         ? new IllegalStateException("The operation completed with neither a response nor a failure")
                         : failure);
-        S3Errors.log(request.id(), refusal);
+        S3Errors.log(request.id(), error);
         LOG.info(
                 "Request {} failed after status 200 was sent; the error is in the response body: {}",
                 request.id(),
-                refusal.getMessage());
-        return Responses.error(refusal, request.asked(), Optional.empty());
+                error.getMessage());
+        return Responses.error(error, request.info(), Optional.empty());
     }
 
     private static int afterDeclaration(String document) {

@@ -53,7 +53,7 @@ public final class LifecycleHandlers {
     }
 
     public CompletionStage<HttpResponse> get(BucketRef name) {
-        return buckets.with(
+        return buckets.withBucket(
                 name,
                 bucket -> service.lifecycle(bucket.id()).thenApply(found -> {
                     LifecycleRules rules = found.orElseThrow(() -> new FlareException(
@@ -72,7 +72,7 @@ public final class LifecycleHandlers {
         }
         return DocumentBody.read(request, limits, materializer).thenCompose(document -> {
             LifecycleRules rules = LifecycleXml.parse(document, minimumSize);
-            return buckets.with(
+            return buckets.withBucket(
                     name,
                     bucket -> service.setLifecycle(bucket.id(), Optional.of(rules))
                             .thenApply(done -> Responses.empty(200).addHeader(minimumSize(rules))));
@@ -80,7 +80,7 @@ public final class LifecycleHandlers {
     }
 
     public CompletionStage<HttpResponse> delete(BucketRef name) {
-        return buckets.with(
+        return buckets.withBucket(
                 name,
                 bucket -> service.setLifecycle(bucket.id(), Optional.empty()).thenApply(done -> Responses.empty(204)));
     }
@@ -91,7 +91,7 @@ public final class LifecycleHandlers {
     }
 
     /** Adds {@code x-amz-expiration} if a rule expires the object. A failure to read the rules omits the header. */
-    CompletionStage<HttpResponse> telling(HttpResponse response, BucketRef bucket, ObjectInfo object) {
+    CompletionStage<HttpResponse> withExpiration(HttpResponse response, BucketRef bucket, ObjectInfo object) {
         if (object.mark().rulesRevision() == 0 || !object.mark().latest()) {
             return CompletableFuture.completedFuture(response);
         }

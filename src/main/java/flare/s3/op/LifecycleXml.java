@@ -46,7 +46,7 @@ final class LifecycleXml {
 
     /** Throws MALFORMED_XML, INVALID_ARGUMENT or INVALID_REQUEST, and NOT_IMPLEMENTED for transitions. */
     static LifecycleRules parse(byte[] document, String minimumSize) {
-        XmlElement root = XmlElement.parse(document, ROOT, MAX_ELEMENTS).knowing("Rule");
+        XmlElement root = XmlElement.parse(document, ROOT, MAX_ELEMENTS).allowOnly("Rule");
         List<XmlElement> listed = root.all("Rule");
         if (listed.isEmpty() || listed.size() > LifecycleRules.MAX_RULES) {
             throw XmlElement.malformed(
@@ -58,7 +58,7 @@ final class LifecycleXml {
         List<LifecycleRule> rules = RuleList.parse(listed, "Lifecycle rule", LifecycleXml::rule);
         for (LifecycleRule rule : rules) {
             if (!ids.add(rule.id())) {
-                throw argument(
+                throw invalidArgument(
                         "ID", rule.id(), "Rule IDs must be unique, but two rules have the ID '" + rule.id() + "'");
             }
         }
@@ -74,7 +74,7 @@ final class LifecycleXml {
                             + "same way. Remove the transitions from the rule");
         }
         MinioLifecycle.rejectExtensions(rule);
-        rule.knowing(
+        rule.allowOnly(
                 "ID",
                 "Status",
                 "Filter",
@@ -87,25 +87,25 @@ final class LifecycleXml {
         Optional<Noncurrent> noncurrent =
                 rule.child("NoncurrentVersionExpiration").map(LifecycleXml::noncurrent);
         Optional<Integer> abort = rule.child("AbortIncompleteMultipartUpload")
-                .map(action -> days(action.knowing("DaysAfterInitiation").only("DaysAfterInitiation")));
+                .map(action -> days(action.allowOnly("DaysAfterInitiation").only("DaysAfterInitiation")));
         if (expiration.isEmpty() && noncurrent.isEmpty() && abort.isEmpty()) {
             throw XmlElement.malformed("The rule must have at least one expiration or abort action", null);
         }
-        boolean picks = !filter.tags().isEmpty() || filter.isBySize();
-        if (picks && abort.isPresent()) {
-            throw unfit("AbortIncompleteMultipartUpload");
+        boolean filtersByTagsOrSize = !filter.tags().isEmpty() || filter.isBySize();
+        if (filtersByTagsOrSize && abort.isPresent()) {
+            throw incompatibleWithFilter("AbortIncompleteMultipartUpload");
         }
-        if (picks && expiration.filter(Expiration::expiredMarkers).isPresent()) {
-            throw unfit("ExpiredObjectDeleteMarker");
+        if (filtersByTagsOrSize && expiration.filter(Expiration::expiredMarkers).isPresent()) {
+            throw incompatibleWithFilter("ExpiredObjectDeleteMarker");
         }
         boolean loneMarkersOff = rule.child("Expiration")
                 .flatMap(action -> action.child("ExpiredObjectDeleteMarker"))
-                .filter(markers -> !truth(markers))
+                .filter(markers -> !parseBoolean(markers))
                 .isPresent();
         return new LifecycleRule(id(rule), isEnabled(rule), filter, expiration, noncurrent, abort, loneMarkersOff);
     }
 
-    private static FlareException unfit(String action) {
+    private static FlareException incompatibleWithFilter(String action) {
         return new FlareException(
                 Fault.INVALID_REQUEST,
                 action + " cannot be used in a rule that filters by tags or object size. Move it to a separate rule");
@@ -114,7 +114,8 @@ final class LifecycleXml {
     private static String id(XmlElement rule) {
         String id = rule.child("ID").map(XmlElement::text).orElse("");
         if (id.length() > LifecycleRule.MAX_ID_LENGTH) {
-            throw argument("ID", id, "The ID must be at most " + LifecycleRule.MAX_ID_LENGTH + " characters long");
+            throw invalidArgument(
+                    "ID", id, "The ID must be at most " + LifecycleRule.MAX_ID_LENGTH + " characters long");
         }
         return id.isEmpty() ? UUID.randomUUID().toString() : id;
     }
@@ -156,7 +157,7 @@ final class LifecycleXml {
     }
 
     private static Filter conditions(Form form, XmlElement in) {
-        in.knowing("Prefix", "Tag", "ObjectSizeGreaterThan", "ObjectSizeLessThan");
+        in.allowOnly("Prefix", "Tag", "ObjectSizeGreaterThan", "ObjectSizeLessThan");
         Optional<Long> larger = in.child("ObjectSizeGreaterThan").map(LifecycleXml::number);
         Optional<Long> smaller = in.child("ObjectSizeLessThan").map(LifecycleXml::number);
         if (larger.orElse(0L) < 0
@@ -184,7 +185,7 @@ final class LifecycleXml {
     private static Map<String, String> tags(XmlElement in) {
         Map<String, String> tags = new LinkedHashMap<>();
         for (XmlElement tag : in.all("Tag")) {
-            String key = tag.knowing("Key", "Value").only("Key").text();
+            String key = tag.allowOnly("Key", "Value").only("Key").text();
             String value = tag.only("Value").text();
             if (key.isEmpty()
                     || key.length() > ObjectExtras.MAX_TAG_KEY
@@ -205,28 +206,28 @@ final class LifecycleXml {
     /** Returns empty if the action only sets ExpiredObjectDeleteMarker to false. */
     private static Optional<Expiration> expiration(XmlElement action) {
         MinioLifecycle.rejectExtensions(action);
-        action.knowing("Days", "Date", "ExpiredObjectDeleteMarker");
+        action.allowOnly("Days", "Date", "ExpiredObjectDeleteMarker");
         Optional<Integer> days = action.child("Days").map(LifecycleXml::days);
         Optional<Instant> date = action.child("Date").map(LifecycleXml::date);
         boolean markers = action.child("ExpiredObjectDeleteMarker")
-                .map(LifecycleXml::truth)
+                .map(LifecycleXml::parseBoolean)
                 .orElse(false);
-        int said = (days.isPresent() ? 1 : 0) + (date.isPresent() ? 1 : 0) + (markers ? 1 : 0);
-        if (said > 1 || action.children().isEmpty()) {
+        int settings = (days.isPresent() ? 1 : 0) + (date.isPresent() ? 1 : 0) + (markers ? 1 : 0);
+        if (settings > 1 || action.children().isEmpty()) {
             throw XmlElement.malformed(
                     "Expiration must have exactly one of Days, Date and ExpiredObjectDeleteMarker", null);
         }
-        return said == 0 ? Optional.empty() : Optional.of(new Expiration(days, date, markers));
+        return settings == 0 ? Optional.empty() : Optional.of(new Expiration(days, date, markers));
     }
 
     private static Noncurrent noncurrent(XmlElement action) {
         MinioLifecycle.rejectExtensions(action);
-        action.knowing("NoncurrentDays", "NewerNoncurrentVersions");
+        action.allowOnly("NoncurrentDays", "NewerNoncurrentVersions");
         Optional<Integer> days = action.child("NoncurrentDays").map(LifecycleXml::days);
         Optional<Integer> kept = action.child("NewerNoncurrentVersions").map(element -> {
             long number = number(element);
             if (number < 1 || number > Noncurrent.MAX_KEPT) {
-                throw argument(
+                throw invalidArgument(
                         element.name(),
                         element.text(),
                         element.name() + " must be between 1 and " + Noncurrent.MAX_KEPT + ", but is " + number);
@@ -240,7 +241,7 @@ final class LifecycleXml {
         return new Noncurrent(days, kept);
     }
 
-    private static boolean truth(XmlElement element) {
+    private static boolean parseBoolean(XmlElement element) {
         return switch (element.text().strip()) {
             case "true" -> true;
             case "false" -> false;
@@ -251,7 +252,7 @@ final class LifecycleXml {
     private static int days(XmlElement element) {
         long days = number(element);
         if (days < 1 || days > Integer.MAX_VALUE) {
-            throw argument(
+            throw invalidArgument(
                     element.name(), element.text(), element.name() + " must be a positive integer, but is " + days);
         }
         return (int) days;
@@ -277,12 +278,12 @@ final class LifecycleXml {
                     "Date must be in ISO 8601 format, such as 2027-01-31T00:00:00Z, but is '" + text + "'", e);
         }
         if (date.getEpochSecond() % Duration.ofDays(1).toSeconds() != 0 || date.getNano() != 0) {
-            throw argument(element.name(), text, "Date must be at midnight UTC, but is '" + text + "'");
+            throw invalidArgument(element.name(), text, "Date must be at midnight UTC, but is '" + text + "'");
         }
         return date;
     }
 
-    private static FlareException argument(String name, String value, String message) {
+    private static FlareException invalidArgument(String name, String value, String message) {
         return FlareException.ofArgument(name, value, message);
     }
 

@@ -41,7 +41,7 @@ public final class ListHandlers {
         BiConsumer<XmlWriter, ObjectInfo> extension =
                 MinioListing.elements(version, target, request.rights().others());
         return objects.list(query.request())
-                .thenCompose(listing -> owners.named(query.withOwner() ? owners(listing.objects()) : Stream.empty())
+                .thenCompose(listing -> owners.resolve(query.withOwner() ? owners(listing.objects()) : Stream.empty())
                         .thenApply(named -> Responses.xml(200, ListXml.listing(query, listing, named, extension))
                                 .addAttribute(LISTING, listing)));
     }
@@ -49,7 +49,7 @@ public final class ListHandlers {
     public CompletionStage<HttpResponse> versions(BucketRef bucket, RawTarget target) {
         VersionsQuery query = VersionsQuery.parse(bucket, target, limits.maxListPage());
         return objects.listVersions(query.request())
-                .thenCompose(listing -> owners.named(owners(listing.versions()))
+                .thenCompose(listing -> owners.resolve(owners(listing.versions()))
                         .thenApply(named -> Responses.xml(200, ListXml.versions(query, listing, named))));
     }
 

@@ -19,18 +19,18 @@ final class ListXml {
 
     /** @param extension writes additional elements into each entry */
     static byte[] listing(
-            ListQuery query, Listing listing, Owners.Named owners, BiConsumer<XmlWriter, ObjectInfo> extension) {
+            ListQuery query, Listing listing, Owners.Resolver owners, BiConsumer<XmlWriter, ObjectInfo> extension) {
         return XmlWriter.document(out -> {
             out.root("ListBucketResult");
-            UnaryOperator<String> coded = XmlWriter.coding(query.urlEncoded());
+            UnaryOperator<String> encode = XmlWriter.encoder(query.urlEncoded());
             out.element("Name", query.bucket().name().value());
-            out.element("Prefix", coded.apply(query.prefix()));
+            out.element("Prefix", encode.apply(query.prefix()));
             out.element("MaxKeys", Integer.toString(query.maxKeys()));
             if (!query.delimiter().isEmpty()) {
-                out.element("Delimiter", coded.apply(query.delimiter()));
+                out.element("Delimiter", encode.apply(query.delimiter()));
             }
             out.element("IsTruncated", Boolean.toString(listing.next().isPresent()));
-            page(out, query, listing, coded);
+            page(out, query, listing, encode);
             if (query.urlEncoded()) {
                 out.element("EncodingType", "url");
             }
@@ -39,23 +39,23 @@ final class ListXml {
                 contents(
                         out,
                         object,
-                        coded,
+                        encode,
                         query.withOwner()
                                 ? Optional.of(owners.of(object.extras().owner()))
                                 : Optional.empty());
                 extension.accept(out, object);
                 out.close();
             }
-            out.commonPrefixes(listing.commonPrefixes(), coded);
+            out.commonPrefixes(listing.commonPrefixes(), encode);
         });
     }
 
     /** Writes the pagination elements, which differ between ListObjects and ListObjectsV2. */
-    private static void page(XmlWriter out, ListQuery query, Listing listing, UnaryOperator<String> coded) {
+    private static void page(XmlWriter out, ListQuery query, Listing listing, UnaryOperator<String> encode) {
         if (query.version() == ListQuery.Version.V1) {
-            out.element("Marker", coded.apply(query.startAfter()));
+            out.element("Marker", encode.apply(query.startAfter()));
             if (listing.next().isPresent()) {
-                out.element("NextMarker", coded.apply(new String(listing.next().get(), StandardCharsets.UTF_8)));
+                out.element("NextMarker", encode.apply(new String(listing.next().get(), StandardCharsets.UTF_8)));
             }
             return;
         }
@@ -64,7 +64,7 @@ final class ListXml {
                 Integer.toString(
                         listing.objects().size() + listing.commonPrefixes().size()));
         if (!query.startAfter().isEmpty()) {
-            out.element("StartAfter", coded.apply(query.startAfter()));
+            out.element("StartAfter", encode.apply(query.startAfter()));
         }
         if (query.token().isPresent()) {
             out.element("ContinuationToken", query.token().get());
@@ -75,8 +75,8 @@ final class ListXml {
     }
 
     private static void contents(
-            XmlWriter out, ObjectInfo object, UnaryOperator<String> coded, Optional<Owners.Owner> owner) {
-        out.element("Key", coded.apply(object.key().text()));
+            XmlWriter out, ObjectInfo object, UnaryOperator<String> encode, Optional<Owners.Owner> owner) {
+        out.element("Key", encode.apply(object.key().text()));
         out.element("LastModified", XmlWriter.iso(object.lastModified()));
         out.etag(object.etag());
         checksum(out, object);
@@ -93,18 +93,18 @@ final class ListXml {
         }
     }
 
-    static byte[] versions(VersionsQuery query, VersionListing listing, Owners.Named owners) {
+    static byte[] versions(VersionsQuery query, VersionListing listing, Owners.Resolver owners) {
         return XmlWriter.document(out -> {
             out.root("ListVersionsResult");
-            UnaryOperator<String> coded = XmlWriter.coding(query.urlEncoded());
+            UnaryOperator<String> encode = XmlWriter.encoder(query.urlEncoded());
             out.element("Name", query.bucket().name().value());
-            out.element("Prefix", coded.apply(query.prefix()));
-            out.element("KeyMarker", coded.apply(query.keyMarker()));
+            out.element("Prefix", encode.apply(query.prefix()));
+            out.element("KeyMarker", encode.apply(query.keyMarker()));
             out.element("VersionIdMarker", query.versionMarker());
             if (listing.next().isPresent()) {
                 out.element(
                         "NextKeyMarker",
-                        coded.apply(new String(listing.next().get().keyMarker(), StandardCharsets.UTF_8)));
+                        encode.apply(new String(listing.next().get().keyMarker(), StandardCharsets.UTF_8)));
                 if (listing.next().get().versionMarker().isPresent()) {
                     out.element(
                             "NextVersionIdMarker",
@@ -113,23 +113,23 @@ final class ListXml {
             }
             out.element("MaxKeys", Integer.toString(query.maxKeys()));
             if (!query.delimiter().isEmpty()) {
-                out.element("Delimiter", coded.apply(query.delimiter()));
+                out.element("Delimiter", encode.apply(query.delimiter()));
             }
             out.element("IsTruncated", Boolean.toString(listing.next().isPresent()));
             if (query.urlEncoded()) {
                 out.element("EncodingType", "url");
             }
             for (ObjectInfo version : listing.versions()) {
-                version(out, version, coded, owners.of(version.extras().owner()));
+                version(out, version, encode, owners.of(version.extras().owner()));
             }
-            out.commonPrefixes(listing.commonPrefixes(), coded);
+            out.commonPrefixes(listing.commonPrefixes(), encode);
         });
     }
 
-    private static void version(XmlWriter out, ObjectInfo version, UnaryOperator<String> coded, Owners.Owner owner) {
+    private static void version(XmlWriter out, ObjectInfo version, UnaryOperator<String> encode, Owners.Owner owner) {
         boolean marker = version.mark().deleteMarker();
         out.open(marker ? "DeleteMarker" : "Version");
-        out.element("Key", coded.apply(version.key().text()));
+        out.element("Key", encode.apply(version.key().text()));
         out.element("VersionId", version.versionId().toString());
         out.element("IsLatest", Boolean.toString(version.mark().latest()));
         out.element("LastModified", XmlWriter.iso(version.lastModified()));

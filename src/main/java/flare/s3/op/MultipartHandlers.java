@@ -63,7 +63,7 @@ public final class MultipartHandlers {
     private final LifecycleHandlers lifecycles;
     private final Owners owners;
     private final Settings settings;
-    private final KeepAliveResponses answers;
+    private final KeepAliveResponses keepAlive;
     private final Materializer materializer;
 
     public MultipartHandlers(
@@ -72,14 +72,14 @@ public final class MultipartHandlers {
             LifecycleHandlers lifecycles,
             Owners owners,
             Settings settings,
-            KeepAliveResponses answers,
+            KeepAliveResponses keepAlive,
             Materializer materializer) {
         this.uploads = uploads;
         this.buckets = buckets;
         this.lifecycles = lifecycles;
         this.owners = owners;
         this.settings = settings;
-        this.answers = answers;
+        this.keepAlive = keepAlive;
         this.materializer = materializer;
     }
 
@@ -92,18 +92,18 @@ public final class MultipartHandlers {
         Optional<ChecksumAlgorithm> algorithm = ChecksumHeaders.algorithm(headers);
         Checksum.Type type = UploadChecksums.type(headers, algorithm);
         WriteCondition condition = Conditions.of(headers).forWrite();
-        Optional<Encryption> asked =
+        Optional<Encryption> requested =
                 EncryptionHeaders.of(headers, request.head().origin());
-        return buckets.with(bucket, found -> {
-            Optional<Encryption> encryption = EncryptionHeaders.orOf(found, asked);
+        return buckets.withBucket(bucket, found -> {
+            Optional<Encryption> encryption = EncryptionHeaders.orBucketDefault(found, requested);
             return uploads.create(new MultipartService.CreateRequest(
                             found.id(), key, attributes, extras, algorithm, type, encryption, condition))
                     .thenCompose(id -> {
-                        HttpResponse response = UploadChecksums.announce(
+                        HttpResponse response = UploadChecksums.addHeaders(
                                         Responses.xml(200, MultipartXml.created(bucket.name(), key, id)),
                                         algorithm,
                                         type)
-                                .addHeaders(EncryptionHeaders.told(
+                                .addHeaders(EncryptionHeaders.responseHeaders(
                                         encryption.map(Encryption::mode), encryption.flatMap(Encryption::key)));
                         return lifecycles.addAbortHeaders(
                                 response, found.id(), () -> uploads.find(new UploadRef(found.id(), key, id)));
@@ -132,7 +132,7 @@ public final class MultipartHandlers {
                                 .thenApply(part -> {
                                     CrashPoint.BEFORE_RESPONSE.reached();
                                     return ChecksumHeaders.addTo(
-                                            told(
+                                            withEncryptionHeaders(
                                                     Responses.empty(200).addHeader(ObjectHeaders.etag(part.etag())),
                                                     info.extras(),
                                                     customerKey),
@@ -140,10 +140,12 @@ public final class MultipartHandlers {
                                 })));
     }
 
-    private static HttpResponse told(HttpResponse response, ObjectExtras of, Optional<CustomerKey> key) {
-        return of.encryption().isEmpty()
+    private static HttpResponse withEncryptionHeaders(
+            HttpResponse response, ObjectExtras extras, Optional<CustomerKey> key) {
+        return extras.encryption().isEmpty()
                 ? response
-                : response.addHeaders(EncryptionHeaders.told(of.encryption().map(WrappedKey::mode), key));
+                : response.addHeaders(
+                        EncryptionHeaders.responseHeaders(extras.encryption().map(WrappedKey::mode), key));
     }
 
     public CompletionStage<HttpResponse> copyPart(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
@@ -154,8 +156,8 @@ public final class MultipartHandlers {
         range.ifPresent(CopyRange::parse);
         Origin origin = request.head().origin();
         Optional<CustomerKey> customerKey = customerKey(request);
-        Optional<CustomerKey> ofSource = EncryptionHeaders.ofSource(headers, origin);
-        CompletionStage<HttpResponse> made = buckets.with(
+        Optional<CustomerKey> sourceKey = EncryptionHeaders.sourceKey(headers, origin);
+        CompletionStage<HttpResponse> response = buckets.withBucket(
                         request.rights().bucket(source.bucket()),
                         from -> withMatchingUpload(
                                 bucket,
@@ -164,68 +166,72 @@ public final class MultipartHandlers {
                                 upload -> uploads.copyPart(new MultipartService.CopyPartRequest(
                                         upload,
                                         number,
-                                        CopyHandler.from(from, source, CopyHandler.sourceCheck(request), ofSource),
+                                        CopyHandler.toServiceSource(
+                                                from, source, CopyHandler.sourceCheck(request), sourceKey),
                                         info -> range(range, info),
                                         customerKey))))
                 .thenApply(copied -> {
                     CrashPoint.BEFORE_RESPONSE.reached();
                     return Responses.xml(200, MultipartXml.copiedPart(copied.part()))
                             .addHeaders(CopyHandler.sourceVersion(copied.source()))
-                            .addHeaders(EncryptionHeaders.told(copied.encryption(), customerKey));
+                            .addHeaders(EncryptionHeaders.responseHeaders(copied.encryption(), customerKey));
                 });
-        return answers.answer(request.head(), made);
+        return keepAlive.respond(request.head(), response);
     }
 
-    private static Optional<ByteRange> range(Optional<String> asked, ObjectInfo source) {
-        return asked.map(text -> CopyRange.parse(text).within(source.size()));
+    private static Optional<ByteRange> range(Optional<String> requested, ObjectInfo source) {
+        return requested.map(text -> CopyRange.parse(text).within(source.size()));
     }
 
     public CompletionStage<HttpResponse> complete(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         Headers headers = request.head().headers();
-        Optional<Long> size = headers.first(HeaderList.OBJECT_SIZE).map(MultipartHandlers::size);
+        Optional<Long> size = headers.first(HeaderList.OBJECT_SIZE).map(MultipartHandlers::parseSize);
         Optional<String> checksum = ChecksumHeaders.expected(headers);
         Optional<Checksum.Type> type = ChecksumHeaders.type(headers);
         Optional<CustomerKey> customerKey = customerKey(request);
-        return DocumentBody.unchecked(request, settings.http(), materializer).thenCompose(document -> {
-            List<CompletedPart> parts = parts(document);
-            CompletionStage<HttpResponse> completed = withMatchingUpload(
-                            bucket,
-                            key,
-                            request,
-                            upload -> uploads.complete(new MultipartService.CompleteRequest(
-                                    upload,
-                                    parts,
-                                    checksum,
-                                    type,
-                                    size,
-                                    customerKey,
-                                    Conditions.of(headers).forWrite())))
-                    .thenCompose(stored -> {
-                        // A repeated request finds the upload finished, so nothing has checked its headers yet.
-                        EncryptionHeaders.requireMatch(headers, stored.extras());
-                        if (stored.extras().checksum().isPresent()) {
-                            CustomerKey.requireForPart(stored.extras().encryption(), customerKey);
-                        }
-                        CrashPoint.BEFORE_RESPONSE.reached();
-                        HttpResponse response = Responses.xml(
-                                        200,
-                                        MultipartXml.completed(
-                                                bucket.name(), request.head().url(bucket.name(), key), stored))
-                                .addHeaders(ObjectHeaders.version(stored))
-                                .addHeaders(EncryptionHeaders.told(stored, customerKey));
-                        return lifecycles.telling(response, bucket, stored);
-                    });
-            return answers.answer(request.head(), completed);
-        });
+        return DocumentBody.readUnverified(request, settings.http(), materializer)
+                .thenCompose(document -> {
+                    List<CompletedPart> parts = parseParts(document);
+                    CompletionStage<HttpResponse> completed = withMatchingUpload(
+                                    bucket,
+                                    key,
+                                    request,
+                                    upload -> uploads.complete(new MultipartService.CompleteRequest(
+                                            upload,
+                                            parts,
+                                            checksum,
+                                            type,
+                                            size,
+                                            customerKey,
+                                            Conditions.of(headers).forWrite())))
+                            .thenCompose(stored -> {
+                                // A repeated request finds the upload finished, so nothing has checked its headers yet.
+                                EncryptionHeaders.requireMatch(headers, stored.extras());
+                                if (stored.extras().checksum().isPresent()) {
+                                    CustomerKey.requireForPart(stored.extras().encryption(), customerKey);
+                                }
+                                CrashPoint.BEFORE_RESPONSE.reached();
+                                HttpResponse response = Responses.xml(
+                                                200,
+                                                MultipartXml.completed(
+                                                        bucket.name(),
+                                                        request.head().url(bucket.name(), key),
+                                                        stored))
+                                        .addHeaders(ObjectHeaders.version(stored))
+                                        .addHeaders(EncryptionHeaders.responseHeaders(stored, customerKey));
+                                return lifecycles.withExpiration(response, bucket, stored);
+                            });
+                    return keepAlive.respond(request.head(), completed);
+                });
     }
 
     /** Parses the list of parts. Throws INVALID_REQUEST if the list is empty or missing. */
-    private static List<CompletedPart> parts(byte[] document) {
+    private static List<CompletedPart> parseParts(byte[] document) {
         if (document.length == 0) {
             throw noParts();
         }
         XmlElement root = XmlElement.parse(document, "CompleteMultipartUpload", PARTS_ELEMENTS)
-                .knowing("Part");
+                .allowOnly("Part");
         List<XmlElement> listed = root.all("Part");
         if (listed.isEmpty()) {
             throw noParts();
@@ -238,7 +244,7 @@ public final class MultipartHandlers {
         }
         return listed.stream()
                 .map(part -> new CompletedPart(
-                        number(part.only("PartNumber").text().strip()),
+                        parsePartNumber(part.only("PartNumber").text().strip()),
                         part.only("ETag").text().strip().replace("\"", ""),
                         UploadChecksums.ofPart(part)))
                 .toList();
@@ -266,7 +272,7 @@ public final class MultipartHandlers {
                         .thenApply(page -> hideSecretChecksums(page, request))
                         .thenCompose(page -> {
                             Optional<String> owner = page.upload().extras().owner();
-                            return owners.named(Stream.of(owner))
+                            return owners.resolve(Stream.of(owner))
                                     .thenApply(named -> Responses.xml(
                                             200,
                                             MultipartXml.parts(bucket.name(), page, named.of(owner), after, limit)))
@@ -298,25 +304,31 @@ public final class MultipartHandlers {
     public CompletionStage<HttpResponse> listUploads(BucketRef bucket, AuthorizedRequest request) {
         UploadsQuery query = UploadsQuery.parse(
                 bucket, request.head().target(), settings.http().maxListPage());
-        return buckets.with(bucket, found -> uploads.uploads(query.request(found.id())))
-                .thenCompose(page -> owners.named(page.uploads().stream()
+        return buckets.withBucket(bucket, found -> uploads.uploads(query.request(found.id())))
+                .thenCompose(page -> owners.resolve(page.uploads().stream()
                                 .map(upload -> upload.extras().owner()))
                         .thenApply(named -> Responses.xml(200, MultipartXml.uploads(query, page, named))));
     }
 
     private <T> CompletionStage<T> withUpload(
-            BucketRef bucket, ObjectKey key, AuthorizedRequest request, Function<UploadRef, CompletionStage<T>> act) {
+            BucketRef bucket,
+            ObjectKey key,
+            AuthorizedRequest request,
+            Function<UploadRef, CompletionStage<T>> action) {
         UploadId id =
                 UploadId.parse(request.head().target().parameter("uploadId").orElse(""));
-        return buckets.with(bucket, found -> act.apply(new UploadRef(found.id(), key, id)));
+        return buckets.withBucket(bucket, found -> action.apply(new UploadRef(found.id(), key, id)));
     }
 
     /** Like {@link #withUpload}, but first checks an SSE-S3 header against the upload. A missing upload is left to the action. */
     private <T> CompletionStage<T> withMatchingUpload(
-            BucketRef bucket, ObjectKey key, AuthorizedRequest request, Function<UploadRef, CompletionStage<T>> act) {
+            BucketRef bucket,
+            ObjectKey key,
+            AuthorizedRequest request,
+            Function<UploadRef, CompletionStage<T>> action) {
         Headers headers = request.head().headers();
         if (!headers.has(HeaderList.ENCRYPTION)) {
-            return withUpload(bucket, key, request, act);
+            return withUpload(bucket, key, request, action);
         }
         return withUpload(
                 bucket,
@@ -327,7 +339,7 @@ public final class MultipartHandlers {
                         .exceptionallyCompose(failure -> S3Errors.of(failure).fault() == Fault.NO_SUCH_UPLOAD
                                 ? CompletableFuture.completedFuture(null)
                                 : CompletableFuture.failedFuture(failure))
-                        .thenCompose(checked -> act.apply(upload)));
+                        .thenCompose(checked -> action.apply(upload)));
     }
 
     private static Optional<CustomerKey> customerKey(AuthorizedRequest request) {
@@ -336,11 +348,11 @@ public final class MultipartHandlers {
     }
 
     private static int partNumber(AuthorizedRequest request) {
-        return number(request.head().target().parameter("partNumber").orElse(""));
+        return parsePartNumber(request.head().target().parameter("partNumber").orElse(""));
     }
 
     /** Throws {@link FlareException} with INVALID_ARGUMENT. */
-    static int number(String text) {
+    static int parsePartNumber(String text) {
         boolean digits = !text.isEmpty() && text.length() <= 5 && text.chars().allMatch(c -> c >= '0' && c <= '9');
         int number = digits ? Integer.parseInt(text) : 0;
         if (number < 1 || number > PartInfo.MAX_NUMBER) {
@@ -352,7 +364,7 @@ public final class MultipartHandlers {
         return number;
     }
 
-    private static long size(String text) {
+    private static long parseSize(String text) {
         if (text.isEmpty() || text.length() > 18 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
             throw FlareException.ofArgument(
                     HeaderList.OBJECT_SIZE,

@@ -92,7 +92,7 @@ final class MultipartXml {
     }
 
     /** Returns the markers for the last page: its last upload or common prefix, or empty markers if it is empty. */
-    private static MultipartService.NextUpload end(MultipartService.UploadsPage page) {
+    private static MultipartService.NextUpload lastMarkers(MultipartService.UploadsPage page) {
         List<UploadInfo> uploads = page.uploads();
         List<byte[]> prefixes = page.commonPrefixes();
         byte[] prefix = prefixes.isEmpty() ? new byte[0] : prefixes.get(prefixes.size() - 1);
@@ -106,23 +106,23 @@ final class MultipartXml {
                 : new MultipartService.NextUpload(key, Optional.of(last.id()));
     }
 
-    static byte[] uploads(UploadsQuery query, MultipartService.UploadsPage page, Owners.Named owners) {
+    static byte[] uploads(UploadsQuery query, MultipartService.UploadsPage page, Owners.Resolver owners) {
         return XmlWriter.document(out -> {
             out.root("ListMultipartUploadsResult");
-            UnaryOperator<String> coded = XmlWriter.coding(query.urlEncoded());
+            UnaryOperator<String> encode = XmlWriter.encoder(query.urlEncoded());
             out.element("Bucket", query.bucket().name().value());
-            out.element("KeyMarker", coded.apply(query.keyMarker()));
+            out.element("KeyMarker", encode.apply(query.keyMarker()));
             out.element(
                     "UploadIdMarker",
                     query.uploadMarker().map(UploadId::toString).orElse(""));
-            MultipartService.NextUpload next = page.next().orElseGet(() -> end(page));
-            out.element("NextKeyMarker", coded.apply(new String(next.keyMarker(), StandardCharsets.UTF_8)));
+            MultipartService.NextUpload next = page.next().orElseGet(() -> lastMarkers(page));
+            out.element("NextKeyMarker", encode.apply(new String(next.keyMarker(), StandardCharsets.UTF_8)));
             out.element(
                     "NextUploadIdMarker",
                     next.uploadMarker().map(UploadId::toString).orElse(""));
-            out.element("Prefix", coded.apply(query.prefix()));
+            out.element("Prefix", encode.apply(query.prefix()));
             if (!query.delimiter().isEmpty()) {
-                out.element("Delimiter", coded.apply(query.delimiter()));
+                out.element("Delimiter", encode.apply(query.delimiter()));
             }
             out.element("MaxUploads", Integer.toString(query.maxUploads()));
             out.element("IsTruncated", Boolean.toString(page.next().isPresent()));
@@ -131,7 +131,7 @@ final class MultipartXml {
             }
             for (UploadInfo upload : page.uploads()) {
                 out.open("Upload");
-                out.element("Key", coded.apply(upload.key().text()));
+                out.element("Key", encode.apply(upload.key().text()));
                 out.element("UploadId", upload.id().toString());
                 Owner owner = owners.of(upload.extras().owner());
                 out.person("Initiator", owner);
@@ -141,7 +141,7 @@ final class MultipartXml {
                 checksum(out, upload);
                 out.close();
             }
-            out.commonPrefixes(page.commonPrefixes(), coded);
+            out.commonPrefixes(page.commonPrefixes(), encode);
         });
     }
 }

@@ -45,7 +45,7 @@ public final class NewBucketConfig {
      */
     CompletionStage<Map<DocumentKind, Document>> of(AuthorizedRequest request, Map<String, String> tags) {
         Headers headers = request.head().headers();
-        Optional<Ownership> asked = headers.first(OWNERSHIP)
+        Optional<Ownership> requested = headers.first(OWNERSHIP)
                 .map(label -> Ownership.of(label)
                         .orElseThrow(() -> FlareException.ofArgument(
                                 OWNERSHIP,
@@ -53,9 +53,9 @@ public final class NewBucketConfig {
                                 "Invalid " + OWNERSHIP + " '" + label
                                         + "'; expected BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter")));
         Optional<Acl> given = AclHeaders.parse(headers);
-        Ownership ownership = asked.orElseGet(() -> unasked(given));
+        Ownership ownership = requested.orElseGet(() -> defaultOwnership(given));
         Map<DocumentKind, Document> documents = new EnumMap<>(DocumentKind.class);
-        if (asked.isPresent() || ownership != Ownership.OBJECT_WRITER) {
+        if (requested.isPresent() || ownership != Ownership.OBJECT_WRITER) {
             documents.put(DocumentKind.OWNERSHIP_CONTROLS, document(ownership.label()));
         }
         if (encrypts) {
@@ -64,7 +64,7 @@ public final class NewBucketConfig {
         if (!tags.isEmpty()) {
             documents.put(DocumentKind.TAGGING, new Document(S3Xml.tagging(tags)));
         }
-        Optional<Acl> acl = given.filter(other -> !other.equals(Acl.DEFAULT));
+        Optional<Acl> acl = given.filter(difference -> !difference.equals(Acl.DEFAULT));
         if (acl.isEmpty()) {
             return CompletableFuture.completedFuture(documents);
         }
@@ -84,7 +84,7 @@ public final class NewBucketConfig {
      * Returns the ownership for a request that specifies none. A client that sends the ACL {@code private}, as rclone
      * does by default, also sends ACLs with its objects, so its bucket gets ACLs enabled.
      */
-    private Ownership unasked(Optional<Acl> given) {
+    private Ownership defaultOwnership(Optional<Acl> given) {
         boolean isPrivate = given.filter(Acl.DEFAULT::equals).isPresent();
         return isPrivate && !byDefault.hasAcls() ? Ownership.BUCKET_OWNER_PREFERRED : byDefault;
     }
@@ -94,22 +94,22 @@ public final class NewBucketConfig {
      * instead, but a request that looks harmless should not make a bucket public or private.
      */
     static void requireSame(BucketInfo bucket, Map<DocumentKind, Document> documents, Headers headers) {
-        BucketAccess there = BucketAccess.of(bucket);
-        BucketAccess asked = BucketAccess.of(new BucketInfo(
+        BucketAccess existing = BucketAccess.of(bucket);
+        BucketAccess requested = BucketAccess.of(new BucketInfo(
                 bucket.id(), bucket.name(), bucket.owner(), bucket.created(), bucket.versioning(), documents));
         boolean sameOwnership =
-                !headers.has(OWNERSHIP) || asked.ownershipOrDefault().equals(there.ownershipOrDefault());
-        boolean sameAcl = asked.acl().equals(there.acl());
+                !headers.has(OWNERSHIP) || requested.ownershipOrDefault().equals(existing.ownershipOrDefault());
+        boolean sameAcl = requested.acl().equals(existing.acl());
         boolean sameTags =
                 !documents.containsKey(DocumentKind.TAGGING) || tags(documents).equals(tags(bucket.documents()));
         boolean sameLock = bucket.lock().isPresent() || !Authorization.enablesObjectLock(headers);
         if (!sameOwnership || !sameAcl || !sameTags || !sameLock) {
-            String other = !sameLock
+            String difference = !sameLock
                     ? "Object Lock disabled"
                     : !sameOwnership ? "a different object ownership" : !sameAcl ? "a different ACL" : "different tags";
             throw new FlareException(
                     Fault.BUCKET_ALREADY_OWNED,
-                    "You already own bucket " + bucket.name() + ", and it has " + other
+                    "You already own bucket " + bucket.name() + ", and it has " + difference
                             + ". CreateBucket does not change an existing bucket. Use PutBucketOwnershipControls, "
                             + "PutBucketAcl, PutBucketTagging or PutObjectLockConfiguration");
         }

@@ -48,7 +48,7 @@ import org.apache.pekko.util.ByteString;
 public final class ObjectHandlers {
 
     /** Errors whose response includes information about the object. */
-    private static final Set<Fault> NAMING_THE_OBJECT = Set.of(Fault.NOT_MODIFIED, Fault.RANGE_NOT_SATISFIABLE);
+    private static final Set<Fault> FAULTS_WITH_OBJECT_INFO = Set.of(Fault.NOT_MODIFIED, Fault.RANGE_NOT_SATISFIABLE);
 
     private final ObjectService objects;
     private final LifecycleHandlers lifecycles;
@@ -78,55 +78,55 @@ public final class ObjectHandlers {
                 ChecksumHeaders.ofObject(headers, request.content()),
                 EncryptionHeaders.of(headers, request.head().origin()),
                 Conditions.of(headers).forWrite());
-        return stored(put, request.content()).thenCompose(stored -> {
+        return store(put, request.content()).thenCompose(stored -> {
             CrashPoint.BEFORE_RESPONSE.reached();
             HttpResponse response = Responses.empty(200)
                     .addHeader(ObjectHeaders.etag(stored.etag()))
                     .addHeaders(ObjectHeaders.version(stored));
             if (stored.extras().encryption().isPresent()) {
-                response = response.addHeaders(
-                        EncryptionHeaders.told(stored, put.encryption().flatMap(Encryption::key)));
+                response = response.addHeaders(EncryptionHeaders.responseHeaders(
+                        stored, put.encryption().flatMap(Encryption::key)));
             }
-            return lifecycles.telling(
+            return lifecycles.withExpiration(
                     ChecksumHeaders.addTo(response, stored.extras().checksum()), bucket, stored);
         });
     }
 
-    private CompletionStage<ObjectInfo> stored(PutRequest put, RequestContent content) {
-        Optional<ByteString> atHand = content.atHand();
-        return atHand.isPresent() ? objects.put(put, atHand.get()) : objects.put(put, content.bytes());
+    private CompletionStage<ObjectInfo> store(PutRequest put, RequestContent content) {
+        Optional<ByteString> buffered = content.buffered();
+        return buffered.isPresent() ? objects.put(put, buffered.get()) : objects.put(put, content.bytes());
     }
 
     public CompletionStage<HttpResponse> get(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         Headers headers = request.head().headers();
         Optional<Integer> part = part(request);
-        boolean checksums = ChecksumHeaders.wanted(headers);
+        boolean checksums = ChecksumHeaders.isRequested(headers);
         ResponseOverrides overrides = ResponseOverrides.of(request);
         ReadDecision decision = new ReadDecision(request);
         VersionRef ref = ref(bucket, key, request).with(decision.customerKey());
         CompletionStage<ObjectRead> read =
                 part.isPresent() ? objects.getPart(ref, part.get(), decision::check) : objects.get(ref, decision);
         CompletionStage<HttpResponse> response = read.thenCompose(opened -> {
-            HttpResponse plain = sent(opened, overrides.applyTo(opened.info()));
-            HttpResponse said = said(plain, opened.info(), opened.range(), opened.part(), checksums)
-                    .addHeaders(more(opened.info(), decision, request));
-            return lifecycles.telling(said, bucket, opened.info());
+            HttpResponse plain = bodyResponse(opened, overrides.applyTo(opened.info()));
+            HttpResponse described = withPartHeaders(plain, opened.info(), opened.range(), opened.part(), checksums)
+                    .addHeaders(optionalHeaders(opened.info(), decision, request));
+            return lifecycles.withExpiration(described, bucket, opened.info());
         });
-        return withObjectInRefusals(response, decision, request);
+        return withObjectInErrors(response, decision, request);
     }
 
-    private HttpResponse sent(ObjectRead read, ObjectInfo said) {
+    private HttpResponse bodyResponse(ObjectRead read, ObjectInfo described) {
         if (read.atHand().isPresent()) {
-            return Responses.object(said, read.range(), read.atHand().get());
+            return Responses.object(described, read.range(), read.atHand().get());
         }
         if (read.info().size() == 0) {
             read.bytes().runWith(Sink.cancelled(), materializer);
         }
-        return Responses.object(said, read.range(), read.bytes());
+        return Responses.object(described, read.range(), read.bytes());
     }
 
     /** Adds the part count and checksum. A range has a checksum only if it is a numbered part or the whole object. */
-    private static HttpResponse said(
+    private static HttpResponse withPartHeaders(
             HttpResponse plain,
             ObjectInfo info,
             Optional<ByteRange> range,
@@ -135,8 +135,9 @@ public final class ObjectHandlers {
         HttpResponse response = part.isPresent() && info.parts() > 0
                 ? plain.addHeader(RawHeader.create("x-amz-mp-parts-count", Integer.toString(info.parts())))
                 : plain;
-        boolean isPiece = range.filter(asked -> asked.length() < info.size()).isPresent() && part.isEmpty();
-        if (!checksums || isPiece) {
+        boolean isPartial =
+                range.filter(requested -> requested.length() < info.size()).isPresent() && part.isEmpty();
+        if (!checksums || isPartial) {
             return response;
         }
         Optional<Checksum> whole = info.extras().checksum();
@@ -147,7 +148,7 @@ public final class ObjectHandlers {
     public CompletionStage<HttpResponse> head(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         Headers headers = request.head().headers();
         Optional<Integer> part = part(request);
-        boolean checksums = ChecksumHeaders.wanted(headers);
+        boolean checksums = ChecksumHeaders.isRequested(headers);
         ResponseOverrides overrides = ResponseOverrides.of(request);
         ReadDecision decision = new ReadDecision(request);
         VersionRef ref = ref(bucket, key, request);
@@ -157,29 +158,29 @@ public final class ObjectHandlers {
                     ObjectPart found = ObjectPart.of(page.info(), part.get(), page.parts());
                     Optional<ByteRange> range = found.rangeIn(page.info());
                     HttpResponse plain = head(overrides.applyTo(page.info()), range);
-                    HttpResponse said = said(plain, page.info(), range, Optional.of(found), checksums)
-                            .addHeaders(more(page.info(), decision, request));
-                    return lifecycles.telling(said, bucket, page.info());
+                    HttpResponse described = withPartHeaders(plain, page.info(), range, Optional.of(found), checksums)
+                            .addHeaders(optionalHeaders(page.info(), decision, request));
+                    return lifecycles.withExpiration(described, bucket, page.info());
                 })
                 : objects.head(ref).thenCompose(info -> {
                     Optional<ByteRange> range = decision.apply(info);
-                    HttpResponse said = said(
+                    HttpResponse described = withPartHeaders(
                                     head(overrides.applyTo(info), range), info, range, Optional.empty(), checksums)
-                            .addHeaders(more(info, decision, request));
-                    return lifecycles.telling(said, bucket, info);
+                            .addHeaders(optionalHeaders(info, decision, request));
+                    return lifecycles.withExpiration(described, bucket, info);
                 });
-        return withObjectInRefusals(response, decision, request);
+        return withObjectInErrors(response, decision, request);
     }
 
     /** Returns the headers for lock, tags and encryption, which most objects don't have. */
-    private static List<HttpHeader> more(ObjectInfo info, ReadDecision decision, AuthorizedRequest request) {
-        List<HttpHeader> all = new ArrayList<>(lock(info, request));
+    private static List<HttpHeader> optionalHeaders(ObjectInfo info, ReadDecision decision, AuthorizedRequest request) {
+        List<HttpHeader> all = new ArrayList<>(lockHeaders(info, request));
         if (!info.extras().tags().isEmpty() && mayReadTags(info, request)) {
             all.add(RawHeader.create(
                     "x-amz-tagging-count", Integer.toString(info.extras().tags().size())));
         }
         if (info.extras().encryption().isPresent()) {
-            all.addAll(EncryptionHeaders.told(info, decision.customerKey()));
+            all.addAll(EncryptionHeaders.responseHeaders(info, decision.customerKey()));
         }
         return all;
     }
@@ -191,21 +192,22 @@ public final class ObjectHandlers {
     }
 
     /** Returns the Object Lock headers that the caller has permission to see. */
-    private static List<HttpHeader> lock(ObjectInfo info, AuthorizedRequest request) {
+    private static List<HttpHeader> lockHeaders(ObjectInfo info, AuthorizedRequest request) {
         VersionLock lock = info.extras().lock();
         if (lock.isNone()) {
             return List.of();
         }
         Rights.Others others = request.rights().others();
         String key = info.key().text();
-        return LockHeaders.told(
+        return LockHeaders.responseHeaders(
                 lock.retention().filter(any -> others.allow("s3:GetObjectRetention", key)),
                 lock.legalHold().filter(any -> others.allow("s3:GetObjectLegalHold", key)));
     }
 
     /** Returns the requested part number. Throws INVALID_ARGUMENT if it is invalid, or INVALID_REQUEST with a Range. */
     private static Optional<Integer> part(AuthorizedRequest request) {
-        Optional<Integer> part = request.head().target().parameter("partNumber").map(MultipartHandlers::number);
+        Optional<Integer> part =
+                request.head().target().parameter("partNumber").map(MultipartHandlers::parsePartNumber);
         if (part.isPresent() && request.head().headers().has("range")) {
             throw new FlareException(
                     Fault.INVALID_REQUEST, "Cannot specify both the Range header and the partNumber parameter");
@@ -217,7 +219,7 @@ public final class ObjectHandlers {
         return objects.delete(
                         ref(bucket, key, request),
                         Conditions.of(request.head().headers()).forWrite(),
-                        ObjectLockHandler.bypasses(request, key.text()))
+                        ObjectLockHandler.bypassesGovernance(request, key.text()))
                 .thenApply(deletion -> {
                     CrashPoint.BEFORE_RESPONSE.reached();
                     HttpResponse response =
@@ -238,15 +240,15 @@ public final class ObjectHandlers {
     }
 
     /** Renders 304 and 416 responses here, because they describe the object, which the endpoint does not know. */
-    private static CompletionStage<HttpResponse> withObjectInRefusals(
+    private static CompletionStage<HttpResponse> withObjectInErrors(
             CompletionStage<HttpResponse> response, ReadDecision decision, AuthorizedRequest request) {
         return response.exceptionallyCompose(failure -> {
-            FlareException refusal = S3Errors.of(failure);
-            if (!NAMING_THE_OBJECT.contains(refusal.fault())) {
-                return CompletableFuture.failedFuture(refusal);
+            FlareException error = S3Errors.of(failure);
+            if (!FAULTS_WITH_OBJECT_INFO.contains(error.fault())) {
+                return CompletableFuture.failedFuture(error);
             }
             return CompletableFuture.completedFuture(
-                    Responses.error(refusal, request.head().asked(), decision.seen()));
+                    Responses.error(error, request.head().info(), decision.seen()));
         });
     }
 }

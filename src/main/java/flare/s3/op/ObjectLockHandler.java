@@ -30,7 +30,7 @@ import org.apache.pekko.stream.Materializer;
 /** Handlers for a bucket's Object Lock configuration and for the retention and legal hold of a version. */
 public final class ObjectLockHandler {
 
-    private static final String BYPASS_RIGHT = "s3:BypassGovernanceRetention";
+    private static final String BYPASS_ACTION = "s3:BypassGovernanceRetention";
 
     private final BucketService service;
     private final BucketHandlers buckets;
@@ -52,17 +52,17 @@ public final class ObjectLockHandler {
     }
 
     /** Returns true if the request asks to bypass governance retention and the caller has permission to do so. */
-    static boolean bypasses(AuthorizedRequest request, String key) {
+    static boolean bypassesGovernance(AuthorizedRequest request, String key) {
         return request.head()
                         .headers()
                         .first(HeaderList.BYPASS)
                         .filter(value -> value.strip().equalsIgnoreCase("true"))
                         .isPresent()
-                && request.rights().others().allow(BYPASS_RIGHT, key);
+                && request.rights().others().allow(BYPASS_ACTION, key);
     }
 
     public CompletionStage<HttpResponse> get(BucketRef name) {
-        return buckets.with(name, bucket -> {
+        return buckets.withBucket(name, bucket -> {
             BucketLock lock = bucket.lock()
                     .orElseThrow(() -> new FlareException(
                             Fault.NO_OBJECT_LOCK, "Bucket " + name + " has no Object Lock configuration"));
@@ -90,19 +90,19 @@ public final class ObjectLockHandler {
     public CompletionStage<HttpResponse> put(BucketRef name, AuthorizedRequest request) {
         return DocumentBody.read(request, limits, materializer).thenCompose(document -> {
             XmlElement root =
-                    XmlElement.parse(document, "ObjectLockConfiguration").knowing("ObjectLockEnabled", "Rule");
+                    XmlElement.parse(document, "ObjectLockConfiguration").allowOnly("ObjectLockEnabled", "Rule");
             if (!root.only("ObjectLockEnabled").text().strip().equals("Enabled")) {
                 throw XmlElement.malformed("ObjectLockEnabled must be Enabled. Object Lock cannot be disabled", null);
             }
-            BucketLock lock = new BucketLock(root.child("Rule").map(ObjectLockHandler::byDefault));
-            return buckets.with(
+            BucketLock lock = new BucketLock(root.child("Rule").map(ObjectLockHandler::parseDefaultRetention));
+            return buckets.withBucket(
                     name, bucket -> service.setObjectLock(bucket.id(), lock).thenApply(done -> Responses.empty(200)));
         });
     }
 
-    private static DefaultRetention byDefault(XmlElement rule) {
+    private static DefaultRetention parseDefaultRetention(XmlElement rule) {
         XmlElement retention =
-                rule.knowing("DefaultRetention").only("DefaultRetention").knowing("Mode", "Days", "Years");
+                rule.allowOnly("DefaultRetention").only("DefaultRetention").allowOnly("Mode", "Days", "Years");
         Mode mode = mode(retention);
         Optional<XmlElement> days = retention.child("Days");
         Optional<XmlElement> years = retention.child("Years");
@@ -128,44 +128,44 @@ public final class ObjectLockHandler {
     }
 
     private static Mode mode(XmlElement parent) {
-        return LockHeaders.mode(parent.only("Mode").text())
+        return LockHeaders.parseMode(parent.only("Mode").text())
                 .orElseThrow(() -> XmlElement.malformed("Mode must be GOVERNANCE or COMPLIANCE", null));
     }
 
     public CompletionStage<HttpResponse> retention(VersionRef object) {
-        return told(
+        return lockResponse(
                 object,
                 lock -> lock.retention()
                         .map(retention -> XmlWriter.document(out -> {
                             out.root("Retention");
                             out.element("Mode", retention.mode().name());
-                            out.element("RetainUntilDate", LockHeaders.text(retention.until()));
+                            out.element("RetainUntilDate", LockHeaders.formatDate(retention.until()));
                         })));
     }
 
     public CompletionStage<HttpResponse> putRetention(VersionRef object, AuthorizedRequest request) {
         return DocumentBody.read(request, limits, materializer).thenCompose(document -> {
-            XmlElement root = XmlElement.parse(document, "Retention").knowing("Mode", "RetainUntilDate");
+            XmlElement root = XmlElement.parse(document, "Retention").allowOnly("Mode", "RetainUntilDate");
             Optional<Retention> retention = root.children().isEmpty()
                     ? Optional.empty()
                     : Optional.of(new Retention(
                             mode(root),
-                            LockHeaders.date(root.only("RetainUntilDate").text())
+                            LockHeaders.parseDate(root.only("RetainUntilDate").text())
                                     .orElseThrow(() -> XmlElement.malformed(
                                             "RetainUntilDate must be in ISO 8601 format, such as "
                                                     + "2030-12-31T00:00:00Z",
                                             null))));
-            boolean bypass = bypasses(request, object.key().text());
+            boolean bypass = bypassesGovernance(request, object.key().text());
             return request.rights()
                     .locking()
                     .allow(new VersionLock(retention, Optional.empty()))
                     .thenCompose(allowed -> objects.setRetention(object, retention, bypass))
-                    .thenApply(ObjectLockHandler::done);
+                    .thenApply(ObjectLockHandler::okResponse);
         });
     }
 
     public CompletionStage<HttpResponse> legalHold(VersionRef object) {
-        return told(
+        return lockResponse(
                 object,
                 lock -> lock.legalHold()
                         .map(on -> XmlWriter.document(out -> {
@@ -177,7 +177,7 @@ public final class ObjectLockHandler {
     public CompletionStage<HttpResponse> putLegalHold(VersionRef object, AuthorizedRequest request) {
         return DocumentBody.read(request, limits, materializer).thenCompose(document -> {
             boolean on = switch (XmlElement.parse(document, "LegalHold")
-                    .knowing("Status")
+                    .allowOnly("Status")
                     .only("Status")
                     .text()
                     .strip()) {
@@ -189,13 +189,14 @@ public final class ObjectLockHandler {
                     .locking()
                     .allow(new VersionLock(Optional.empty(), Optional.of(on)))
                     .thenCompose(allowed -> objects.setLegalHold(object, on))
-                    .thenApply(ObjectLockHandler::done);
+                    .thenApply(ObjectLockHandler::okResponse);
         });
     }
 
     /** @param document renders the version's lock setting, or returns empty if the setting is absent */
-    private CompletionStage<HttpResponse> told(VersionRef object, Function<VersionLock, Optional<byte[]>> document) {
-        return buckets.with(object.bucket(), bucket -> {
+    private CompletionStage<HttpResponse> lockResponse(
+            VersionRef object, Function<VersionLock, Optional<byte[]>> document) {
+        return buckets.withBucket(object.bucket(), bucket -> {
             if (bucket.lock().isEmpty()) {
                 throw new FlareException(
                         Fault.INVALID_REQUEST, "Bucket " + bucket.name() + " has no Object Lock configuration");
@@ -211,7 +212,7 @@ public final class ObjectLockHandler {
         });
     }
 
-    private static HttpResponse done(ObjectInfo info) {
+    private static HttpResponse okResponse(ObjectInfo info) {
         return Responses.empty(200).addHeaders(ObjectHeaders.version(info));
     }
 }

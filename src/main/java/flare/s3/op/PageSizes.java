@@ -9,13 +9,13 @@ final class PageSizes {
     private PageSizes() {}
 
     /** Returns the number after which the page starts, or 0 if there is no marker. */
-    static int marker(String name, Optional<String> asked, int max) {
-        return parse(name, asked.filter(text -> !text.isEmpty()).or(() -> Optional.of("0")), max);
+    static int marker(String name, Optional<String> requested, int max) {
+        return parse(name, requested.filter(text -> !text.isEmpty()).or(() -> Optional.of("0")), max);
     }
 
     /** Returns the page size, capped at {@code max}, which is also the default. */
-    static int parse(String name, Optional<String> asked, int max) {
-        String text = asked.orElse("");
+    static int parse(String name, Optional<String> requested, int max) {
+        String text = requested.orElse("");
         if (text.isEmpty()) {
             return max;
         }

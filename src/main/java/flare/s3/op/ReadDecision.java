@@ -28,7 +28,7 @@ final class ReadDecision implements Function<ObjectInfo, Optional<ByteRange>> {
         this.headers = request.head().headers();
         this.permitted = request.rights().reading();
         this.conditions = Conditions.of(headers);
-        this.customerKey = EncryptionHeaders.ofExisting(headers, request.head().origin());
+        this.customerKey = EncryptionHeaders.keyForRead(headers, request.head().origin());
         this.arrived = request.head().arrived();
     }
 

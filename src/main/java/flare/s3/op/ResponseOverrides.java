@@ -36,7 +36,8 @@ final class ResponseOverrides {
         target.query().forEach(parameter -> requireKnown(parameter.name()));
         for (String header : HEADERS) {
             target.parameter(PREFIX + header)
-                    .ifPresent(value -> overrides.values.put(header, ObjectHeaders.checked(PREFIX + header, value)));
+                    .ifPresent(value ->
+                            overrides.values.put(header, ObjectHeaders.requireValidValue(PREFIX + header, value)));
         }
         if (!overrides.values.isEmpty() && request.principal() instanceof Principal.Anonymous) {
             throw new FlareException(

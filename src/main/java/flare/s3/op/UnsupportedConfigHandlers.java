@@ -23,7 +23,7 @@ import org.apache.pekko.stream.Materializer;
  */
 public final class UnsupportedConfigHandlers {
 
-    private record Missing(Fault fault, String what) {}
+    private record Missing(Fault fault, String description) {}
 
     private static final Map<BucketRoute, Missing> MISSING = Map.of(
             BucketRoute.GET_REPLICATION, new Missing(Fault.NO_REPLICATION, "replication configuration"),
@@ -60,7 +60,7 @@ public final class UnsupportedConfigHandlers {
     }
 
     public CompletionStage<HttpResponse> get(BucketRoute route, BucketRef bucket, AuthorizedRequest request) {
-        return buckets.with(
+        return buckets.withBucket(
                 bucket,
                 found -> CompletableFuture.completedFuture(Responses.xml(
                         200, document(route, bucket, request.head().target().parameter("id")))));
@@ -69,7 +69,7 @@ public final class UnsupportedConfigHandlers {
     private static byte[] document(BucketRoute route, BucketRef bucket, Optional<String> id) {
         Missing missing = MISSING.get(route);
         if (missing != null) {
-            throw new FlareException(missing.fault(), "Bucket " + bucket + " has no " + missing.what());
+            throw new FlareException(missing.fault(), "Bucket " + bucket + " has no " + missing.description());
         }
         String list = LISTS.get(route);
         if (list != null && id.isPresent()) {
@@ -97,7 +97,7 @@ public final class UnsupportedConfigHandlers {
     /** Accepts only an empty configuration, which changes nothing. */
     public CompletionStage<HttpResponse> put(BucketRoute route, BucketRef bucket, AuthorizedRequest request) {
         return DocumentBody.read(request, limits, materializer)
-                .thenCompose(document -> buckets.with(bucket, found -> {
+                .thenCompose(document -> buckets.withBucket(bucket, found -> {
                     XmlElement root = XmlElement.parse(document, root(route));
                     if (!root.children().isEmpty()) {
                         throw new FlareException(
@@ -110,6 +110,6 @@ public final class UnsupportedConfigHandlers {
     }
 
     public CompletionStage<HttpResponse> delete(BucketRef bucket) {
-        return buckets.with(bucket, found -> CompletableFuture.completedFuture(Responses.empty(204)));
+        return buckets.withBucket(bucket, found -> CompletableFuture.completedFuture(Responses.empty(204)));
     }
 }

@@ -18,18 +18,20 @@ final class UploadChecksums {
 
     /** Returns the checksum type. As in S3, the default is FULL_OBJECT for CRC64NVME and COMPOSITE otherwise. */
     static Checksum.Type type(Headers headers, Optional<ChecksumAlgorithm> algorithm) {
-        Optional<String> asked = headers.first(ChecksumHeaders.TYPE);
-        boolean full = asked.map("FULL_OBJECT"::equals)
+        Optional<String> requested = headers.first(ChecksumHeaders.TYPE);
+        boolean full = requested
+                .map("FULL_OBJECT"::equals)
                 .orElse(algorithm.filter(ChecksumAlgorithm.CRC64NVME::equals).isPresent());
-        boolean known = asked.map(text -> text.equals("FULL_OBJECT") || text.equals("COMPOSITE"))
+        boolean known = requested
+                .map(text -> text.equals("FULL_OBJECT") || text.equals("COMPOSITE"))
                 .orElse(true);
         boolean possible = algorithm
                 .map(chosen -> full ? chosen.isCrc() : chosen != ChecksumAlgorithm.CRC64NVME)
-                .orElse(asked.isEmpty());
+                .orElse(requested.isEmpty());
         if (!known || !possible) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
-                    "The checksum type '" + asked.orElse("") + "' in " + ChecksumHeaders.TYPE + " cannot be used "
+                    "The checksum type '" + requested.orElse("") + "' in " + ChecksumHeaders.TYPE + " cannot be used "
                             + algorithm
                                     .map(name -> "with the algorithm " + name)
                                     .orElse("without " + ChecksumHeaders.ALGORITHM));
@@ -47,7 +49,7 @@ final class UploadChecksums {
         return found;
     }
 
-    static HttpResponse announce(HttpResponse response, Optional<ChecksumAlgorithm> algorithm, Checksum.Type type) {
+    static HttpResponse addHeaders(HttpResponse response, Optional<ChecksumAlgorithm> algorithm, Checksum.Type type) {
         return algorithm.isEmpty()
                 ? response
                 : response.addHeader(RawHeader.create(

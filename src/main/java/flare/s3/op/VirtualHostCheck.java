@@ -30,7 +30,7 @@ public final class VirtualHostCheck {
     /** The query parameter in which SDKs send the operation name. */
     private static final String OPERATION = "x-id";
 
-    private static final Set<String> OF_OBJECTS =
+    private static final Set<String> OBJECT_OPERATIONS =
             Stream.of(ObjectRoute.values()).map(S3Route::operation).collect(Collectors.toUnmodifiableSet());
 
     private final BucketHosts hosts;
@@ -43,35 +43,35 @@ public final class VirtualHostCheck {
 
     /** Throws INVALID_REQUEST if the client names an object operation but the path has no key. */
     public static void requireKey(Operation operation, S3Request head) {
-        Optional<String> named = head.target().parameter(OPERATION).filter(OF_OBJECTS::contains);
+        Optional<String> named = head.target().parameter(OPERATION).filter(OBJECT_OPERATIONS::contains);
         if (named.isPresent() && !(operation instanceof Operation.OfObject)) {
-            throw refusal("The request is a " + named.get() + ", but its path has no object key", head);
+            throw error("The request is a " + named.get() + ", but its path has no object key", head);
         }
     }
 
     /** Returns an existing bucket that the Host header appears to name, other than the bucket being created. */
-    CompletionStage<Optional<BucketName>> otherBucket(BucketName made, S3Request head) {
-        List<BucketName> names = head.hostBucket().isPresent() ? List.of() : hosts.mistaken(head.headers());
+    CompletionStage<Optional<BucketName>> otherBucket(BucketName created, S3Request head) {
+        List<BucketName> names = head.hostBucket().isPresent() ? List.of() : hosts.candidateBuckets(head.headers());
         CompletionStage<Optional<BucketName>> found = CompletableFuture.completedFuture(Optional.empty());
         for (BucketName name : names) {
-            if (!name.equals(made)) {
+            if (!name.equals(created)) {
                 found = found.thenCompose(known -> known.isPresent()
                         ? CompletableFuture.completedFuture(known)
-                        : buckets.find(name).thenApply(bucket -> bucket.map(there -> name)));
+                        : buckets.find(name).thenApply(bucket -> bucket.map(existing -> name)));
             }
         }
         return found;
     }
 
-    static FlareException refusal(BucketName other, S3Request head) {
-        return refusal(
+    static FlareException error(BucketName other, S3Request head) {
+        return error(
                 "The host name refers to bucket " + other + ", but the path would create a different bucket", head);
     }
 
-    private static FlareException refusal(String why, S3Request head) {
+    private static FlareException error(String reason, S3Request head) {
         return new FlareException(
                 Fault.INVALID_REQUEST,
-                why + ". Virtual-hosted-style requests are not enabled for "
+                reason + ". Virtual-hosted-style requests are not enabled for "
                         + head.headers().first(GuardHeaders.HOST).orElse("this host")
                         + ". Use path-style addressing, or ask the administrator to set flare.s3.domain");
     }

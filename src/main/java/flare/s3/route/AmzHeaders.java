@@ -22,7 +22,7 @@ public final class AmzHeaders {
     private static final String AUTO_EXTRACT = HeaderList.META_PREFIX + "snowball-auto-extract";
 
     /** Headers that are valid only for the operations whose rule lists them. */
-    private static final Set<String> OF_SOME = Stream.of(
+    private static final Set<String> OPERATION_SPECIFIC = Stream.of(
                     ServiceRoute.values(), BucketRoute.values(), ObjectRoute.values())
             .flatMap(Stream::<S3Route>of)
             .flatMap(route -> route.rule().headers().stream())
@@ -43,9 +43,9 @@ public final class AmzHeaders {
     }
 
     /** Returns the headers that are configured as ignored although this version supports them. */
-    public List<String> learnt() {
+    public List<String> noLongerIgnored() {
         return ignored.stream()
-                .filter(name -> HeaderList.isTaken(name, "") && !name.equals(AUTO_EXTRACT))
+                .filter(name -> HeaderList.isAccepted(name, "") && !name.equals(AUTO_EXTRACT))
                 .sorted()
                 .toList();
     }
@@ -53,10 +53,11 @@ public final class AmzHeaders {
     /** Throws {@link FlareException} with NOT_IMPLEMENTED, INVALID_TOKEN, INVALID_STORAGE_CLASS. */
     public void check(Headers headers, S3Route route) {
         for (String name : headers.names()) {
-            if (HeaderList.isOfAmazon(name)) {
+            if (HeaderList.isAmzHeader(name)) {
                 check(name, headers.joined(name).orElseThrow());
             }
-            if (isOfSome(name, route.rule()) && !route.rule().headers().contains(name)) {
+            if (isOperationSpecific(name, route.rule())
+                    && !route.rule().headers().contains(name)) {
                 throw new FlareException(
                                 Fault.NOT_IMPLEMENTED,
                                 "The header " + name + " is not implemented for " + route.operation())
@@ -88,8 +89,9 @@ public final class AmzHeaders {
         }
     }
 
-    private static boolean isOfSome(String name, S3Route.Rule rule) {
-        return OF_SOME.contains(name) && !(S3Route.Rule.CONDITIONS.contains(name) && READS.contains(rule.method()));
+    private static boolean isOperationSpecific(String name, S3Route.Rule rule) {
+        return OPERATION_SPECIFIC.contains(name)
+                && !(S3Route.Rule.CONDITIONS.contains(name) && READS.contains(rule.method()));
     }
 
     private void check(String name, String value) {
@@ -99,10 +101,10 @@ public final class AmzHeaders {
                     "Temporary credentials (" + name
                             + ") are not supported. Use an access key and secret key without a session token");
         }
-        if (!HeaderList.isTaken(name, value) && !ignored.contains(name)) {
+        if (!HeaderList.isAccepted(name, value) && !ignored.contains(name)) {
             throw new FlareException(
                             Fault.NOT_IMPLEMENTED,
-                            "The header " + name + " is not implemented. " + HeaderList.wayOut(name)
+                            "The header " + name + " is not implemented. " + HeaderList.advice(name)
                                     + ", or ask the administrator to add the header to flare.s3.ignored-headers")
                     .with("Header", name);
         }

@@ -44,7 +44,7 @@ public final class BucketHosts {
      * Returns the valid bucket names that a virtual-hosted-style client could mean by a Host outside the configured
      * domains. For {@code a.b.example} these are {@code a} and {@code a.b}. An IP address yields none.
      */
-    public List<BucketName> mistaken(Headers headers) {
+    public List<BucketName> candidateBuckets(Headers headers) {
         String host = name(headers.first(GuardHeaders.HOST).orElse(""));
         if (domains.contains(host)
                 || ADDRESS.matcher(host).matches()

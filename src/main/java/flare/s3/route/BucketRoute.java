@@ -5,7 +5,7 @@ package flare.s3.route;
 public enum BucketRoute implements S3Route {
     CREATE_BUCKET(
             "CreateBucket",
-            Rule.plain("PUT", "s3:CreateBucket").taking(HeaderList.OBJECT_LOCK, "x-amz-object-ownership")),
+            Rule.plain("PUT", "s3:CreateBucket").withHeaders(HeaderList.OBJECT_LOCK, "x-amz-object-ownership")),
     HEAD_BUCKET("HeadBucket", Rule.plain("HEAD", "s3:ListBucket")),
     DELETE_BUCKET("DeleteBucket", Rule.plain("DELETE", "s3:DeleteBucket")),
     GET_LOCATION("GetBucketLocation", Rule.by("location", "GET", "s3:GetBucketLocation")),
@@ -90,7 +90,7 @@ public enum BucketRoute implements S3Route {
             Rule.by("lifecycle", "GET", "s3:GetLifecycleConfiguration", "withUpdatedAt")),
     PUT_LIFECYCLE(
             "PutBucketLifecycleConfiguration",
-            Rule.by("lifecycle", "PUT", "s3:PutLifecycleConfiguration").taking(HeaderList.TRANSITION_SIZE)),
+            Rule.by("lifecycle", "PUT", "s3:PutLifecycleConfiguration").withHeaders(HeaderList.TRANSITION_SIZE)),
     DELETE_LIFECYCLE("DeleteBucketLifecycle", Rule.by("lifecycle", "DELETE", "s3:PutLifecycleConfiguration")),
 
     // Unsupported configurations. UnsupportedConfigHandlers responds as S3 does for an unconfigured bucket.

@@ -18,7 +18,7 @@ public record CopySource(BucketName bucket, ObjectKey key, Optional<VersionId> v
     public static CopySource parse(String header) {
         int mark = header.lastIndexOf("?versionId=");
         String coded = mark < 0 ? header : header.substring(0, mark);
-        String path = decoded(coded.replace(' ', '+'));
+        String path = decode(coded.replace(' ', '+'));
         String plain = path.startsWith("/") ? path.substring(1) : path;
         int slash = plain.indexOf('/');
         if (slash < 1 || slash == plain.length() - 1) {
@@ -36,7 +36,7 @@ public record CopySource(BucketName bucket, ObjectKey key, Optional<VersionId> v
     }
 
     /** Reports a decoding error as an invalid header instead of an invalid URI. */
-    private static String decoded(String path) {
+    private static String decode(String path) {
         try {
             return PercentCode.decodeQuery(path);
         } catch (FlareException e) {
@@ -45,7 +45,7 @@ public record CopySource(BucketName bucket, ObjectKey key, Optional<VersionId> v
     }
 
     /** Returns true if the copy takes its metadata from the request instead of the source. Throws INVALID_ARGUMENT. */
-    public static boolean givesMetadata(Headers headers) {
+    public static boolean replacesMetadata(Headers headers) {
         return isReplace(headers, "x-amz-metadata-directive");
     }
 

@@ -55,7 +55,7 @@ public final class HeaderList {
             Set.of("if-match", "if-none-match", "if-modified-since", "if-unmodified-since");
 
     /** Headers that authentication, body decoding or an operation implements. */
-    private static final Set<String> ACTED_ON = Set.of(
+    private static final Set<String> SUPPORTED = Set.of(
             "x-amz-acl",
             "x-amz-algorithm",
             OBJECT_LOCK,
@@ -95,7 +95,7 @@ public final class HeaderList {
             REDIRECT,
             TRANSITION_SIZE);
 
-    private static final List<String> ACTED_ON_PREFIXES =
+    private static final List<String> SUPPORTED_PREFIXES =
             List.of(META_PREFIX, CHECKSUM_PREFIX, "x-amz-grant-", CUSTOMER_KEY_PREFIX, SOURCE_KEY_PREFIX);
 
     /**
@@ -113,7 +113,7 @@ public final class HeaderList {
             "x-amz-user-agent");
 
     /** Response headers. When s3cmd modifies metadata, it sends back every header of the HEAD response. */
-    private static final Set<String> TOLD = Set.of(
+    private static final Set<String> RESPONSE_HEADERS = Set.of(
             "x-amz-access-point-alias",
             "x-amz-bucket-arn",
             "x-amz-bucket-region",
@@ -130,7 +130,7 @@ public final class HeaderList {
             "x-amz-version-id");
 
     /** Headers that are accepted only with these lower-case values, which request the default behavior. */
-    private static final Map<String, Set<String>> SO_ANYWAY = Map.of(
+    private static final Map<String, Set<String>> DEFAULT_VALUES = Map.of(
             // The AWS SDK for C++ sends the only API version with every request.
             "x-amz-api-version", Set.of("2006-03-01"),
             // Objects have no annotations. AWS CLI 2 excludes them on every copy; minio-go uses the second name.
@@ -145,7 +145,7 @@ public final class HeaderList {
      * Headers that are ignored if blank, because clients fill them from unset options. Conditions and checksums are
      * not.
      */
-    private static final Set<String> NOTHING_IF_BLANK = Set.of(
+    private static final Set<String> IGNORED_IF_BLANK = Set.of(
             "x-amz-acl",
             "x-amz-grant-full-control",
             "x-amz-grant-read",
@@ -168,7 +168,7 @@ public final class HeaderList {
             REDIRECT);
 
     /** Advice for the error message about an unsupported header, by header prefix. */
-    private static final Map<String, String> WAYS_OUT = Map.of(
+    private static final Map<String, String> ADVICE = Map.of(
             ENCRYPTION,
             "KMS keys are not supported. Use only AES256",
             "x-amz-object-lock-event",
@@ -178,7 +178,7 @@ public final class HeaderList {
 
     private HeaderList() {}
 
-    public static boolean isOfAmazon(String name) {
+    public static boolean isAmzHeader(String name) {
         return name.toLowerCase(Locale.ROOT).startsWith(PREFIX);
     }
 
@@ -189,20 +189,22 @@ public final class HeaderList {
 
     /** Returns true if a query parameter stands for a header, as in presigned URLs. */
     public static boolean isHeader(String parameter) {
-        return isOfAmazon(parameter) || isCondition(parameter);
+        return isAmzHeader(parameter) || isCondition(parameter);
     }
 
     /** @param name the header name in lower case */
-    static boolean isTaken(String name, String value) {
-        return ACTED_ON.contains(name)
+    static boolean isAccepted(String name, String value) {
+        return SUPPORTED.contains(name)
                 || HARMLESS.contains(name)
-                || TOLD.contains(name)
-                || SO_ANYWAY.getOrDefault(name, Set.of()).contains(value.strip().toLowerCase(Locale.ROOT))
-                || ACTED_ON_PREFIXES.stream().anyMatch(name::startsWith);
+                || RESPONSE_HEADERS.contains(name)
+                || DEFAULT_VALUES
+                        .getOrDefault(name, Set.of())
+                        .contains(value.strip().toLowerCase(Locale.ROOT))
+                || SUPPORTED_PREFIXES.stream().anyMatch(name::startsWith);
     }
 
-    static String wayOut(String name) {
-        return WAYS_OUT.entrySet().stream()
+    static String advice(String name) {
+        return ADVICE.entrySet().stream()
                 .filter(entry -> name.startsWith(entry.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst()
@@ -210,16 +212,16 @@ public final class HeaderList {
     }
 
     /** Returns the headers without the blank ones that count as absent. */
-    public static Headers saying(Headers headers) {
+    public static Headers withoutBlank(Headers headers) {
         boolean all = true;
         for (String name : headers.names()) {
-            all &= !saysNothing(name, headers);
+            all &= !isIgnoredBlank(name, headers);
         }
-        return all ? headers : headers.only(name -> !saysNothing(name, headers));
+        return all ? headers : headers.only(name -> !isIgnoredBlank(name, headers));
     }
 
-    private static boolean saysNothing(String name, Headers headers) {
-        return NOTHING_IF_BLANK.contains(name)
+    private static boolean isIgnoredBlank(String name, Headers headers) {
+        return IGNORED_IF_BLANK.contains(name)
                 && headers.joined(name).filter(String::isBlank).isPresent();
     }
 }

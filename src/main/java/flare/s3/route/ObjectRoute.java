@@ -40,7 +40,7 @@ public enum ObjectRoute implements S3Route {
     GET_ATTRIBUTES(
             "GetObjectAttributes",
             Rule.by("attributes", "GET", "s3:GetObjectAttributes", "versionId")
-                    .taking(HeaderList.ATTRIBUTES, HeaderList.MAX_PARTS, HeaderList.PART_MARKER)
+                    .withHeaders(HeaderList.ATTRIBUTES, HeaderList.MAX_PARTS, HeaderList.PART_MARKER)
                     .encrypting()),
     GET_TAGGING("GetObjectTagging", Rule.by("tagging", "GET", "s3:GetObjectTagging", "versionId")),
     PUT_TAGGING("PutObjectTagging", Rule.by("tagging", "PUT", "s3:PutObjectTagging", "versionId")),
@@ -62,13 +62,13 @@ public enum ObjectRoute implements S3Route {
             "UploadPartCopy",
             Rule.by("uploadId", "PUT", "s3:PutObject", "partNumber")
                     .copying()
-                    .taking(HeaderList.COPY_RANGE)
+                    .withHeaders(HeaderList.COPY_RANGE)
                     .encrypting()),
     COMPLETE_UPLOAD(
             "CompleteMultipartUpload",
             Rule.by("uploadId", "POST", "s3:PutObject")
                     .conditional()
-                    .taking(HeaderList.OBJECT_SIZE)
+                    .withHeaders(HeaderList.OBJECT_SIZE)
                     .encrypting()),
     ABORT_UPLOAD("AbortMultipartUpload", Rule.by("uploadId", "DELETE", "s3:AbortMultipartUpload")),
     LIST_PARTS(

@@ -11,7 +11,7 @@ public enum PreflightRoute implements S3Route {
     static final String METHOD = "OPTIONS";
 
     /** The header that carries the method of the actual request. */
-    public static final String METHOD_TO_COME = "access-control-request-method";
+    public static final String REQUEST_METHOD_HEADER = "access-control-request-method";
 
     private final String operation;
 

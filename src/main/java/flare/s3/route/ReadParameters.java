@@ -18,7 +18,7 @@ final class ReadParameters {
             BucketRoute.LIST_UPLOADS);
 
     /** S3 subresources that a plain read must not ignore, and MinIO's {@code events} for bucket notifications. */
-    private static final Set<String> LACKING = Set.of(
+    private static final Set<String> SUBRESOURCES = Set.of(
             "abac",
             "accelerate",
             "analytics",
@@ -48,16 +48,16 @@ final class ReadParameters {
     /** Returns true if the route ignores this parameter, which its rule does not list. */
     static boolean isIgnored(S3Route route, String parameter) {
         return READS.contains(route)
-                && !LACKING.contains(parameter)
+                && !SUBRESOURCES.contains(parameter)
                 && Stream.of(ServiceRoute.values(), BucketRoute.values(), ObjectRoute.values())
                         .flatMap(Stream::<S3Route>of)
-                        .noneMatch(other -> isMeant(parameter, other, route));
+                        .noneMatch(other -> belongsTo(parameter, other, route));
     }
 
     /**
      * Returns true if the parameter belongs to the other route. A listing that ignored such a marker would never end.
      */
-    private static boolean isMeant(String parameter, S3Route other, S3Route route) {
+    private static boolean belongsTo(String parameter, S3Route other, S3Route route) {
         boolean sameLevel = other.getClass() == route.getClass();
         return other.rule().selector().filter(parameter::equals).isPresent()
                 || (sameLevel && other.rule().parameters().contains(parameter));

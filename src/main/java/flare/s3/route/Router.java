@@ -32,7 +32,7 @@ public final class Router {
     /**
      * The parameters of a Signature Version 2 URL. Clients also repeat two headers there, but only the headers apply.
      */
-    private static final Set<String> OLD_SIGNATURE =
+    private static final Set<String> V2_PARAMETERS =
             Set.of(OLD_ACCESS_KEY, "Signature", "Expires", "content-type", "content-md5");
 
     private Router() {}
@@ -43,7 +43,7 @@ public final class Router {
         int slash = hostBucket.isPresent() ? 0 : path.indexOf('/', 1);
         boolean copies = headers.has(COPY_SOURCE) || isInQuery(COPY_SOURCE, target);
         if (path.equals("/") && hostBucket.isEmpty()) {
-            return new Operation.OfService(chosen(ServiceRoute.values(), method, target, copies));
+            return new Operation.OfService(select(ServiceRoute.values(), method, target, copies));
         }
         BucketName name = hostBucket.orElseGet(
                 () -> new BucketName(PercentCode.decodePath(slash < 0 ? path.substring(1) : path.substring(1, slash))));
@@ -53,8 +53,8 @@ public final class Router {
         }
         String key = slash < 0 ? "" : PercentCode.decodePath(path.substring(slash + 1));
         return key.isEmpty()
-                ? new Operation.OfBucket(chosen(BucketRoute.values(), method, target, copies), name)
-                : new Operation.OfObject(chosen(ObjectRoute.values(), method, target, copies), name, ObjectKey.of(key));
+                ? new Operation.OfBucket(select(BucketRoute.values(), method, target, copies), name)
+                : new Operation.OfObject(select(ObjectRoute.values(), method, target, copies), name, ObjectKey.of(key));
     }
 
     /** Returns true if a presigned URL has the header as a query parameter. The comparison ignores case. */
@@ -63,7 +63,7 @@ public final class Router {
     }
 
     /** Selects the route. A route whose selector matches takes precedence over the plain route of the method. */
-    private static <R extends S3Route> R chosen(R[] routes, String method, RawTarget target, boolean copies) {
+    private static <R extends S3Route> R select(R[] routes, String method, RawTarget target, boolean copies) {
         @Nullable R plain = null;
         for (R route : routes) {
             S3Route.Rule rule = route.rule();
@@ -73,7 +73,7 @@ public final class Router {
             if (rule.selector().isEmpty()) {
                 plain = route;
             } else if (target.parameter(rule.selector().get()).isPresent()) {
-                return knowing(route, target);
+                return requireKnownParameters(route, target);
             }
         }
         if (plain == null && copies) {
@@ -89,7 +89,7 @@ public final class Router {
                             .with(Resource.TYPE, Resource.of(routes[0]))
                     : unknown(target.query().get(0).name(), method + " on this resource");
         }
-        return knowing(plain, target);
+        return requireKnownParameters(plain, target);
     }
 
     private static boolean isMethodUnknown(S3Route[] routes, String method) {
@@ -101,14 +101,14 @@ public final class Router {
         return true;
     }
 
-    private static <R extends S3Route> R knowing(R route, RawTarget target) {
-        boolean old = target.parameter(OLD_ACCESS_KEY).isPresent();
+    private static <R extends S3Route> R requireKnownParameters(R route, RawTarget target) {
+        boolean signedWithV2 = target.parameter(OLD_ACCESS_KEY).isPresent();
         for (RawTarget.Parameter parameter : target.query()) {
             String name = parameter.name();
             if (!route.rule().parameters().contains(name)
                     && !name.toLowerCase(Locale.ROOT).startsWith(EXTENSION_PREFIX)
                     && !HeaderList.isHeader(name)
-                    && !(old && OLD_SIGNATURE.contains(name))
+                    && !(signedWithV2 && V2_PARAMETERS.contains(name))
                     && !ReadParameters.isIgnored(route, name)) {
                 throw unknown(name, route.operation());
             }

@@ -35,7 +35,7 @@ public sealed interface S3Route permits ServiceRoute, BucketRoute, ObjectRoute, 
         /** Write preconditions. Reads may ignore them. If-Modified-Since applies only to reads (RFC 9110 13.1.3). */
         static final Set<String> CONDITIONS = Set.of("if-match", "if-none-match", "if-unmodified-since");
 
-        private static final Set<String> OF_SOURCE = Set.of(
+        private static final Set<String> SOURCE_HEADERS = Set.of(
                 "x-amz-copy-source-if-match",
                 "x-amz-copy-source-if-modified-since",
                 "x-amz-copy-source-if-none-match",
@@ -45,7 +45,7 @@ public sealed interface S3Route permits ServiceRoute, BucketRoute, ObjectRoute, 
                 HeaderList.SOURCE_KEY_PREFIX + "key-md5",
                 ExpectedOwner.OF_SOURCE);
 
-        private static final Set<String> OF_ENCRYPTION = Set.of(
+        private static final Set<String> ENCRYPTION_HEADERS = Set.of(
                 HeaderList.ENCRYPTION,
                 HeaderList.KMS_KEY,
                 HeaderList.KMS_CONTEXT,
@@ -74,7 +74,7 @@ public sealed interface S3Route permits ServiceRoute, BucketRoute, ObjectRoute, 
         }
 
         Rule copying() {
-            return new Rule(method, selector, true, parameters, headers, action).and(OF_SOURCE);
+            return new Rule(method, selector, true, parameters, headers, action).and(SOURCE_HEADERS);
         }
 
         Rule conditional() {
@@ -83,16 +83,16 @@ public sealed interface S3Route permits ServiceRoute, BucketRoute, ObjectRoute, 
 
         /** Returns a rule that also accepts the encryption headers. */
         Rule encrypting() {
-            return and(OF_ENCRYPTION);
+            return and(ENCRYPTION_HEADERS);
         }
 
-        Rule taking(String... more) {
-            return and(Set.of(more));
+        Rule withHeaders(String... additional) {
+            return and(Set.of(additional));
         }
 
-        private Rule and(Set<String> more) {
+        private Rule and(Set<String> additional) {
             Set<String> all = new HashSet<>(headers);
-            all.addAll(more);
+            all.addAll(additional);
             return new Rule(method, selector, copies, parameters, all, action);
         }
     }

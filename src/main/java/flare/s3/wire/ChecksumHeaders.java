@@ -35,7 +35,7 @@ public final class ChecksumHeaders {
     public static final String TYPE = PREFIX + "type";
 
     private static final String MODE = PREFIX + "mode";
-    private static final Set<String> WITHOUT_A_VALUE = Set.of(ALGORITHM, TYPE, MODE);
+    private static final Set<String> OPTION_HEADERS = Set.of(ALGORITHM, TYPE, MODE);
     private static final String SDK_ALGORITHM = "x-amz-sdk-checksum-algorithm";
     private static final String TRAILER = "x-amz-trailer";
 
@@ -43,46 +43,48 @@ public final class ChecksumHeaders {
 
     /** Returns the checks for a PutObject body. A declared checksum is verified and stored with the object. */
     public static BodyChecks ofObject(Headers headers, RequestContent content) {
-        Said said = Said.of(headers, content);
+        Declaration declaration = Declaration.of(headers, content);
         Optional<ChecksumAlgorithm> named = algorithm(headers);
-        if (named.isPresent() && said.algorithm().filter(named.get()::equals).isEmpty() && !said.isNone()) {
+        if (named.isPresent()
+                && declaration.algorithm().filter(named.get()::equals).isEmpty()
+                && !declaration.isNone()) {
             throw invalid(ALGORITHM + " is " + named.get() + ", but the request has a "
-                    + said.algorithm().orElseThrow() + " checksum");
+                    + declaration.algorithm().orElseThrow() + " checksum");
         }
         if (headers.first(TYPE)
                 .filter(type -> !type.equals(Checksum.Type.FULL_OBJECT.name()))
                 .isPresent()) {
             throw invalid(TYPE + " must be FULL_OBJECT for PutObject");
         }
-        return said.checks(said.algorithm().or(() -> named), content.trailers());
+        return declaration.checks(declaration.algorithm().or(() -> named), content.trailers());
     }
 
     /** Returns the checks for the file of a POST form. */
     public static BodyChecks ofForm(Headers fields) {
-        Said said = Said.of(declared(fields), List.of());
-        return said.checks(said.algorithm().or(() -> algorithm(fields)), Map::of);
+        Declaration declaration = Declaration.of(declared(fields), List.of());
+        return declaration.checks(declaration.algorithm().or(() -> algorithm(fields)), Map::of);
     }
 
     /** Returns the checks for a part or a document. Throws INVALID_REQUEST, or BAD_DIGEST for a malformed checksum. */
-    public static BodyChecks of(Headers headers, RequestContent content, Optional<ChecksumAlgorithm> kept) {
-        return Said.of(headers, content).checks(kept, content.trailers());
+    public static BodyChecks of(Headers headers, RequestContent content, Optional<ChecksumAlgorithm> stored) {
+        return Declaration.of(headers, content).checks(stored, content.trailers());
     }
 
     /** Returns true if the request declares a checksum of its body. */
-    public static boolean isThere(Headers headers, RequestContent content) {
-        return !Said.of(headers, content).isNone();
+    public static boolean hasChecksum(Headers headers, RequestContent content) {
+        return !Declaration.of(headers, content).isNone();
     }
 
     /** Returns the algorithm in {@code x-amz-checksum-algorithm}. Throws INVALID_REQUEST if it is unknown. */
     public static Optional<ChecksumAlgorithm> algorithm(Headers headers) {
-        return named(headers, ALGORITHM);
+        return parseAlgorithm(headers, ALGORITHM);
     }
 
     /** Returns the checksum that the client expects the completed object to have. */
     public static Optional<String> expected(Headers headers) {
         List<BodyChecks.Expected> declared = declaredAsSent(headers);
         if (declared.size() > 1) {
-            throw several();
+            throw multipleChecksums();
         }
         return declared.stream().map(BodyChecks.Expected::value).findFirst();
     }
@@ -100,7 +102,7 @@ public final class ChecksumHeaders {
     }
 
     /** Returns true if the response should include checksums. Throws INVALID_ARGUMENT for an invalid mode. */
-    public static boolean wanted(Headers headers) {
+    public static boolean isRequested(Headers headers) {
         Optional<String> mode = headers.first(MODE);
         if (mode.isPresent() && !mode.get().equalsIgnoreCase("ENABLED")) {
             throw FlareException.ofArgument(MODE, mode.get(), MODE + " must be ENABLED, but is '" + mode.get() + "'");
@@ -109,22 +111,23 @@ public final class ChecksumHeaders {
     }
 
     /** Returns true if the header carries a checksum of the body or the algorithm of such a checksum. */
-    static boolean isOfBody(String header) {
-        return header.equalsIgnoreCase(SDK_ALGORITHM) || valued(header).isPresent();
+    static boolean describesBody(String header) {
+        return header.equalsIgnoreCase(SDK_ALGORITHM)
+                || algorithmOfHeader(header).isPresent();
     }
 
     /** Returns true if the header carries the checksum of an empty body. */
-    static boolean isOfNothing(String header, String value) {
-        return valued(header)
+    static boolean isOfEmptyBody(String header, String value) {
+        return algorithmOfHeader(header)
                 .filter(a -> Base64.getEncoder()
                         .encodeToString(RunningChecksum.of(a).finish())
                         .equals(value))
                 .isPresent();
     }
 
-    private static Optional<ChecksumAlgorithm> valued(String header) {
+    private static Optional<ChecksumAlgorithm> algorithmOfHeader(String header) {
         String name = header.toLowerCase(Locale.ROOT);
-        return name.startsWith(PREFIX) ? named(name.substring(PREFIX.length())) : Optional.empty();
+        return name.startsWith(PREFIX) ? parseAlgorithm(name.substring(PREFIX.length())) : Optional.empty();
     }
 
     public static HttpResponse addTo(HttpResponse response, Optional<Checksum> checksum) {
@@ -144,25 +147,25 @@ public final class ChecksumHeaders {
     }
 
     /** The checksums that a client declares before the body: values in headers, or the algorithms of trailers. */
-    private record Said(List<BodyChecks.Expected> declared, List<ChecksumAlgorithm> trailing) {
+    private record Declaration(List<BodyChecks.Expected> declared, List<ChecksumAlgorithm> trailing) {
 
-        static Said of(Headers headers, RequestContent content) {
+        static Declaration of(Headers headers, RequestContent content) {
             List<ChecksumAlgorithm> trailing = ChecksumHeaders.trailing(headers);
             if (!trailing.isEmpty() && !content.hasTrailers()) {
                 throw new FlareException(
                         Fault.MALFORMED_TRAILER,
                         TRAILER + " announces a checksum, but x-amz-content-sha256 specifies a body without trailers");
             }
-            Said said = of(ChecksumHeaders.declared(headers), trailing);
-            said.requireWhatSdkNames(headers);
-            return said;
+            Declaration declaration = of(ChecksumHeaders.declared(headers), trailing);
+            declaration.requireSdkAlgorithm(headers);
+            return declaration;
         }
 
-        static Said of(List<BodyChecks.Expected> declared, List<ChecksumAlgorithm> trailing) {
+        static Declaration of(List<BodyChecks.Expected> declared, List<ChecksumAlgorithm> trailing) {
             if (declared.size() + trailing.size() > 1) {
-                throw several();
+                throw multipleChecksums();
             }
-            return new Said(declared, trailing);
+            return new Declaration(declared, trailing);
         }
 
         Optional<ChecksumAlgorithm> algorithm() {
@@ -176,11 +179,11 @@ public final class ChecksumHeaders {
             return algorithm().isEmpty();
         }
 
-        BodyChecks checks(Optional<ChecksumAlgorithm> kept, Supplier<Map<String, String>> trailers) {
+        BodyChecks checks(Optional<ChecksumAlgorithm> stored, Supplier<Map<String, String>> trailers) {
             Set<ChecksumAlgorithm> compute = EnumSet.noneOf(ChecksumAlgorithm.class);
-            kept.ifPresent(compute::add);
+            stored.ifPresent(compute::add);
             algorithm().ifPresent(compute::add);
-            return compute.isEmpty() ? BodyChecks.NONE : new BodyChecks(compute, kept, () -> expected(trailers));
+            return compute.isEmpty() ? BodyChecks.NONE : new BodyChecks(compute, stored, () -> expected(trailers));
         }
 
         private List<BodyChecks.Expected> expected(Supplier<Map<String, String>> trailers) {
@@ -195,8 +198,8 @@ public final class ChecksumHeaders {
         /**
          * Requires a checksum with the algorithm that the SDK header names. S3 returns BadDigest for a different one.
          */
-        private void requireWhatSdkNames(Headers headers) {
-            Optional<ChecksumAlgorithm> named = ChecksumHeaders.named(headers, SDK_ALGORITHM);
+        private void requireSdkAlgorithm(Headers headers) {
+            Optional<ChecksumAlgorithm> named = ChecksumHeaders.parseAlgorithm(headers, SDK_ALGORITHM);
             if (named.isEmpty() || algorithm().equals(named)) {
                 return;
             }
@@ -227,7 +230,7 @@ public final class ChecksumHeaders {
     private static List<BodyChecks.Expected> declaredAsSent(Headers headers) {
         List<BodyChecks.Expected> declared = new ArrayList<>();
         for (String name : headers.names()) {
-            if (name.startsWith(PREFIX) && !WITHOUT_A_VALUE.contains(name)) {
+            if (name.startsWith(PREFIX) && !OPTION_HEADERS.contains(name)) {
                 declared.add(new BodyChecks.Expected(
                         byHeader(name), headers.joined(name).orElseThrow().strip()));
             }
@@ -247,7 +250,7 @@ public final class ChecksumHeaders {
     }
 
     private static ChecksumAlgorithm byHeader(String name) {
-        return named(name.substring(PREFIX.length()))
+        return parseAlgorithm(name.substring(PREFIX.length()))
                 .orElseThrow(() -> invalid(name
                         + " names an unknown checksum algorithm; expected one of "
                         + Stream.of(ChecksumAlgorithm.values())
@@ -255,13 +258,13 @@ public final class ChecksumHeaders {
                                 .collect(Collectors.joining(", "))));
     }
 
-    private static Optional<ChecksumAlgorithm> named(Headers headers, String header) {
+    private static Optional<ChecksumAlgorithm> parseAlgorithm(Headers headers, String header) {
         return headers.first(header)
-                .map(name -> named(name.strip())
+                .map(name -> parseAlgorithm(name.strip())
                         .orElseThrow(() -> invalid("Unknown checksum algorithm '" + name + "' in " + header)));
     }
 
-    private static Optional<ChecksumAlgorithm> named(String text) {
+    private static Optional<ChecksumAlgorithm> parseAlgorithm(String text) {
         for (ChecksumAlgorithm algorithm : ChecksumAlgorithm.values()) {
             if (algorithm.name().equalsIgnoreCase(text)) {
                 return Optional.of(algorithm);
@@ -274,7 +277,7 @@ public final class ChecksumHeaders {
         return PREFIX + algorithm.name().toLowerCase(Locale.ROOT);
     }
 
-    private static FlareException several() {
+    private static FlareException multipleChecksums() {
         return invalid("Only one x-amz-checksum-* header or trailer is allowed");
     }
 

@@ -50,7 +50,7 @@ final class ChunkedPayload {
     }
 
     /** Decodes a body that is already in memory. Throws the same errors as {@link #bytes}. */
-    ByteString decodedAtOnce(ByteString whole) {
+    ByteString decodeAll(ByteString whole) {
         ByteString decoded = ByteString.emptyByteString();
         for (ByteString part : step(Optional.of(whole))) {
             decoded = decoded.concat(part);
@@ -62,16 +62,16 @@ final class ChunkedPayload {
     private List<ByteString> step(Optional<ByteString> piece) {
         try {
             if (piece.isPresent()) {
-                return decoded(piece.get());
+                return decode(piece.get());
             }
             trailers = Optional.of(decoder.finish());
             return List.of();
-        } catch (SignatureRefusedException refusal) {
-            throw SignatureRefusals.translated(refusal);
+        } catch (SignatureRefusedException error) {
+            throw SignatureRefusals.translated(error);
         }
     }
 
-    private List<ByteString> decoded(ByteString piece) {
+    private List<ByteString> decode(ByteString piece) {
         List<ByteString> decoded = new ArrayList<>();
         for (ByteBuffer bytes : decoder.decode(ByteBuffer.wrap(piece.toArrayUnsafe()))) {
             decoded.add(ByteString.fromArrayUnsafe(

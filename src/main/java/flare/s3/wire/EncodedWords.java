@@ -37,34 +37,34 @@ final class EncodedWords {
 
     private EncodedWords() {}
 
-    /** @param kept the stored value as the client sent it, without control characters */
-    static String answer(String kept) {
-        String text = read(kept);
-        return isAscii(text) ? text : written(text, isMostlyAscii(text));
+    /** @param stored the stored value as the client sent it, without control characters */
+    static String encode(String stored) {
+        String text = decode(stored);
+        return isAscii(text) ? text : encodeWords(text, isMostlyAscii(text));
     }
 
     /** Decodes the encoded words. Returns the value unchanged if a word is invalid or contains control characters. */
-    private static String read(String kept) {
-        Matcher words = WORD.matcher(kept);
+    private static String decode(String stored) {
+        Matcher words = WORD.matcher(stored);
         StringBuilder text = new StringBuilder();
         int end = 0;
         while (words.find()) {
-            String between = kept.substring(end, words.start());
+            String between = stored.substring(end, words.start());
             // White space between two encoded words is only a separator (RFC 2047 section 6.2).
             if (end == 0 || !between.isBlank()) {
                 text.append(between);
             }
-            Optional<String> word = word(words);
-            if (word.isEmpty() || ObjectHeaders.holdsControls(word.get())) {
-                return kept;
+            Optional<String> word = decodeWord(words);
+            if (word.isEmpty() || ObjectHeaders.hasControlCharacters(word.get())) {
+                return stored;
             }
             text.append(word.get());
             end = words.end();
         }
-        return text.append(kept, end, kept.length()).toString();
+        return text.append(stored, end, stored.length()).toString();
     }
 
-    private static Optional<String> word(Matcher word) {
+    private static Optional<String> decodeWord(Matcher word) {
         Charset charset = CHARSETS.get(word.group("charset").toLowerCase(Locale.ROOT));
         if (charset == null) {
             return Optional.empty();
@@ -98,7 +98,7 @@ final class EncodedWords {
     }
 
     /** Encodes the text as one word. Like S3, splits it in halves recursively if the word would be too long. */
-    private static String written(String text, boolean quoted) {
+    private static String encodeWords(String text, boolean quoted) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         String coded = quoted ? quoted(bytes) : Base64.getEncoder().encodeToString(bytes);
         if (coded.length() <= MAX_TEXT) {
@@ -106,7 +106,7 @@ final class EncodedWords {
         }
         int half = text.length() / 2;
         int cut = Character.isHighSurrogate(text.charAt(half - 1)) ? half - 1 : half;
-        return written(text.substring(0, cut), quoted) + " " + written(text.substring(cut), quoted);
+        return encodeWords(text.substring(0, cut), quoted) + " " + encodeWords(text.substring(cut), quoted);
     }
 
     private static String quoted(byte[] bytes) {

@@ -28,7 +28,7 @@ public final class EncryptionHeaders {
     private static final String ALGORITHM = "algorithm";
     private static final String KEY = "key";
     private static final String KEY_MD5 = "key-md5";
-    private static final List<String> OF_KMS = List.of(HeaderList.KMS_KEY, HeaderList.KMS_CONTEXT);
+    private static final List<String> KMS_HEADERS = List.of(HeaderList.KMS_KEY, HeaderList.KMS_CONTEXT);
 
     private EncryptionHeaders() {}
 
@@ -41,7 +41,7 @@ public final class EncryptionHeaders {
         Optional<CustomerKey> key = customerKey(headers, origin);
         if (mode.isEmpty()) {
             requireNoKmsKey(headers);
-            return key.map(own -> new Encryption(Optional.of(own)));
+            return key.map(customerKey -> new Encryption(Optional.of(customerKey)));
         }
         if (key.isPresent()) {
             throw new FlareException(
@@ -69,7 +69,7 @@ public final class EncryptionHeaders {
     }
 
     private static void requireNoKmsKey(Headers headers) {
-        for (String name : OF_KMS) {
+        for (String name : KMS_HEADERS) {
             if (headers.has(name)) {
                 throw new FlareException(
                         Fault.INVALID_ARGUMENT, name + " is valid only with " + HeaderList.ENCRYPTION + ": " + KMS);
@@ -78,7 +78,7 @@ public final class EncryptionHeaders {
     }
 
     /** Returns the customer key of a request that reads an object. Such a request cannot choose an encryption. */
-    public static Optional<CustomerKey> ofExisting(Headers headers, Origin origin) {
+    public static Optional<CustomerKey> keyForRead(Headers headers, Origin origin) {
         if (headers.has(HeaderList.ENCRYPTION)) {
             throw FlareException.ofArgument(
                     HeaderList.ENCRYPTION,
@@ -94,7 +94,7 @@ public final class EncryptionHeaders {
     }
 
     /** Returns the customer key of the source of a copy. */
-    public static Optional<CustomerKey> ofSource(Headers headers, Origin origin) {
+    public static Optional<CustomerKey> sourceKey(Headers headers, Origin origin) {
         return key(headers, HeaderList.SOURCE_KEY_PREFIX, origin);
     }
 
@@ -128,8 +128,8 @@ public final class EncryptionHeaders {
                     Fault.INVALID_ARGUMENT, prefix + KEY + " must be " + CustomerKey.BYTES + " bytes in base64");
         }
         CustomerKey known = CustomerKey.of(bytes);
-        byte[] said = ObjectHeaders.base64(md5.orElseThrow());
-        if (!MessageDigest.isEqual(said, ObjectHeaders.base64(known.md5()))) {
+        byte[] declaredMd5 = ObjectHeaders.base64(md5.orElseThrow());
+        if (!MessageDigest.isEqual(declaredMd5, ObjectHeaders.base64(known.md5()))) {
             throw new FlareException(Fault.INVALID_ARGUMENT, prefix + KEY_MD5 + " does not match the key");
         }
         return Optional.of(known);
@@ -169,18 +169,18 @@ public final class EncryptionHeaders {
     }
 
     /** Returns the requested encryption, or the bucket's default if none was requested. */
-    public static Optional<Encryption> orOf(BucketInfo bucket, Optional<Encryption> asked) {
-        return asked.isPresent() || bucket.document(DocumentKind.ENCRYPTION).isEmpty()
-                ? asked
+    public static Optional<Encryption> orBucketDefault(BucketInfo bucket, Optional<Encryption> requested) {
+        return requested.isPresent() || bucket.document(DocumentKind.ENCRYPTION).isEmpty()
+                ? requested
                 : Optional.of(Encryption.BY_CLUSTER);
     }
 
     /** Returns the encryption headers of a response. A customer key is identified by its MD5. */
-    public static List<HttpHeader> told(ObjectInfo info, Optional<CustomerKey> key) {
-        return told(info.extras().encryption().map(WrappedKey::mode), key);
+    public static List<HttpHeader> responseHeaders(ObjectInfo info, Optional<CustomerKey> key) {
+        return responseHeaders(info.extras().encryption().map(WrappedKey::mode), key);
     }
 
-    public static List<HttpHeader> told(Optional<WrappedKey.Mode> mode, Optional<CustomerKey> key) {
+    public static List<HttpHeader> responseHeaders(Optional<WrappedKey.Mode> mode, Optional<CustomerKey> key) {
         if (mode.isEmpty()) {
             return List.of();
         }
@@ -189,7 +189,8 @@ public final class EncryptionHeaders {
         }
         List<HttpHeader> headers = new ArrayList<>();
         headers.add(RawHeader.create(HeaderList.CUSTOMER_KEY_PREFIX + ALGORITHM, AES256));
-        key.ifPresent(own -> headers.add(RawHeader.create(HeaderList.CUSTOMER_KEY_PREFIX + "key-MD5", own.md5())));
+        key.ifPresent(customerKey ->
+                headers.add(RawHeader.create(HeaderList.CUSTOMER_KEY_PREFIX + "key-MD5", customerKey.md5())));
         return headers;
     }
 }

@@ -26,31 +26,31 @@ final class ErrorDetails {
     private static final String HEADER = "Header";
     private static final List<String> WRITE_CONDITIONS = List.of("If-Match", "If-None-Match");
 
-    private final RequestInfo asked;
+    private final RequestInfo request;
     private final Map<String, String> details;
 
-    private ErrorDetails(RequestInfo asked, Map<String, String> given) {
-        this.asked = asked;
+    private ErrorDetails(RequestInfo request, Map<String, String> given) {
+        this.request = request;
         this.details = new LinkedHashMap<>(given);
     }
 
     /** @param object the object that a failed read addressed, if known */
-    static Map<String, String> of(FlareException refusal, RequestInfo asked, Optional<ObjectInfo> object) {
-        ErrorMapping.S3Error mapped = ErrorMapping.of(refusal.fault());
+    static Map<String, String> of(FlareException error, RequestInfo requested, Optional<ObjectInfo> object) {
+        ErrorMapping.S3Error mapped = ErrorMapping.of(error.fault());
         if (mapped.status() == 500) {
             return Map.of();
         }
-        ErrorDetails all = new ErrorDetails(asked, refusal.details());
+        ErrorDetails all = new ErrorDetails(requested, error.details());
         if (all.details.containsKey(HEADER)) {
-            all.add("additionalMessage", S3Errors.message(refusal));
+            all.add("additionalMessage", S3Errors.message(error));
         }
-        for (ErrorMapping.Repeated repeated : mapped.repeats()) {
+        for (ErrorMapping.RequestPart repeated : mapped.echoes()) {
             switch (repeated) {
                 case BUCKET -> all.add("BucketName", all.bucket());
                 case KEY -> all.add("Key", all.key());
                 case VERSION -> all.add("VersionId", all.version());
                 case UPLOAD -> all.add("UploadId", all.parameter("uploadId"));
-                case METHOD -> all.method(refusal);
+                case METHOD -> all.method(error);
                 case CONDITION -> all.add("Condition", all.condition());
                 case RANGE -> object.ifPresent(all::range);
             }
@@ -67,13 +67,13 @@ final class ErrorDetails {
     }
 
     private Optional<String> bucket() {
-        return asked.operation().flatMap(Operation::inBucket).map(BucketName::value);
+        return request.operation().flatMap(Operation::inBucket).map(BucketName::value);
     }
 
     /** Returns the key that was not found. For a copy this is the source, because the target need not exist. */
     private Optional<String> key() {
         return source().map(source -> source.key().text())
-                .or(() -> asked.operation()
+                .or(() -> request.operation()
                         .filter(Operation.OfObject.class::isInstance)
                         .map(of -> ((Operation.OfObject) of).key().text()));
     }
@@ -85,17 +85,19 @@ final class ErrorDetails {
     }
 
     private Optional<CopySource> source() {
-        return asked.operation()
+        return request.operation()
                 .filter(of -> of.route().rule().copies())
                 .flatMap(of -> header(Router.COPY_SOURCE))
                 .map(CopySource::parse);
     }
 
-    private void method(FlareException refusal) {
-        Optional<S3Route> route = asked.operation().map(Operation::route);
+    private void method(FlareException error) {
+        Optional<S3Route> route = request.operation().map(Operation::route);
         boolean preflight = route.filter(PreflightRoute.class::isInstance).isPresent();
-        add("Method", preflight ? header(PreflightRoute.METHOD_TO_COME).orElse(asked.method()) : asked.method());
-        if (refusal.deleteMarker().isPresent()) {
+        add(
+                "Method",
+                preflight ? header(PreflightRoute.REQUEST_METHOD_HEADER).orElse(request.method()) : request.method());
+        if (error.deleteMarker().isPresent()) {
             add(Resource.TYPE, Resource.DELETE_MARKER);
         }
         add(Resource.TYPE, route.map(of -> (preflight ? Resource.BUCKET : Resource.of(of)).name()));
@@ -111,13 +113,13 @@ final class ErrorDetails {
 
     /** AWS CRT clients always start with a range request, and recognize an empty object by this size. */
     private void range(ObjectInfo object) {
-        add("RangeRequested", asked.headers().first("range"));
+        add("RangeRequested", request.headers().first("range"));
         add("ActualObjectSize", Long.toString(object.size()));
     }
 
     /** Looks up a header. SDKs put headers into the query of a presigned URL, so the query is searched too. */
     private Optional<String> header(String name) {
-        return asked.headers()
+        return request.headers()
                 .first(name)
                 .or(() -> query().query().stream()
                         .filter(parameter -> parameter.name().equalsIgnoreCase(name))
@@ -131,6 +133,6 @@ final class ErrorDetails {
 
     /** Returns the parsed target. It is known to be valid only if the request was routed. */
     private RawTarget query() {
-        return RawTarget.parse(asked.operation().isPresent() ? asked.target() : "/");
+        return RawTarget.parse(request.operation().isPresent() ? request.target() : "/");
     }
 }

@@ -6,20 +6,20 @@ import java.util.List;
 /** Maps each {@link Fault} to an HTTP status and an S3 error code. */
 public final class ErrorMapping {
 
-    /** @param repeats the parts of the request that the error document includes */
-    public record S3Error(int status, String code, List<Repeated> repeats) {
+    /** @param echoes the parts of the request that the error document includes */
+    public record S3Error(int status, String code, List<RequestPart> echoes) {
 
         public S3Error {
-            repeats = List.copyOf(repeats);
+            echoes = List.copyOf(echoes);
         }
 
-        public S3Error(int status, String code, Repeated... repeats) {
-            this(status, code, List.of(repeats));
+        public S3Error(int status, String code, RequestPart... echoes) {
+            this(status, code, List.of(echoes));
         }
     }
 
     /** Parts of a request that {@link ErrorDetails} can include. */
-    enum Repeated {
+    enum RequestPart {
         BUCKET,
         KEY,
         VERSION,
@@ -34,33 +34,34 @@ public final class ErrorMapping {
 
     public static S3Error of(Fault fault) {
         return switch (fault) {
-            case NO_SUCH_BUCKET -> new S3Error(404, "NoSuchBucket", Repeated.BUCKET);
-            case NO_SUCH_KEY -> new S3Error(404, "NoSuchKey", Repeated.KEY);
-            case NO_SUCH_VERSION -> new S3Error(404, "NoSuchVersion", Repeated.KEY, Repeated.VERSION);
-            case NO_SUCH_UPLOAD -> new S3Error(404, "NoSuchUpload", Repeated.UPLOAD);
+            case NO_SUCH_BUCKET -> new S3Error(404, "NoSuchBucket", RequestPart.BUCKET);
+            case NO_SUCH_KEY -> new S3Error(404, "NoSuchKey", RequestPart.KEY);
+            case NO_SUCH_VERSION -> new S3Error(404, "NoSuchVersion", RequestPart.KEY, RequestPart.VERSION);
+            case NO_SUCH_UPLOAD -> new S3Error(404, "NoSuchUpload", RequestPart.UPLOAD);
             case NO_SUCH_PART -> new S3Error(416, "InvalidPartNumber");
             case NO_SUCH_USER, NO_SUCH_ACCESS_KEY, NO_SUCH_USER_POLICY -> new S3Error(404, "NoSuchEntity");
-            case NO_SUCH_BUCKET_POLICY -> new S3Error(404, "NoSuchBucketPolicy", Repeated.BUCKET);
-            case NO_OWNERSHIP_CONTROLS -> new S3Error(404, "OwnershipControlsNotFoundError", Repeated.BUCKET);
-            case NO_PUBLIC_ACCESS_BLOCK -> new S3Error(404, "NoSuchPublicAccessBlockConfiguration", Repeated.BUCKET);
-            case NO_SUCH_TAG_SET -> new S3Error(404, "NoSuchTagSet", Repeated.BUCKET);
-            case NO_SUCH_CORS -> new S3Error(404, "NoSuchCORSConfiguration", Repeated.BUCKET);
-            case NO_LIFECYCLE -> new S3Error(404, "NoSuchLifecycleConfiguration", Repeated.BUCKET);
-            case NO_ENCRYPTION -> new S3Error(404, "ServerSideEncryptionConfigurationNotFoundError", Repeated.BUCKET);
+            case NO_SUCH_BUCKET_POLICY -> new S3Error(404, "NoSuchBucketPolicy", RequestPart.BUCKET);
+            case NO_OWNERSHIP_CONTROLS -> new S3Error(404, "OwnershipControlsNotFoundError", RequestPart.BUCKET);
+            case NO_PUBLIC_ACCESS_BLOCK -> new S3Error(404, "NoSuchPublicAccessBlockConfiguration", RequestPart.BUCKET);
+            case NO_SUCH_TAG_SET -> new S3Error(404, "NoSuchTagSet", RequestPart.BUCKET);
+            case NO_SUCH_CORS -> new S3Error(404, "NoSuchCORSConfiguration", RequestPart.BUCKET);
+            case NO_LIFECYCLE -> new S3Error(404, "NoSuchLifecycleConfiguration", RequestPart.BUCKET);
+            case NO_ENCRYPTION ->
+                new S3Error(404, "ServerSideEncryptionConfigurationNotFoundError", RequestPart.BUCKET);
             case NO_VERSION_LOCK -> new S3Error(404, "NoSuchObjectLockConfiguration");
             case QUOTA_EXCEEDED -> new S3Error(403, "QuotaExceeded");
             case INVALID_BUCKET_STATE -> new S3Error(409, "InvalidBucketState");
-            case NO_OBJECT_LOCK -> new S3Error(404, "ObjectLockConfigurationNotFoundError", Repeated.BUCKET);
-            case NO_REPLICATION -> new S3Error(404, "ReplicationConfigurationNotFoundError", Repeated.BUCKET);
-            case NO_WEBSITE -> new S3Error(404, "NoSuchWebsiteConfiguration", Repeated.BUCKET);
+            case NO_OBJECT_LOCK -> new S3Error(404, "ObjectLockConfigurationNotFoundError", RequestPart.BUCKET);
+            case NO_REPLICATION -> new S3Error(404, "ReplicationConfigurationNotFoundError", RequestPart.BUCKET);
+            case NO_WEBSITE -> new S3Error(404, "NoSuchWebsiteConfiguration", RequestPart.BUCKET);
             case NO_SUCH_CONFIGURATION -> new S3Error(404, "NoSuchConfiguration");
             case NO_SUCH_NODE -> new S3Error(500, "InternalError");
-            case PRECONDITION_FAILED -> new S3Error(412, "PreconditionFailed", Repeated.CONDITION);
+            case PRECONDITION_FAILED -> new S3Error(412, "PreconditionFailed", RequestPart.CONDITION);
             case NOT_MODIFIED -> new S3Error(304, "NotModified");
-            case RANGE_NOT_SATISFIABLE -> new S3Error(416, "InvalidRange", Repeated.RANGE);
-            case BUCKET_ALREADY_EXISTS -> new S3Error(409, "BucketAlreadyExists", Repeated.BUCKET);
-            case BUCKET_ALREADY_OWNED -> new S3Error(409, "BucketAlreadyOwnedByYou", Repeated.BUCKET);
-            case BUCKET_NOT_EMPTY -> new S3Error(409, "BucketNotEmpty", Repeated.BUCKET);
+            case RANGE_NOT_SATISFIABLE -> new S3Error(416, "InvalidRange", RequestPart.RANGE);
+            case BUCKET_ALREADY_EXISTS -> new S3Error(409, "BucketAlreadyExists", RequestPart.BUCKET);
+            case BUCKET_ALREADY_OWNED -> new S3Error(409, "BucketAlreadyOwnedByYou", RequestPart.BUCKET);
+            case BUCKET_NOT_EMPTY -> new S3Error(409, "BucketNotEmpty", RequestPart.BUCKET);
             case USER_ALREADY_EXISTS, ACCESS_KEY_ALREADY_EXISTS -> new S3Error(409, "EntityAlreadyExists");
             case LIMIT_EXCEEDED -> new S3Error(409, "LimitExceeded");
             case ACLS_DISABLED -> new S3Error(400, "AccessControlListNotSupported");
@@ -75,8 +76,8 @@ public final class ErrorMapping {
             case METADATA_TOO_LARGE -> new S3Error(400, "MetadataTooLarge");
             case ENTITY_TOO_SMALL -> new S3Error(400, "EntityTooSmall");
             case ENTITY_TOO_LARGE -> new S3Error(400, "EntityTooLarge");
-            case INVALID_PART -> new S3Error(400, "InvalidPart", Repeated.UPLOAD);
-            case INVALID_PART_ORDER -> new S3Error(400, "InvalidPartOrder", Repeated.UPLOAD);
+            case INVALID_PART -> new S3Error(400, "InvalidPart", RequestPart.UPLOAD);
+            case INVALID_PART_ORDER -> new S3Error(400, "InvalidPartOrder", RequestPart.UPLOAD);
             case INVALID_TAG -> new S3Error(400, "InvalidTag");
             case INVALID_STORAGE_CLASS -> new S3Error(400, "InvalidStorageClass");
             case INVALID_REDIRECT -> new S3Error(400, "InvalidRedirectLocation");
@@ -94,11 +95,11 @@ public final class ErrorMapping {
             case MALFORMED_ACCESS_POLICY -> new S3Error(400, "MalformedPolicy");
             case MALFORMED_ACL -> new S3Error(400, "MalformedACLError");
             case UNRESOLVABLE_GRANTEE -> new S3Error(400, "UnresolvableGrantByEmailAddress");
-            case METHOD_NOT_ALLOWED -> new S3Error(405, "MethodNotAllowed", Repeated.METHOD);
+            case METHOD_NOT_ALLOWED -> new S3Error(405, "MethodNotAllowed", RequestPart.METHOD);
             case NOT_IMPLEMENTED -> new S3Error(501, "NotImplemented");
             case ACCESS_DENIED -> new S3Error(403, "AccessDenied");
             case BAD_PREFLIGHT -> new S3Error(400, "BadRequest");
-            case CORS_FORBIDDEN -> new S3Error(403, "AccessForbidden", Repeated.METHOD);
+            case CORS_FORBIDDEN -> new S3Error(403, "AccessForbidden", RequestPart.METHOD);
             case TOO_MANY_TAGS -> new S3Error(400, "BadRequest");
             case MISSING_SECURITY_HEADER -> new S3Error(400, "MissingSecurityHeader");
             case MALFORMED_AUTHORIZATION -> new S3Error(400, "AuthorizationHeaderMalformed");

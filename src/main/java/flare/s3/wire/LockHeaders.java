@@ -32,21 +32,21 @@ public final class LockHeaders {
                     HeaderList.LOCK_MODE + " and " + HeaderList.LOCK_UNTIL + " must be specified together");
         }
         Optional<Retention> retention = mode.map(name -> new Retention(
-                mode(name)
+                parseMode(name)
                         .orElseThrow(() -> FlareException.ofArgument(
                                 HeaderList.LOCK_MODE,
                                 name,
                                 HeaderList.LOCK_MODE + " must be GOVERNANCE or COMPLIANCE")),
-                date(until.orElseThrow())
+                parseDate(until.orElseThrow())
                         .orElseThrow(() -> FlareException.ofArgument(
                                 HeaderList.LOCK_UNTIL,
                                 until.get(),
                                 HeaderList.LOCK_UNTIL + " must be in ISO 8601 format, such as 2030-12-31T00:00:00Z"))));
-        return new VersionLock(retention, headers.first(HeaderList.LOCK_HOLD).flatMap(LockHeaders::hold));
+        return new VersionLock(retention, headers.first(HeaderList.LOCK_HOLD).flatMap(LockHeaders::parseLegalHold));
     }
 
     /** Treats OFF like a missing header, because many clients send it with every write. */
-    private static Optional<Boolean> hold(String text) {
+    private static Optional<Boolean> parseLegalHold(String text) {
         return switch (text.strip().toUpperCase(Locale.ROOT)) {
             case "ON" -> Optional.of(true);
             case "OFF" -> Optional.empty();
@@ -56,7 +56,7 @@ public final class LockHeaders {
         };
     }
 
-    public static Optional<Mode> mode(String text) {
+    public static Optional<Mode> parseMode(String text) {
         for (Mode mode : Mode.values()) {
             if (mode.name().equals(text.strip())) {
                 return Optional.of(mode);
@@ -66,7 +66,7 @@ public final class LockHeaders {
     }
 
     /** Parses an ISO 8601 timestamp, with or without fractional seconds. */
-    public static Optional<Instant> date(String text) {
+    public static Optional<Instant> parseDate(String text) {
         try {
             return Optional.of(OffsetDateTime.parse(text.strip()).toInstant());
         } catch (DateTimeParseException e) {
@@ -75,15 +75,15 @@ public final class LockHeaders {
     }
 
     /** Keeps fractional seconds, so that a client that waits until the returned time can then delete the version. */
-    public static String text(Instant until) {
+    public static String formatDate(Instant until) {
         return until.toString();
     }
 
-    public static List<HttpHeader> told(Optional<Retention> retention, Optional<Boolean> legalHold) {
+    public static List<HttpHeader> responseHeaders(Optional<Retention> retention, Optional<Boolean> legalHold) {
         List<HttpHeader> headers = new ArrayList<>();
         retention.ifPresent(lock -> {
             headers.add(RawHeader.create(HeaderList.LOCK_MODE, lock.mode().name()));
-            headers.add(RawHeader.create(HeaderList.LOCK_UNTIL, text(lock.until())));
+            headers.add(RawHeader.create(HeaderList.LOCK_UNTIL, formatDate(lock.until())));
         });
         legalHold.ifPresent(on -> headers.add(RawHeader.create(HeaderList.LOCK_HOLD, on ? "ON" : "OFF")));
         return headers;

@@ -49,7 +49,7 @@ public final class ObjectHeaders {
 
     private static final List<String> REDIRECTS = List.of("/", "http://", "https://");
     /** Headers whose repeated lines are joined into one list (RFC 9110 section 5.3). */
-    private static final Set<String> LISTS = Set.of("cache-control", "content-encoding", "content-language");
+    private static final Set<String> LIST_HEADERS = Set.of("cache-control", "content-encoding", "content-language");
 
     private ObjectHeaders() {}
 
@@ -60,8 +60,8 @@ public final class ObjectHeaders {
     public static ObjectAttributes attributes(Headers fields, Optional<String> contentType, ByteSize maxUserMetadata) {
         Map<String, String> stored = new HashMap<>();
         for (String name : STORED) {
-            Optional<String> value = LISTS.contains(name) ? fields.joined(name) : fields.first(name);
-            value.ifPresent(said -> stored.put(name, checked(name, said)));
+            Optional<String> value = LIST_HEADERS.contains(name) ? fields.joined(name) : fields.first(name);
+            value.ifPresent(requested -> stored.put(name, requireValidValue(name, requested)));
         }
         stored.computeIfPresent("content-encoding", (name, value) -> withoutFraming(value));
         stored.remove(HeaderList.STORAGE_CLASS, StorageClass.STANDARD);
@@ -71,7 +71,7 @@ public final class ObjectHeaders {
         for (String name : fields.names()) {
             if (name.startsWith(HeaderList.META_PREFIX)) {
                 requireToken(name);
-                String value = checked(name, fields.joined(name).orElseThrow());
+                String value = requireValidValue(name, fields.joined(name).orElseThrow());
                 metadata.put(name.substring(HeaderList.META_PREFIX.length()), value);
                 bytes += utf8Length(name.substring(HeaderList.META_PREFIX.length())) + utf8Length(value);
             }
@@ -81,18 +81,18 @@ public final class ObjectHeaders {
                     Fault.METADATA_TOO_LARGE,
                     "The user metadata has " + bytes + " bytes, which exceeds the limit of " + maxUserMetadata);
         }
-        contentType.ifPresent(value -> checked("content-type", value));
+        contentType.ifPresent(value -> requireValidValue("content-type", value));
         return new ObjectAttributes(contentType, stored, metadata);
     }
 
     /** Returns a function from the source's attributes to those of a copy that keeps the source's metadata. */
-    public static UnaryOperator<ObjectAttributes> keeping(Headers fields) {
-        Map<String, String> said = attributes(fields.only(NOT_COPIED::contains), Optional.empty(), new ByteSize(0))
+    public static UnaryOperator<ObjectAttributes> copiedAttributes(Headers fields) {
+        Map<String, String> requested = attributes(fields.only(NOT_COPIED::contains), Optional.empty(), new ByteSize(0))
                 .headers();
         return source -> {
             Map<String, String> stored = new HashMap<>(source.headers());
             NOT_COPIED.forEach(stored::remove);
-            stored.putAll(said);
+            stored.putAll(requested);
             return new ObjectAttributes(source.contentType(), stored, source.userMetadata());
         };
     }
@@ -143,8 +143,8 @@ public final class ObjectHeaders {
     private static List<HttpHeader> metadata(Map<String, String> entries) {
         List<HttpHeader> headers = new ArrayList<>();
         entries.forEach((name, value) -> {
-            if (isToken(HeaderList.META_PREFIX + name) && !holdsControls(value)) {
-                headers.add(RawHeader.create(HeaderList.META_PREFIX + name, EncodedWords.answer(value)));
+            if (isToken(HeaderList.META_PREFIX + name) && !hasControlCharacters(value)) {
+                headers.add(RawHeader.create(HeaderList.META_PREFIX + name, EncodedWords.encode(value)));
             }
         });
         int missing = entries.size() - headers.size();
@@ -196,14 +196,14 @@ public final class ObjectHeaders {
     }
 
     /** Returns the value. Throws INVALID_ARGUMENT if it contains a control character. */
-    public static String checked(String name, String value) {
-        if (holdsControls(value)) {
+    public static String requireValidValue(String name, String value) {
+        if (hasControlCharacters(value)) {
             throw FlareException.ofArgument(name, value, name + " must not contain control characters");
         }
         return value;
     }
 
-    static boolean holdsControls(String value) {
+    static boolean hasControlCharacters(String value) {
         return value.chars().anyMatch(c -> (c < ' ' && c != '\t') || c == 0x7F);
     }
 

@@ -27,8 +27,8 @@ public final class Owners {
 
     /** Resolves an owner id as it is stored on a bucket or object. */
     @FunctionalInterface
-    public interface Named {
-        Owner of(Optional<String> kept);
+    public interface Resolver {
+        Owner of(Optional<String> storedId);
     }
 
     public Owner of(Principal principal) {
@@ -40,30 +40,30 @@ public final class Owners {
     }
 
     /** Looks up the display names of all given owners in one query. */
-    public CompletionStage<Named> named(Stream<Optional<String>> kept) {
-        Set<CanonicalId> ids = kept.flatMap(Optional::stream)
+    public CompletionStage<Resolver> resolve(Stream<Optional<String>> storedId) {
+        Set<CanonicalId> ids = storedId.flatMap(Optional::stream)
                 .distinct()
                 .filter(CanonicalId::isValid)
                 .map(CanonicalId::new)
                 .collect(Collectors.toSet());
         if (ids.isEmpty()) {
-            return CompletableFuture.completedFuture(this::unnamed);
+            return CompletableFuture.completedFuture(this::withoutLookup);
         }
         return users.names(ids).thenApply(names -> owner -> {
-            Owner unnamed = unnamed(owner);
+            Owner unnamed = withoutLookup(owner);
             return CanonicalId.isValid(unnamed.id()) && unnamed.displayName().isEmpty()
                     ? new Owner(unnamed.id(), Optional.ofNullable(names.get(new CanonicalId(unnamed.id()))))
                     : unnamed;
         });
     }
 
-    /** @param kept the stored owner id, which is empty for root */
-    public String id(String kept) {
-        return unnamed(Optional.of(kept)).id();
+    /** @param storedId the stored owner id, which is empty for root */
+    public String id(String storedId) {
+        return withoutLookup(Optional.of(storedId)).id();
     }
 
-    private Owner unnamed(Optional<String> kept) {
-        return kept.filter(id -> !id.isEmpty())
+    private Owner withoutLookup(Optional<String> storedId) {
+        return storedId.filter(id -> !id.isEmpty())
                 .map(id -> new Owner(id, Optional.empty()))
                 .orElse(root);
     }

@@ -32,19 +32,19 @@ public final class RequestBody {
     private final Headers headers;
     private final HttpSettings limits;
     private final long maxBytes;
-    private final BooleanSupplier crowded;
+    private final BooleanSupplier underPressure;
     private final AtomicLong received = new AtomicLong();
     private final AtomicBoolean opened = new AtomicBoolean();
     private final CompletableFuture<Done> settled = new CompletableFuture<>();
 
-    /** @param crowded returns true if other uploads need the memory that slow uploads hold */
+    /** @param underPressure returns true if other uploads need the memory that slow uploads hold */
     public RequestBody(
-            HttpEntity entity, Headers headers, HttpSettings limits, long maxBytes, BooleanSupplier crowded) {
+            HttpEntity entity, Headers headers, HttpSettings limits, long maxBytes, BooleanSupplier underPressure) {
         this.entity = entity;
         this.headers = headers;
         this.limits = limits;
         this.maxBytes = maxBytes;
-        this.crowded = crowded;
+        this.underPressure = underPressure;
     }
 
     public static FlareException tooLarge(long bytes, long maxBytes) {
@@ -57,11 +57,11 @@ public final class RequestBody {
 
     /** Returns the Content-Length, or empty for chunked transfer. Throws ENTITY_TOO_LARGE if it exceeds the limit. */
     Optional<Long> length() {
-        return announced().map(this::allowed);
+        return announced().map(this::requireWithinLimit);
     }
 
     /** Returns the length. Throws ENTITY_TOO_LARGE if it exceeds the limit. */
-    long allowed(long length) {
+    long requireWithinLimit(long length) {
         if (length > maxBytes) {
             throw tooLarge(length, maxBytes);
         }
@@ -79,7 +79,7 @@ public final class RequestBody {
     }
 
     /** Returns true if the client expects "100 Continue" for an empty body. */
-    public boolean isAwaitedInVain() {
+    public boolean expectsContinueWithoutBody() {
         return headers.has("expect") && entity.isKnownEmpty();
     }
 
@@ -89,7 +89,7 @@ public final class RequestBody {
     }
 
     /** Returns the whole body if it arrived together with the headers. */
-    Optional<ByteString> atHand() {
+    Optional<ByteString> buffered() {
         if (entity instanceof HttpEntity.Strict strict) {
             received.set(strict.getData().size());
             return Optional.of(strict.getData());
@@ -98,7 +98,7 @@ public final class RequestBody {
     }
 
     /**
-     * Returns an aws-chunked body. The size limit applies to the decoded length ({@link #allowed}). The framing may add
+     * Returns an aws-chunked body. The size limit applies to the decoded length ({@link #requireWithinLimit}). The framing may add
      * as many bytes again, which is enough for signed chunks of 128 bytes.
      */
     Source<ByteString, ?> framed(long decodedBytes) {
@@ -110,7 +110,7 @@ public final class RequestBody {
     }
 
     private Source<ByteString, ?> bytes(long limit) {
-        Optional<ByteString> whole = atHand();
+        Optional<ByteString> whole = buffered();
         if (whole.isPresent()) {
             return whole.get().isEmpty() ? Source.empty() : Source.single(whole.get());
         }
@@ -127,7 +127,9 @@ public final class RequestBody {
 
     private Source<ByteString, Object> guarded(long limit) {
         UploadGuard.Body body = new UploadGuard.Body(announced().orElse(-1L), headers.has("expect"), limit);
-        return entity.withoutSizeLimit().getDataBytes().via(new UploadGuard(limits, crowded, body, received, settled));
+        return entity.withoutSizeLimit()
+                .getDataBytes()
+                .via(new UploadGuard(limits, underPressure, body, received, settled));
     }
 
     /** Discards the body if nobody has opened it. Completes when the response may be sent. */

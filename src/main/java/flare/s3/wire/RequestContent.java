@@ -62,7 +62,7 @@ public final class RequestContent {
     /** Returns the payload length, or empty if it is not known in advance. Throws ENTITY_TOO_LARGE. */
     public Optional<Long> length() {
         if (binding instanceof Binding.Chunks chunks) {
-            return Optional.of(body.allowed(chunks.payload().length()));
+            return Optional.of(body.requireWithinLimit(chunks.payload().length()));
         }
         return body.length();
     }
@@ -86,14 +86,14 @@ public final class RequestContent {
     }
 
     /** Returns the whole payload if it arrived together with the headers. Throws the same errors as the stream. */
-    public Optional<ByteString> atHand() {
-        Optional<ByteString> whole = body.atHand();
+    public Optional<ByteString> buffered() {
+        Optional<ByteString> whole = body.buffered();
         if (whole.isPresent() && binding instanceof Binding.Hash hash) {
             RunningChecksum sha256 = RunningChecksum.of(ChecksumAlgorithm.SHA256);
             whole.get().getByteBuffers().forEach(sha256::update);
             require(hash, sha256.finish());
         } else if (whole.isPresent() && binding instanceof Binding.Chunks chunks) {
-            return Optional.of(chunks.payload().decodedAtOnce(whole.get()));
+            return Optional.of(chunks.payload().decodeAll(whole.get()));
         }
         return whole;
     }

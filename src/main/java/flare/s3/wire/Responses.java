@@ -86,14 +86,14 @@ public final class Responses {
      *
      * @param object the object that a failed read addressed, if known
      */
-    public static HttpResponse error(FlareException error, RequestInfo asked, Optional<ObjectInfo> object) {
+    public static HttpResponse error(FlareException error, RequestInfo requested, Optional<ObjectInfo> object) {
         ErrorMapping.S3Error mapped = ErrorMapping.of(error.fault());
         if (error.fault() == Fault.NOT_MODIFIED) {
             return empty(mapped.status())
                     .addHeaders(object.map(ObjectHeaders::validators).orElse(List.of()));
         }
-        Map<String, String> details = ErrorDetails.of(error, asked, object);
-        HttpResponse response = error(mapped.status(), mapped.code(), S3Errors.message(error), details, asked)
+        Map<String, String> details = ErrorDetails.of(error, requested, object);
+        HttpResponse response = error(mapped.status(), mapped.code(), S3Errors.message(error), details, requested)
                 .addAttribute(ERROR, error);
         String resource = details.get(Resource.TYPE);
         if (error.fault() == Fault.METHOD_NOT_ALLOWED && resource != null) {
@@ -109,8 +109,8 @@ public final class Responses {
 
     /** Returns an error response for a failure that has no {@link Fault}. */
     public static HttpResponse error(
-            int status, String code, String message, Map<String, String> details, RequestInfo asked) {
-        return xml(status, S3Xml.error(code, message, details, asked)).addAttribute(CODE, () -> code);
+            int status, String code, String message, Map<String, String> details, RequestInfo requested) {
+        return xml(status, S3Xml.error(code, message, details, requested)).addAttribute(CODE, () -> code);
     }
 
     private static HttpHeader unsatisfied(ObjectInfo object) {

@@ -17,8 +17,8 @@ public final class S3Errors {
     /** Unwraps the {@link FlareException} of a failed stage. Any other exception becomes INTERNAL. */
     public static FlareException of(Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
-        return cause instanceof FlareException refusal
-                ? refusal
+        return cause instanceof FlareException error
+                ? error
                 : new FlareException(Fault.INTERNAL, "Unexpected error: " + cause, cause);
     }
 
@@ -27,33 +27,33 @@ public final class S3Errors {
     }
 
     /** Returns the message of an error response. A missing bucket is reported in S3's words, which clients compare. */
-    public static String message(FlareException refusal) {
-        if (refusal.fault() == Fault.NO_SUCH_BUCKET) {
+    public static String message(FlareException error) {
+        if (error.fault() == Fault.NO_SUCH_BUCKET) {
             return "The specified bucket does not exist";
         }
-        return refusal.clientMessage();
+        return error.clientMessage();
     }
 
-    public static void log(String requestId, FlareException refusal) {
-        switch (refusal.fault()) {
-            case INTERNAL, DATA_DAMAGED, NO_SUCH_NODE -> LOG.error("Request {} failed", requestId, refusal);
+    public static void log(String requestId, FlareException error) {
+        switch (error.fault()) {
+            case INTERNAL, DATA_DAMAGED, NO_SUCH_NODE -> LOG.error("Request {} failed", requestId, error);
             // The client may show only "403". The request id comes last, because repeats are detected by prefix.
             case SIGNATURE_MISMATCH ->
-                LOG.warn(LogMarkers.REPEATING, "Wrong signature: {} (request {})", refusal.getMessage(), requestId);
-            case UNAVAILABLE -> LOG.warn("Request {} failed: {}", requestId, withCause(refusal));
+                LOG.warn(LogMarkers.REPEATING, "Wrong signature: {} (request {})", error.getMessage(), requestId);
+            case UNAVAILABLE -> LOG.warn("Request {} failed: {}", requestId, withCause(error));
             default -> {
-                if (refusal.isHiddenFromClients()) {
-                    LOG.warn(LogMarkers.REPEATING, "Request rejected: {} (request {})", withCause(refusal), requestId);
+                if (error.isHiddenFromClients()) {
+                    LOG.warn(LogMarkers.REPEATING, "Request rejected: {} (request {})", withCause(error), requestId);
                 } else {
-                    LOG.debug("Request {} rejected: {}", requestId, refusal.getMessage());
+                    LOG.debug("Request {} rejected: {}", requestId, error.getMessage());
                 }
             }
         }
     }
 
-    private static String withCause(FlareException refusal) {
-        String message = String.valueOf(refusal.getMessage());
-        String cause = FlareException.rootMessage(refusal);
+    private static String withCause(FlareException error) {
+        String message = String.valueOf(error.getMessage());
+        String cause = FlareException.rootMessage(error);
         return message.contains(cause) ? message : message + ": " + cause;
     }
 }

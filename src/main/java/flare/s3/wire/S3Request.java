@@ -15,13 +15,13 @@ import java.util.Optional;
 /**
  * The head of a request: everything except the body that authentication and the handlers need.
  *
- * @param asked the request as it was sent, for error responses
+ * @param info the request as it was sent, for error responses
  * @param arrived the arrival time, by this process's clock
  * @param hostBucket the bucket in the Host header of a virtual-hosted-style request
  * @param formSignature the signature algorithm of a signed POST form; empty for all other requests
  */
 public record S3Request(
-        RequestInfo asked,
+        RequestInfo info,
         Origin origin,
         Instant arrived,
         String method,
@@ -31,48 +31,48 @@ public record S3Request(
         Optional<String> formSignature) {
 
     public S3Request(
-            RequestInfo asked,
+            RequestInfo info,
             Origin origin,
             Instant arrived,
             String method,
             RawTarget target,
             Headers headers,
             Optional<BucketName> hostBucket) {
-        this(asked, origin, arrived, method, target, headers, hostBucket, Optional.empty());
+        this(info, origin, arrived, method, target, headers, hostBucket, Optional.empty());
     }
 
     public String id() {
-        return asked.id();
+        return info.id();
     }
 
     /**
      * Returns a copy in which header-like query parameters are headers, unless the request already has that header.
-     * Blank headers that mean nothing ({@link HeaderList#saying}) are removed.
+     * Blank headers that mean nothing ({@link HeaderList#withoutBlank}) are removed.
      *
      * <p>The checksum of an empty body is ignored, as in S3, because aws-sdk-js adds it to every presigned PUT URL
      * before the body is known.
      */
     public S3Request withSignedParameters() {
-        boolean bodyUnknown = target.query().stream().anyMatch(p -> ChecksumHeaders.isOfNothing(p.name(), p.value()));
+        boolean bodyUnknown = target.query().stream().anyMatch(p -> ChecksumHeaders.isOfEmptyBody(p.name(), p.value()));
         Headers all = headers;
         for (RawTarget.Parameter parameter : target.query()) {
             String name = parameter.name().toLowerCase(Locale.ROOT);
-            boolean tells = !bodyUnknown || !ChecksumHeaders.isOfBody(name);
+            boolean relevant = !bodyUnknown || !ChecksumHeaders.describesBody(name);
             // A condition in the URL overrides the header, or the URL's holder could replace the signed condition.
-            boolean open = HeaderList.isCondition(name) || !all.has(name);
-            if (tells && HeaderList.isHeader(name) && open) {
+            boolean overridable = HeaderList.isCondition(name) || !all.has(name);
+            if (relevant && HeaderList.isHeader(name) && overridable) {
                 all = all.with(name, parameter.value());
             }
         }
-        Headers saying = HeaderList.saying(all);
-        return saying == headers
+        Headers nonBlank = HeaderList.withoutBlank(all);
+        return nonBlank == headers
                 ? this
-                : new S3Request(asked, origin, arrived, method, target, saying, hostBucket, formSignature);
+                : new S3Request(info, origin, arrived, method, target, nonBlank, hostBucket, formSignature);
     }
 
     /** Returns a copy with the headers and the signature algorithm that were taken from a form's fields. */
-    public S3Request ofForm(Headers said, Optional<String> signature) {
-        return new S3Request(asked, origin, arrived, method, target, said, hostBucket, signature);
+    public S3Request ofForm(Headers formHeaders, Optional<String> signature) {
+        return new S3Request(info, origin, arrived, method, target, formHeaders, hostBucket, signature);
     }
 
     /** Returns an object's URL, with the host and addressing style that this request used. */

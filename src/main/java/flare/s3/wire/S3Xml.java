@@ -14,7 +14,7 @@ public final class S3Xml {
     private S3Xml() {}
 
     /** @param details additional elements of the error document, by name */
-    public static byte[] error(String code, String message, Map<String, String> details, RequestInfo asked) {
+    public static byte[] error(String code, String message, Map<String, String> details, RequestInfo requested) {
         return XmlWriter.document(out -> {
             out.open("Error");
             out.element("Code", code);
@@ -22,9 +22,9 @@ public final class S3Xml {
             for (Map.Entry<String, String> detail : details.entrySet()) {
                 out.element(detail.getKey(), detail.getValue());
             }
-            out.element("Resource", asked.path());
-            out.element("RequestId", asked.id());
-            out.element("HostId", asked.host());
+            out.element("Resource", requested.path());
+            out.element("RequestId", requested.id());
+            out.element("HostId", requested.host());
         });
     }
 

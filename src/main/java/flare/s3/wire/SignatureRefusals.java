@@ -10,10 +10,9 @@ public final class SignatureRefusals {
 
     private SignatureRefusals() {}
 
-    public static FlareException translated(SignatureRefusedException refusal) {
-        FlareException translated =
-                new FlareException(fault(refusal.fault()), String.valueOf(refusal.getMessage()), refusal);
-        refusal.details().forEach(translated::with);
+    public static FlareException translated(SignatureRefusedException error) {
+        FlareException translated = new FlareException(fault(error.fault()), String.valueOf(error.getMessage()), error);
+        error.details().forEach(translated::with);
         return translated;
     }
 

@@ -38,7 +38,7 @@ public final class TagSet {
                 add(tags, key, equals < 0 ? "" : PercentCode.decodeQuery(pair.substring(equals + 1)));
             }
         }
-        return bounded(tags, ObjectExtras.MAX_TAGS);
+        return requireAtMost(tags, ObjectExtras.MAX_TAGS);
     }
 
     /** Formats tags as a value of the header {@code x-amz-tagging}. */
@@ -58,17 +58,17 @@ public final class TagSet {
 
     /** Parses a {@code Tagging} document with a different limit, such as that of a bucket. */
     public static Map<String, String> ofDocument(byte[] document, int maxTags) {
-        return of(XmlElement.parse(document, "Tagging").knowing("TagSet").only("TagSet"), maxTags);
+        return of(XmlElement.parse(document, "Tagging").allowOnly("TagSet").only("TagSet"), maxTags);
     }
 
     /** Returns the tags inside an element, in document order. */
     public static Map<String, String> of(XmlElement set, int maxTags) {
         Map<String, String> tags = new LinkedHashMap<>();
-        for (XmlElement tag : set.knowing("Tag").all("Tag")) {
-            tag.knowing("Key", "Value");
+        for (XmlElement tag : set.allowOnly("Tag").all("Tag")) {
+            tag.allowOnly("Key", "Value");
             add(tags, tag.only("Key").text(), tag.only("Value").text());
         }
-        return bounded(tags, maxTags);
+        return requireAtMost(tags, maxTags);
     }
 
     private static void add(Map<String, String> tags, String key, String value) {
@@ -90,7 +90,7 @@ public final class TagSet {
         }
     }
 
-    private static Map<String, String> bounded(Map<String, String> tags, int maxTags) {
+    private static Map<String, String> requireAtMost(Map<String, String> tags, int maxTags) {
         if (tags.size() > maxTags) {
             // We do not know which code S3 returns for too many bucket tags.
             throw new FlareException(

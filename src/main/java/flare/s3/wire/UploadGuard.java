@@ -46,7 +46,7 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
 
     private final HttpSettings limits;
-    private final BooleanSupplier crowded;
+    private final BooleanSupplier underPressure;
     private final Body body;
     private final AtomicLong received;
     private final CompletableFuture<Done> settled;
@@ -55,17 +55,17 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
     record Body(long length, boolean waitsForContinue, long maxBytes) {}
 
     /**
-     * @param crowded returns true under memory pressure, when slow uploads get only a quarter of the timeout
+     * @param underPressure returns true under memory pressure, when slow uploads get only a quarter of the timeout
      * @param settled completed when nothing more will be read, so that the response may be sent
      */
     UploadGuard(
             HttpSettings limits,
-            BooleanSupplier crowded,
+            BooleanSupplier underPressure,
             Body body,
             AtomicLong received,
             CompletableFuture<Done> settled) {
         this.limits = limits;
-        this.crowded = crowded;
+        this.underPressure = underPressure;
         this.body = body;
         this.received = received;
         this.settled = settled;
@@ -91,7 +91,7 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
         private Mode mode = Mode.PASSING;
         private boolean everPulled;
         private long discarded;
-        private long askedAt;
+        private long pulledAt;
         private long checkedAt = System.nanoTime();
         private long silentSince;
         private long waitedNanos;
@@ -120,23 +120,23 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
                 return;
             }
             Duration check = limits.stallTimeout().dividedBy(CHECKS_PER_STALL);
-            Duration timeout = crowded.getAsBoolean() ? check : limits.stallTimeout();
+            Duration timeout = underPressure.getAsBoolean() ? check : limits.stallTimeout();
             long now = System.nanoTime();
             boolean isLate = now - checkedAt > check.toNanos() * 5 / 4;
             checkedAt = now;
             if (isLate) {
                 // This process was paused and read nothing meanwhile, so the delay is not the client's fault.
-                askedAt = now;
+                pulledAt = now;
                 silentSince = now;
                 waitedNanos = 0;
                 windowBytes = 0;
                 return;
             }
             if (hasBeenPulled(in)) {
-                waitedNanos += now - askedAt;
-                askedAt = now;
+                waitedNanos += now - pulledAt;
+                pulledAt = now;
                 if (now - silentSince >= timeout.toNanos()) {
-                    giveUp(new FlareException(
+                    abort(new FlareException(
                             Fault.REQUEST_TIMEOUT,
                             "The upload timed out: no data was received for " + Durations.format(timeout)));
                     return;
@@ -147,7 +147,7 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
             }
             double rate = windowBytes / (waitedNanos / 1e9);
             if (rate < limits.minRate().bytes()) {
-                giveUp(new FlareException(
+                abort(new FlareException(
                         Fault.REQUEST_TIMEOUT,
                         "The upload is too slow: " + Math.round(rate) + " bytes per second, but at least "
                                 + limits.minRate().bytes() + " are required"));
@@ -156,10 +156,10 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
             windowBytes = 0;
         }
 
-        private void ask() {
+        private void pullNext() {
             everPulled = true;
-            askedAt = System.nanoTime();
-            silentSince = askedAt;
+            pulledAt = System.nanoTime();
+            silentSince = pulledAt;
             pull(in);
         }
 
@@ -168,20 +168,20 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
             settled.complete(Done.getInstance());
         }
 
-        private void giveUp(FlareException refusal) {
+        private void abort(FlareException error) {
             hold();
-            fail(out, refusal);
+            fail(out, error);
         }
 
         private final class FromConnection extends AbstractInHandler {
             @Override
             public void onPush() {
                 ByteString bytes = grab(in);
-                waitedNanos += System.nanoTime() - askedAt;
+                waitedNanos += System.nanoTime() - pulledAt;
                 windowBytes += bytes.size();
                 long total = received.addAndGet(bytes.size());
                 if (mode == Mode.PASSING && total > body.maxBytes()) {
-                    giveUp(RequestBody.tooLarge(total, body.maxBytes()));
+                    abort(RequestBody.tooLarge(total, body.maxBytes()));
                 } else if (mode == Mode.PASSING) {
                     push(out, bytes);
                 } else if (mode == Mode.DISCARDING) {
@@ -189,7 +189,7 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
                     if (discarded > DISCARD_BYTES) {
                         hold();
                     } else {
-                        ask();
+                        pullNext();
                     }
                 }
             }
@@ -203,33 +203,33 @@ final class UploadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
             @Override
             public void onUpstreamFailure(Throwable cause) {
                 settled.complete(Done.getInstance());
-                failStage(asRefusal(cause));
+                failStage(toFlareException(cause));
             }
         }
 
         private final class ToConsumer extends AbstractOutHandler {
             @Override
             public void onPull() {
-                ask();
+                pullNext();
             }
 
             @Override
             public void onDownstreamFinish(Throwable cause) {
-                boolean unasked = body.waitsForContinue() && !everPulled;
-                if (unasked || body.length() - received.get() > DISCARD_BYTES) {
+                boolean continueNotSent = body.waitsForContinue() && !everPulled;
+                if (continueNotSent || body.length() - received.get() > DISCARD_BYTES) {
                     hold();
                     return;
                 }
                 mode = Mode.DISCARDING;
                 if (!hasBeenPulled(in)) {
-                    ask();
+                    pullNext();
                 }
             }
         }
     }
 
     /** Pekko distinguishes a truncated body from a malformed one only in the exception's message. */
-    private static FlareException asRefusal(Throwable cause) {
+    private static FlareException toFlareException(Throwable cause) {
         if (cause instanceof EntityStreamException malformed
                 && !malformed.info().summary().contains("truncation")) {
             return new FlareException(

@@ -71,8 +71,8 @@ public final class XmlElement {
             }
         } catch (XMLStreamException e) {
             throw malformed("The document is not well-formed XML: " + firstLine(e.getMessage()), e);
-        } catch (FlareException refusal) {
-            throw refusal;
+        } catch (FlareException error) {
+            throw error;
         } catch (RuntimeException e) {
             // For some DTD errors the JDK parser lacks a message and throws MissingResourceException instead.
             throw malformed("The document is not well-formed XML", e);
@@ -124,7 +124,7 @@ public final class XmlElement {
     }
 
     /** Returns this element. Throws MALFORMED_XML if it has a child with any other name. */
-    public XmlElement knowing(String... names) {
+    public XmlElement allowOnly(String... names) {
         List<String> known = List.of(names);
         for (XmlElement child : children()) {
             if (!known.contains(child.name)) {

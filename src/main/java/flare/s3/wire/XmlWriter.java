@@ -45,11 +45,11 @@ public final class XmlWriter {
             out.xml.close();
             return out.text.toString().getBytes(StandardCharsets.UTF_8);
         } catch (XMLStreamException e) {
-            throw inMemory(e);
+            throw writeFailed(e);
         }
     }
 
-    private static IllegalStateException inMemory(XMLStreamException e) {
+    private static IllegalStateException writeFailed(XMLStreamException e) {
         return new IllegalStateException("Cannot write an XML document to memory", e);
     }
 
@@ -59,7 +59,7 @@ public final class XmlWriter {
         try {
             xml.writeDefaultNamespace(NAMESPACE);
         } catch (XMLStreamException e) {
-            throw inMemory(e);
+            throw writeFailed(e);
         }
     }
 
@@ -67,7 +67,7 @@ public final class XmlWriter {
         try {
             xml.writeStartElement(name);
         } catch (XMLStreamException e) {
-            throw inMemory(e);
+            throw writeFailed(e);
         }
     }
 
@@ -75,7 +75,7 @@ public final class XmlWriter {
         try {
             xml.writeEndElement();
         } catch (XMLStreamException e) {
-            throw inMemory(e);
+            throw writeFailed(e);
         }
     }
 
@@ -92,7 +92,7 @@ public final class XmlWriter {
             xml.writeNamespace("xsi", SCHEMA_INSTANCE);
             xml.writeAttribute("xsi", SCHEMA_INSTANCE, "type", type);
         } catch (XMLStreamException e) {
-            throw inMemory(e);
+            throw writeFailed(e);
         }
     }
 
@@ -129,7 +129,7 @@ public final class XmlWriter {
     }
 
     /** Returns the encoder for keys and prefixes, depending on whether {@code encoding-type=url} was requested. */
-    public static UnaryOperator<String> coding(boolean urlEncoded) {
+    public static UnaryOperator<String> encoder(boolean urlEncoded) {
         return urlEncoded ? PercentCode::encodePath : UnaryOperator.identity();
     }
 
@@ -155,7 +155,7 @@ public final class XmlWriter {
             }
             xml.writeCharacters(safe.toString());
         } catch (XMLStreamException e) {
-            throw inMemory(e);
+            throw writeFailed(e);
         }
     }
 

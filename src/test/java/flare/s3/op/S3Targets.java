@@ -71,7 +71,7 @@ public final class S3Targets {
                     XmlElement root = XmlElement.parse(input, "Delete");
                     Target.require(depth(root) <= XmlElement.MAX_DEPTH, "no deeper than allowed");
                     root.child("Quiet");
-                    root.knowing("Object", "Quiet");
+                    root.allowOnly("Object", "Quiet");
                 });
     }
 
@@ -207,7 +207,7 @@ public final class S3Targets {
                                 .orTimeout(FORM_LIMIT_SECONDS, TimeUnit.SECONDS)
                                 .join();
                     } catch (CompletionException failure) {
-                        throw failure.getCause() instanceof FlareException refusal ? refusal : failure;
+                        throw failure.getCause() instanceof FlareException error ? error : failure;
                     }
                 });
     }
@@ -217,7 +217,7 @@ public final class S3Targets {
         return Target.ofText(
                 "s3-continuation-token",
                 REFUSALS,
-                List.of(ContinuationToken.ofText("a/b", scope), "AQAAAAAA", "", "====", "_-_-"),
+                List.of(ContinuationToken.encodeText("a/b", scope), "AQAAAAAA", "", "====", "_-_-"),
                 text -> {
                     byte[] position = ContinuationToken.decode(text, scope);
                     String again = ContinuationToken.encode(position, scope);

@@ -100,8 +100,8 @@ class ChunkedPayloadTest {
         try {
             collected(payload);
         } catch (CompletionException e) {
-            if (e.getCause() instanceof FlareException refusal) {
-                return refusal.fault();
+            if (e.getCause() instanceof FlareException error) {
+                return error.fault();
             }
             throw e;
         }

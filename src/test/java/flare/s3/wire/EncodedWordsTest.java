@@ -34,7 +34,7 @@ class EncodedWordsTest {
             },
             quoteCharacter = '\0')
     void answersAsS3Does(String sent, String answered) {
-        assertThat(EncodedWords.answer(sent)).isEqualTo(answered);
+        assertThat(EncodedWords.encode(sent)).isEqualTo(answered);
     }
 
     /** Every encoding of a text yields the same result, and encoding that result again does not change it. */
@@ -52,8 +52,8 @@ class EncodedWordsTest {
             })
     void hasOneFormForOneText(String sent) {
         String expected = sent.startsWith("Jo ") ? "=?UTF-8?Q?Jo_s=C3=A9?=" : "=?UTF-8?Q?Jos=C3=A9?=";
-        assertThat(EncodedWords.answer(sent)).isEqualTo(expected);
-        assertThat(EncodedWords.answer(expected)).isEqualTo(expected);
+        assertThat(EncodedWords.encode(sent)).isEqualTo(expected);
+        assertThat(EncodedWords.encode(expected)).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -73,7 +73,7 @@ class EncodedWordsTest {
                 "=?UTF-8?Q?=7F?=",
             })
     void leavesInvalidEncodedWordsUnchanged(String sent) {
-        assertThat(EncodedWords.answer(sent)).isEqualTo(sent);
+        assertThat(EncodedWords.encode(sent)).isEqualTo(sent);
     }
 
     /** The split positions come from a report by a user of the AWS SDK for iOS. */
@@ -84,7 +84,7 @@ class EncodedWordsTest {
                         + " you drink some water, rest your voice, and review your lesson in your vocal journal.  Make comments"
                         + " about how you felt, the circumstances of your workout, and anything you think you did poorly or well."
                         + "  Be sure to come back tomorrow for another workout!  Practicing on a daily basis is key to growth.";
-        assertThat(EncodedWords.answer(sent))
+        assertThat(EncodedWords.encode(sent))
                 .startsWith("=?UTF-8?Q?Workout_Completed:_Congratulations!__You_just_comp?="
                         + " =?UTF-8?Q?leted_the_=E2=80=9CFinding_Vocal_?="
                         + " =?UTF-8?Q?Freedom_Workout=E2=80=9D.__Make_su?="
@@ -102,11 +102,11 @@ class EncodedWordsTest {
                     .filter(c -> c != 0x7F && (c < 0xD800 || c > 0xDFFF))
                     .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                     .toString();
-            String answer = EncodedWords.answer(text);
+            String answer = EncodedWords.encode(text);
             assertThat(answer).as("seed %d", seed).matches("[ -~]*");
             boolean isAscii = text.chars().allMatch(c -> c < 0x80);
             assertThat(isAscii ? answer : read(answer)).as("seed %d", seed).isEqualTo(text);
-            assertThat(EncodedWords.answer(answer)).as("seed %d", seed).isEqualTo(answer);
+            assertThat(EncodedWords.encode(answer)).as("seed %d", seed).isEqualTo(answer);
         }
     }
 

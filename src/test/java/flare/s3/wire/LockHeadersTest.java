@@ -19,7 +19,7 @@ class LockHeadersTest {
     void returnsRetainUntilDateWithFullPrecision(String until) {
         Retention retention = new Retention(Mode.COMPLIANCE, Instant.parse(until));
 
-        assertThat(LockHeaders.told(Optional.of(retention), Optional.empty()))
+        assertThat(LockHeaders.responseHeaders(Optional.of(retention), Optional.empty()))
                 .filteredOn(header -> header.is(HeaderList.LOCK_UNTIL))
                 .extracting(HttpHeader::value)
                 .containsExactly(until);

@@ -104,8 +104,8 @@ class XmlElementTest {
             }
             try {
                 XmlElement.parse(bad, "Delete");
-            } catch (FlareException refusal) {
-                assertThat(refusal.fault()).isEqualTo(Fault.MALFORMED_XML);
+            } catch (FlareException error) {
+                assertThat(error.fault()).isEqualTo(Fault.MALFORMED_XML);
             }
         }
     }
@@ -121,7 +121,6 @@ class XmlElementTest {
     private static void refused(byte[] document) {
         assertThatThrownBy(() -> XmlElement.parse(document, "Delete"))
                 .isInstanceOfSatisfying(
-                        FlareException.class,
-                        refusal -> assertThat(refusal.fault()).isEqualTo(Fault.MALFORMED_XML));
+                        FlareException.class, error -> assertThat(error.fault()).isEqualTo(Fault.MALFORMED_XML));
     }
 }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * listing never appears. This holds during concurrent writes, for every page size, with or without a delimiter, and in
  * both API versions.
  */
-class ListingPromisesTest {
+class ListingConsistencyTest {
 
     private static final int STABLE = 120;
     private static final int FOLDERS = 12;

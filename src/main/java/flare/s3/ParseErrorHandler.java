@@ -24,18 +24,18 @@ import org.apache.pekko.io.Inet;
  * <p>Pekko creates this class by reflection and passes it only the server settings. The telemetry is therefore carried
  * in those settings, as a socket option that has no effect on sockets.
  */
-public final class ParseRefusals extends ParsingErrorHandler {
+public final class ParseErrorHandler extends ParsingErrorHandler {
 
     private static final String UNKNOWN = "-";
 
-    private record Carrier(RequestTelemetry telemetry) implements Inet.SocketOption {}
+    private record TelemetryOption(RequestTelemetry telemetry) implements Inet.SocketOption {}
 
-    static org.apache.pekko.http.javadsl.settings.ServerSettings installed(
+    static org.apache.pekko.http.javadsl.settings.ServerSettings install(
             org.apache.pekko.http.javadsl.settings.ServerSettings settings, RequestTelemetry telemetry) {
         List<Inet.SocketOption> options = new ArrayList<>();
         settings.getSocketOptions().forEach(options::add);
-        options.add(new Carrier(telemetry));
-        return settings.withSocketOptions(options).withParsingErrorHandler(ParseRefusals.class.getName());
+        options.add(new TelemetryOption(telemetry));
+        return settings.withSocketOptions(options).withParsingErrorHandler(ParseErrorHandler.class.getName());
     }
 
     @Override
@@ -60,12 +60,12 @@ public final class ParseRefusals extends ParsingErrorHandler {
                         0,
                         response.entity().getContentLengthOption().orElse(0),
                         Duration.ZERO));
-        return response.addHeaders(Exchange.names(asked));
+        return response.addHeaders(Exchange.idHeaders(asked));
     }
 
     private static RequestTelemetry telemetry(ServerSettings settings) {
         for (Inet.SocketOption option : settings.getSocketOptions()) {
-            if (option instanceof Carrier carrier) {
+            if (option instanceof TelemetryOption carrier) {
                 return carrier.telemetry();
             }
         }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that policies are evaluated against a request's actual effect, regardless of how the request expresses it. */
-class JudgedRequestsTest {
+class PolicyEvaluationRequestsTest {
 
     private static final String EVERYBODY = "'*'";
     private static final String TAGS = "<Tagging><TagSet><Tag><Key>%s</Key><Value>%s</Value></Tag></TagSet></Tagging>";
@@ -91,8 +91,9 @@ class JudgedRequestsTest {
         String policy =
                 "{'Version': '2012-10-17', 'Statement': [{'Effect': 'Allow', 'Action': [%s], 'Resource': '*'}]}";
         String making = "'s3:CreateBucket'";
-        Who dave = users.user("dave", 'd', Optional.of(policy.formatted(making).replace('\'', '"')));
-        Who emma = users.user(
+        TestCaller dave =
+                users.user("dave", 'd', Optional.of(policy.formatted(making).replace('\'', '"')));
+        TestCaller emma = users.user(
                 "emma",
                 'e',
                 Optional.of(policy.formatted(making + ", 's3:PutBucketTagging'").replace('\'', '"')));
@@ -108,7 +109,7 @@ class JudgedRequestsTest {
     @CsvSource({"s3:PutBucketObjectLockConfiguration, 1", "s3:PutBucketVersioning, 2"})
     void creatingABucketWithObjectLockNeedsThePermissionsForLockAndVersioning(String denied, char id)
             throws IOException {
-        Who user = users.user(
+        TestCaller user = users.user(
                 "creator-" + id,
                 id,
                 Optional.of(UsersPort.policy(
@@ -305,7 +306,7 @@ class JudgedRequestsTest {
     }
 
     /** Posts a form, which is signed in its fields unless the caller is anonymous. */
-    static RawClient.Response post(Who who, String bucket, Map<String, String> fields, String... headers)
+    static RawClient.Response post(TestCaller who, String bucket, Map<String, String> fields, String... headers)
             throws IOException {
         Map<String, String> all = new TreeMap<>(fields);
         Instant now = Instant.now();
@@ -323,7 +324,7 @@ class JudgedRequestsTest {
                 SignedClient.request("POST", bucket, body.length(), headers),
                 "content-type",
                 "multipart/form-data; boundary=edge");
-        return new Who(who.port(), Optional.empty()).send(request, body.toString());
+        return new TestCaller(who.port(), Optional.empty()).send(request, body.toString());
     }
 
     private static String formPolicy(Instant now, String bucket, Map<String, String> fields) {

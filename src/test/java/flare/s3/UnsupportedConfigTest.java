@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that unsupported bucket configurations can be read and deleted as in S3, and that setting one fails. */
-class UnsetSettingsTest {
+class UnsupportedConfigTest {
 
     private static TestPort port;
 

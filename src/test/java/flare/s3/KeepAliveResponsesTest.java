@@ -34,7 +34,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-class LongAnswersTest {
+class KeepAliveResponsesTest {
 
     private static final ActorSystem system = ActorSystem.create("long-answers");
     private static final S3Request REQUEST = new S3Request(
@@ -66,7 +66,7 @@ class LongAnswersTest {
     }
 
     private HttpResponse answer() throws Exception {
-        return answers.answer(REQUEST, work).toCompletableFuture().get(10, TimeUnit.SECONDS);
+        return answers.respond(REQUEST, work).toCompletableFuture().get(10, TimeUnit.SECONDS);
     }
 
     @Test
@@ -75,7 +75,7 @@ class LongAnswersTest {
         assertThat(answer().entity().isStrict()).isTrue();
         CompletableFuture<HttpResponse> refused = new CompletableFuture<>();
         refused.completeExceptionally(new FlareException(Fault.NO_SUCH_UPLOAD, "gone"));
-        assertThat(answers.answer(REQUEST, refused).toCompletableFuture()).isCompletedExceptionally();
+        assertThat(answers.respond(REQUEST, refused).toCompletableFuture()).isCompletedExceptionally();
     }
 
     @Test

@@ -21,25 +21,25 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/sigv4-HTTPPOSTForms.html">HTML forms</a>
  */
-record FormAnswer(int status, Optional<URI> redirect) {
+record FormResponse(int status, Optional<URI> redirect) {
 
     private static final int SEE_OTHER = 303;
 
     /** As in S3, any status other than 200 or 201 means 204. Throws INVALID_ARGUMENT for an invalid redirect URL. */
-    static FormAnswer of(Headers fields) {
+    static FormResponse of(Headers fields) {
         int status = switch (fields.first("success_action_status").orElse("")) {
             case "200" -> 200;
             case "201" -> 201;
             default -> 204;
         };
-        return new FormAnswer(
+        return new FormResponse(
                 status,
                 fields.first("success_action_redirect")
                         .or(() -> fields.first("redirect"))
-                        .map(FormAnswer::address));
+                        .map(FormResponse::parseRedirect));
     }
 
-    private static URI address(String text) {
+    private static URI parseRedirect(String text) {
         try {
             URI address = new URI(text);
             String scheme = String.valueOf(address.getScheme());
@@ -48,21 +48,22 @@ record FormAnswer(int status, Optional<URI> redirect) {
                 return address;
             }
         } catch (URISyntaxException e) {
-            throw noAddress(text);
+            throw invalidRedirect(text);
         }
-        throw noAddress(text);
+        throw invalidRedirect(text);
     }
 
-    private static FlareException noAddress(String text) {
+    private static FlareException invalidRedirect(String text) {
         return FlareException.ofArgument(
                 "success_action_redirect",
                 text,
                 "success_action_redirect must be an absolute HTTP or HTTPS URL, but is '" + text + "'");
     }
 
-    HttpResponse to(BucketName bucket, ObjectInfo stored, String location) {
+    HttpResponse render(BucketName bucket, ObjectInfo stored, String location) {
         if (redirect.isPresent()) {
-            return told(Responses.empty(SEE_OTHER), stored, named(redirect.get(), bucket, stored));
+            return withObjectHeaders(
+                    Responses.empty(SEE_OTHER), stored, redirectLocation(redirect.get(), bucket, stored));
         }
         HttpResponse response = status == 201
                 ? Responses.xml(
@@ -70,19 +71,19 @@ record FormAnswer(int status, Optional<URI> redirect) {
                         S3Xml.postResponse(
                                 location, bucket.value(), stored.key().text(), stored.etag()))
                 : Responses.empty(status);
-        return told(response, stored, location);
+        return withObjectHeaders(response, stored, location);
     }
 
-    private static HttpResponse told(HttpResponse response, ObjectInfo stored, String location) {
-        HttpResponse told = response.addHeader(ObjectHeaders.etag(stored.etag()))
+    private static HttpResponse withObjectHeaders(HttpResponse response, ObjectInfo stored, String location) {
+        HttpResponse withHeaders = response.addHeader(ObjectHeaders.etag(stored.etag()))
                 .addHeader(RawHeader.create("Location", location))
                 .addHeaders(ObjectHeaders.version(stored))
-                .addHeaders(EncryptionHeaders.told(stored, Optional.empty()));
-        return ChecksumHeaders.addTo(told, stored.extras().checksum());
+                .addHeaders(EncryptionHeaders.responseHeaders(stored, Optional.empty()));
+        return ChecksumHeaders.addTo(withHeaders, stored.extras().checksum());
     }
 
     /** Appends the bucket, key and ETag to the query of the redirect URL. */
-    private static String named(URI page, BucketName bucket, ObjectInfo stored) {
+    private static String redirectLocation(URI page, BucketName bucket, ObjectInfo stored) {
         String text = page.toASCIIString();
         int hash = text.indexOf('#');
         String address = hash < 0 ? text : text.substring(0, hash);

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param signer empty for an anonymous caller
  */
-record Who(TestPort port, Optional<Signer> signer) {
+record TestCaller(TestPort port, Optional<Signer> signer) {
 
     RawClient.Response ask(String method, String target, String body, String... headers) throws IOException {
         return send(SignedClient.request(method, target, body.length(), headers), body);
