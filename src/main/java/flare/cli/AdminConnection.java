@@ -26,18 +26,18 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Where the server's admin port is, and how to ask it; the options that all commands to a server share. */
+/** A client of the admin API, and the options shared by all commands that talk to a server. */
 final class AdminConnection {
 
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
     private static final Duration QUESTION_LIMIT = Duration.ofSeconds(30);
-    /** On a server that another one named. */
+    /** The timeout for requests to other servers of the cluster, such as the leader. */
     private static final Duration OTHERS_LIMIT = Duration.ofSeconds(3);
 
-    /** An order such as reclaim ends when its work does. */
+    /** The timeout for operations such as reclaim, which respond only when their work is done. */
     private static final Duration ORDER_LIMIT = Duration.ofHours(1);
 
-    /** In an answer that has begun. A server that has nothing to say yet sends white space far more often. */
+    /** The longest pause within a response body. A busy server sends keep-alive white space much more often. */
     private static final Duration SILENCE_LIMIT = Duration.ofMinutes(2);
 
     private static final int MAX_REFUSAL_BYTES = 64 * 1024;
@@ -49,7 +49,8 @@ final class AdminConnection {
             names = "--admin",
             paramLabel = "URL",
             defaultValue = "${env:FLARE_ADMIN:-http://127.0.0.1:${env:FLARE_ADMIN_PORT:-8001}}",
-            description = "The server's admin port (default: FLARE_ADMIN, or port FLARE_ADMIN_PORT or 8001 here).")
+            description =
+                    "URL of the admin API (default: FLARE_ADMIN, or 127.0.0.1 with FLARE_ADMIN_PORT or port 8001).")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String admin;
 
@@ -57,12 +58,11 @@ final class AdminConnection {
             names = "--token",
             paramLabel = "TOKEN",
             defaultValue = "${env:FLARE_ADMIN_TOKEN}",
-            description =
-                    "Its token, if one is set there (default: FLARE_ADMIN_TOKEN, which other users of this machine"
-                            + " can't see in the process list).")
+            description = "Admin token, if the server requires one (default: FLARE_ADMIN_TOKEN). Prefer the "
+                    + "variable, because other users can see options in the process list.")
     private @Nullable String token;
 
-    @Option(names = "--json", description = "Print the server's JSON.")
+    @Option(names = "--json", description = "Print the output as JSON.")
     private boolean json;
 
     @Spec(Spec.Target.MIXEE)
@@ -72,8 +72,8 @@ final class AdminConnection {
     private Duration questionLimit = QUESTION_LIMIT;
 
     /**
-     * To the leader, whose process alone does the cluster's background work, if the server asked names one that answers here;
-     * else this connection. Refused where only the operator can say that the token may go there.
+     * Returns a connection to the leader, which runs the cluster's background work, or this connection if the leader is
+     * unknown or unreachable. Fails if following the leader would expose the token.
      */
     AdminConnection toLeader() {
         Status.Raft raft = ask("/admin/status", Status.class).raft();
@@ -82,15 +82,16 @@ final class AdminConnection {
         }
         AdminConnection leader = to(raft.leaderUrl())
                 .orElseThrow(() -> new CommandFailedException(
-                        FlareCommand.REFUSED,
-                        "this is the leader's to answer, and the token is not sent there unasked, over a connection that others"
-                                + " may read: run this on its machine, or add --admin " + raft.leaderUrl()));
+                        ExitCode.FAILURE,
+                        "Only the leader can handle this command, and the token is not sent to it "
+                                + "automatically over an unencrypted connection. Run the command on the leader's "
+                                + "machine, or add --admin " + raft.leaderUrl()));
         return leader.answers() ? leader : this;
     }
 
     /**
-     * To another server of the cluster, soon given up. Empty where the token, which went over a secured connection or did not
-     * leave this machine, would go over a plain one.
+     * Returns a connection with a short timeout to another server of the cluster. Returns empty if the token has so far
+     * only traveled over TLS or loopback and would now be sent in plain text.
      */
     Optional<AdminConnection> to(String url) {
         boolean isTokenSafe = isPrivate(admin) && token != null && !token.isEmpty();
@@ -119,42 +120,41 @@ final class AdminConnection {
         }
     }
 
-    /** How an answer looks to people. */
+    /** Prints a response as text. */
     interface Look<T> {
         void print(T answer, PrintWriter out);
     }
 
-    /** Asks and shows the answer: as it looks to people, or as the server's JSON if that is wanted. */
+    /** Sends a GET request and prints the response as text or JSON. */
     <T> T get(String path, Class<T> type, Look<T> look) {
         return show(send(path, HttpRequest.newBuilder().GET().timeout(questionLimit)), type, look);
     }
 
-    /** Asks and shows nothing; the server's JSON as it came. */
+    /** Sends a GET request and returns the raw JSON without printing it. */
     byte[] ask(String path) {
         return send(path, HttpRequest.newBuilder().GET().timeout(questionLimit));
     }
 
-    /** Asks and shows nothing. */
+    /** Sends a GET request and returns the parsed response without printing it. */
     <T> T ask(String path, Class<T> type) {
         return ask(path, type, questionLimit);
     }
 
-    /** The same of what the server has to work for. */
     <T> T ask(String path, Class<T> type, Duration limit) {
         return read(send(path, HttpRequest.newBuilder().GET().timeout(limit)), type);
     }
 
-    /** Orders and shows the answer. */
+    /** Sends a POST request and prints the response. */
     <T> T post(String path, Class<T> type, Look<T> look) {
         return show(post(path), type, look);
     }
 
-    /** The same for work that may take long: its answer may be a refusal though the status, sent before, says success. */
+    /** Like {@link #post}, for slow operations. They send status 200 early, so the body may still be an error. */
     <T> T postAndWait(String path, Class<T> type, Look<T> look) {
         byte[] answer = post(path);
         String refusal = read(answer, Refusal.class).error();
         if (refusal != null) {
-            throw new CommandFailedException(FlareCommand.REFUSED, refusal);
+            throw new CommandFailedException(ExitCode.FAILURE, refusal);
         }
         return show(answer, type, look);
     }
@@ -163,7 +163,7 @@ final class AdminConnection {
         return send(path, HttpRequest.newBuilder().POST(BodyPublishers.noBody()).timeout(ORDER_LIMIT));
     }
 
-    /** Orders with PUT or DELETE, or with a POST that brings JSON, and shows the answer. */
+    /** Sends a request with any method and an optional JSON body, and prints the response. */
     <T> T order(String method, String path, Order body, Class<T> type, Look<T> look) {
         HttpRequest.Builder request = HttpRequest.newBuilder()
                 .method(method, BodyPublishers.ofByteArray(body.bytes))
@@ -174,7 +174,6 @@ final class AdminConnection {
         return show(send(path, request), type, look);
     }
 
-    /** What an order brings along. */
     record Order(byte[] bytes) {
 
         static final Order NOTHING = new Order(new byte[0]);
@@ -184,14 +183,14 @@ final class AdminConnection {
         }
     }
 
-    /** Orders and says nothing of it unless it is refused. */
+    /** Sends a request and prints nothing unless it fails. */
     void quietly(String method, String path) {
         send(
                 path,
                 HttpRequest.newBuilder().method(method, BodyPublishers.noBody()).timeout(questionLimit));
     }
 
-    /** Says something to people: nothing where JSON is wanted. */
+    /** Prints text unless {@code --json} is set. */
     void say(Consumer<PrintWriter> words) {
         if (!json) {
             PrintWriter out = command.commandLine().getOut();
@@ -200,7 +199,7 @@ final class AdminConnection {
         }
     }
 
-    /** Says what the JSON of an answer has no place for, on standard error; nothing where text is shown. */
+    /** Prints a message to standard error only if {@code --json} is set. */
     void sayBesideJson(String words) {
         if (json) {
             PrintWriter err = command.commandLine().getErr();
@@ -209,14 +208,14 @@ final class AdminConnection {
         }
     }
 
-    /** Asks for JSON and shows it as it is. */
+    /** Fetches a JSON document and prints it. */
     void document(String path) {
         PrintWriter out = command.commandLine().getOut();
         Text.json(out, send(path, HttpRequest.newBuilder().GET().timeout(questionLimit)));
         out.flush();
     }
 
-    /** Shows an answer that was read already. */
+    /** Prints a response that has already been received. */
     <T> T show(byte[] answer, Class<T> type, Look<T> look) {
         T read = read(answer, type);
         PrintWriter out = command.commandLine().getOut();
@@ -229,7 +228,7 @@ final class AdminConnection {
         return read;
     }
 
-    /** Shows an answer with some fields as another server has them. */
+    /** Prints a response after replacing some of its fields with values from another server. */
     <T> T show(byte[] answer, Map<String, Object> fields, Class<T> type, Look<T> look) {
         try {
             return show(AdminJson.with(answer, fields), type, look);
@@ -238,7 +237,7 @@ final class AdminConnection {
         }
     }
 
-    /** Shows what was put together from several answers. */
+    /** Prints a value that was assembled from several responses. */
     <T> void show(T value, Look<T> look) {
         PrintWriter out = command.commandLine().getOut();
         if (json) {
@@ -249,7 +248,7 @@ final class AdminConnection {
         out.flush();
     }
 
-    /** Asks for bytes that may be many. Reading them fails where the connection breaks or the server gives up. */
+    /** Streams a large response. Reading fails if the connection breaks or the server aborts. */
     InputStream stream(String method, String path) throws IOException {
         return open(
                 path,
@@ -262,14 +261,15 @@ final class AdminConnection {
 
     private byte[] send(String path, HttpRequest.Builder request) {
         ShownProgress shown = new ShownProgress(
-                        command.commandLine().getErr(), "waiting for the server", !json && ShownProgress.onTerminal())
+                        command.commandLine().getErr(), "Waiting for the server", !json && ShownProgress.onTerminal())
                 .ticking();
         try (shown;
                 InputStream answer = open(path, request)) {
             return answer.readAllBytes();
         } catch (IOException e) {
             throw new CommandFailedException(
-                    FlareCommand.UNREACHABLE, "the connection to " + admin + " broke in its answer: " + e.getMessage());
+                    ExitCode.UNREACHABLE,
+                    "The connection to " + admin + " broke during the response: " + e.getMessage());
         }
     }
 
@@ -280,7 +280,7 @@ final class AdminConnection {
         if (response.statusCode() != 200) {
             try (answer) {
                 throw new CommandFailedException(
-                        FlareCommand.REFUSED, refusal(response.statusCode(), answer.readNBytes(MAX_REFUSAL_BYTES)));
+                        ExitCode.FAILURE, refusal(response.statusCode(), answer.readNBytes(MAX_REFUSAL_BYTES)));
             }
         }
         return answer;
@@ -303,23 +303,23 @@ final class AdminConnection {
             throw unreached(e);
         } catch (HttpTimeoutException e) {
             throw new CommandFailedException(
-                    FlareCommand.UNREACHABLE,
-                    admin + " was reached and did not answer within "
-                            + Text.span(asked.timeout().orElseThrow().toSeconds()) + ": its log may say why");
+                    ExitCode.UNREACHABLE,
+                    admin + " accepted the connection but did not respond within "
+                            + Text.span(asked.timeout().orElseThrow().toSeconds()) + ". Check the server's log.");
         } catch (IOException e) {
             throw unreached(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CommandFailedException(FlareCommand.UNREACHABLE, "interrupted while asking " + admin);
+            throw new CommandFailedException(ExitCode.UNREACHABLE, "Interrupted while waiting for " + admin);
         }
     }
 
     private CommandFailedException unreached(IOException failure) {
-        String why = failure.getMessage() == null ? "nothing answers there" : failure.getMessage();
+        String why = failure.getMessage() == null ? "connection failed" : failure.getMessage();
         return new CommandFailedException(
-                FlareCommand.UNREACHABLE,
-                "no server reached at " + admin + " (" + why + "): start one with 'flare server', or name its admin"
-                        + " port with --admin");
+                ExitCode.UNREACHABLE,
+                "Cannot reach a server at " + admin + " (" + why
+                        + "). Start one with 'flare server', or give its admin URL with --admin.");
     }
 
     private static void authorize(HttpRequest.Builder request, String token) {
@@ -327,7 +327,7 @@ final class AdminConnection {
             request.header("Authorization", "Bearer " + SecretFile.clean(token));
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(
-                    FlareCommand.WRONG_USAGE, "the token holds a character that no header may hold");
+                    ExitCode.USAGE, "The token contains a character that is not allowed in an HTTP header.");
         }
     }
 
@@ -336,13 +336,12 @@ final class AdminConnection {
             URI base = URI.create(admin.endsWith("/") ? admin.substring(0, admin.length() - 1) : admin);
             boolean http = "http".equalsIgnoreCase(base.getScheme()) || "https".equalsIgnoreCase(base.getScheme());
             if (!http || base.getHost() == null) {
-                throw new IllegalArgumentException("it is no web address of a host");
+                throw new IllegalArgumentException("Not an HTTP URL with a host");
             }
             return URI.create(base + path);
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(
-                    FlareCommand.WRONG_USAGE,
-                    "--admin " + admin + " is not allowed: a URL such as http://127.0.0.1:8001 is");
+                    ExitCode.USAGE, "Invalid --admin " + admin + ": expected a URL such as http://127.0.0.1:8001");
         }
     }
 
@@ -350,11 +349,11 @@ final class AdminConnection {
         try {
             return AdminJson.read(body, Refusal.class).error();
         } catch (IOException e) {
-            return "status " + status + " from " + admin + ", which is no admin port of Flare";
+            return admin + " is not a Flare admin API (HTTP status " + status + ").";
         }
     }
 
-    /** Throws for an answer that is not the JSON expected. */
+    /** Parses a response. Throws {@link CommandFailedException} if it is not the expected JSON. */
     <T> T read(byte[] answer, Class<T> type) {
         try {
             return AdminJson.read(answer, type);
@@ -364,7 +363,6 @@ final class AdminConnection {
     }
 
     private CommandFailedException noAdminPort() {
-        return new CommandFailedException(
-                FlareCommand.REFUSED, "what answers at " + admin + " is no admin port of Flare");
+        return new CommandFailedException(ExitCode.FAILURE, admin + " is not a Flare admin API.");
     }
 }

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The bytes of an answer. The server must go on sending them, for a request's own time limit ends with the headers; how long
- * the reader takes between them does not count.
+ * A response body with an idle timeout, needed because the HTTP client's timeout ends when the headers arrive. Only
+ * time spent waiting in a read counts.
  */
 final class AnswerStream extends FilterInputStream {
 
@@ -20,7 +20,7 @@ final class AnswerStream extends FilterInputStream {
     private final String server;
     private final Duration silenceLimit;
 
-    /** @param server its name in messages */
+    /** @param server the server's name for error messages */
     AnswerStream(InputStream bytes, HttpClient client, String server, Duration silenceLimit) {
         super(bytes);
         this.client = client;
@@ -34,7 +34,7 @@ final class AnswerStream extends FilterInputStream {
         return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
-    /** Throws {@link CommandFailedException} where nothing comes for too long. */
+    /** Throws {@link CommandFailedException} if no data arrives in time. */
     @Override
     public int read(byte[] into, int offset, int length) throws IOException {
         CompletableFuture<Void> silence =
@@ -49,9 +49,9 @@ final class AnswerStream extends FilterInputStream {
         } catch (IOException e) {
             if (silence.isCompletedExceptionally()) {
                 throw new CommandFailedException(
-                        FlareCommand.UNREACHABLE,
-                        server + " began to answer, and has sent nothing for " + Text.span(silenceLimit.toSeconds())
-                                + ": it hangs, or the connection is cut");
+                        ExitCode.UNREACHABLE,
+                        server + " started to respond but has sent nothing for " + Text.span(silenceLimit.toSeconds())
+                                + ". The server is stuck or the connection is lost.");
             }
             throw e;
         } finally {
@@ -59,7 +59,7 @@ final class AnswerStream extends FilterInputStream {
         }
     }
 
-    /** Has the read that waits fail. */
+    /** Closes the stream so that the blocked read fails. */
     private void giveUp() {
         try {
             in.close();
@@ -73,7 +73,7 @@ final class AnswerStream extends FilterInputStream {
         try {
             super.close();
         } finally {
-            // A client that nobody holds may end before its answer.
+            // An unreferenced HttpClient may shut down before the response is complete.
             Reference.reachabilityFence(client);
         }
     }

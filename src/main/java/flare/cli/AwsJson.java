@@ -79,7 +79,7 @@ final class AwsJson {
                 value = JSON.createObjectNode().set("CORSRules", value);
             }
             if (!(value instanceof ObjectNode document)) {
-                throw new IllegalArgumentException("it holds no JSON object");
+                throw new IllegalArgumentException("expected a JSON object");
             }
             if (parser.nextToken() != null) {
                 throw new IllegalArgumentException(

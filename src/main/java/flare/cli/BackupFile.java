@@ -14,8 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /**
- * A file that is there whole and on the disk, or not at all: until it is kept it has another name, and it is deleted if it
- * never is. Its owner alone may read it.
+ * A backup file that is either complete and synced to disk or absent. It is written under a temporary name, and is
+ * deleted unless it is committed. Only its owner can read it.
  */
 final class BackupFile implements Closeable {
 
@@ -24,7 +24,7 @@ final class BackupFile implements Closeable {
     private final Path file;
     private final Path partial;
     private final FileChannel channel;
-    /** Who breaks a command off ends the process, which closes nothing. */
+    /** Deletes the temporary file on Ctrl-C, which ends the process without calling {@link #close}. */
     private final Thread brokenOff = new Thread(this::clear, "backup-file");
 
     private BackupFile(Path file, Path partial) throws IOException {
@@ -34,16 +34,17 @@ final class BackupFile implements Closeable {
         this.channel = FileChannel.open(partial, StandardOpenOption.WRITE);
     }
 
-    /** Throws {@link CommandFailedException} if the file is there. */
+    /** Throws {@link CommandFailedException} if the file already exists. */
     static BackupFile create(Path path) throws IOException {
         Path file = path.toAbsolutePath();
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new CommandFailedException(FlareCommand.REFUSED, path + " exists: name another file, or remove it");
+            throw new CommandFailedException(
+                    ExitCode.FAILURE, path + " already exists. Choose another name or remove the file.");
         }
         if (file.getParent() == null || file.getFileName() == null) {
-            throw new CommandFailedException(FlareCommand.WRONG_USAGE, path + " is no name of a file");
+            throw new CommandFailedException(ExitCode.USAGE, path + " is not a valid file name.");
         }
-        // Another command may write to the same name. Only its owner may read what is created so.
+        // The temporary name is unique, in case two commands write the same file. Temporary files are owner-only.
         return new BackupFile(file, Files.createTempFile(file.getParent(), file.getFileName() + ".", UNFINISHED));
     }
 
@@ -51,19 +52,20 @@ final class BackupFile implements Closeable {
         return Channels.newOutputStream(channel);
     }
 
-    /** Throws {@link CommandFailedException} if another command was faster. */
+    /** Gives the file its final name. Throws {@link CommandFailedException} if that name now exists. */
     void keep() throws IOException {
         channel.force(true);
         try {
             publish();
         } catch (FileAlreadyExistsException e) {
             throw new CommandFailedException(
-                    FlareCommand.REFUSED, file + " was written by another command meanwhile, and is left as it is");
+                    ExitCode.FAILURE,
+                    file + " was created by another command in the meantime and has not been overwritten.");
         }
         DurableFiles.sync(Objects.requireNonNull(file.getParent()));
     }
 
-    /** A link replaces nothing, and not every file system has them. */
+    /** Prefers a hard link, which never overwrites. Falls back to a move on file systems without hard links. */
     private void publish() throws IOException {
         try {
             Files.createLink(file, partial);
@@ -81,7 +83,7 @@ final class BackupFile implements Closeable {
         try {
             Runtime.getRuntime().removeShutdownHook(brokenOff);
         } catch (IllegalStateException e) {
-            // The process is ending: it has run.
+            // The JVM is already shutting down and runs the hook itself.
         }
     }
 
@@ -89,7 +91,7 @@ final class BackupFile implements Closeable {
         try {
             Files.deleteIfExists(partial);
         } catch (IOException e) {
-            System.err.println("flare: " + partial + " is left behind: " + e.getMessage());
+            System.err.println("flare: Cannot delete " + partial + ": " + e.getMessage());
         }
     }
 }

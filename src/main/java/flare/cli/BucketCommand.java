@@ -19,18 +19,18 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "bucket",
         mixinStandardHelpOptions = true,
-        description = "Shows buckets, changes their settings, and limits how much one may hold.",
+        description = "List buckets and manage their settings and quotas.",
         subcommands = {BucketSettingCommands.Show.class, BucketSettingCommands.Set.class},
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare bucket list",
             "  flare bucket show photos",
             "  flare bucket set photos versioning on",
-            "  flare bucket set logs lifecycle 14d               deletes what is older",
+            "  flare bucket set logs lifecycle 14d               Expire objects after 14 days",
             "  flare bucket set photos policy photos.json",
             "  flare bucket quota photos --max-bytes 50GiB",
             "  flare bucket quota photos --max-bytes 50GiB --max-objects 100000",
-            "  flare bucket quota photos --none                  as much as fits"
+            "  flare bucket quota photos --none                  Remove the quota"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class BucketCommand implements Runnable {
@@ -43,21 +43,17 @@ final class BucketCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "what about the buckets? list, show, set and quota are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
-    @Command(
-            name = "list",
-            mixinStandardHelpOptions = true,
-            description = "Shows what each holds, and what it may hold.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List buckets with their usage and quotas.")
     void list(
             @Mixin AdminConnection server,
             @Option(
                             names = "--after",
                             paramLabel = "BUCKET",
                             defaultValue = "",
-                            description = "Shows buckets behind this name.")
+                            description = "List only buckets after this name.")
                     String after) {
         server.get("/admin/space?limit=1000&after=" + Text.encoded(after), SpaceStatus.class, BucketCommand::print);
     }
@@ -66,7 +62,7 @@ final class BucketCommand implements Runnable {
         boolean counted = space.totals().counted();
         Text.table(
                 out,
-                List.of("BUCKET", "OBJECTS", "WITH OLDER VERSIONS", "AT MOST", "BYTES IN ALL", "AT MOST"),
+                List.of("BUCKET", "OBJECTS", "ALL VERSIONS", "QUOTA", "TOTAL SIZE", "QUOTA"),
                 space.buckets().stream()
                         .map(bucket -> List.of(
                                 bucket.name(),
@@ -79,7 +75,7 @@ final class BucketCommand implements Runnable {
                                 bucket.maxBytes() == null ? "-" : Text.bytes(bucket.maxBytes())))
                         .toList());
         if (space.next() != null) {
-            out.println("There are more: --after " + space.next());
+            out.println("More buckets follow. Continue with --after " + space.next());
         }
     }
 
@@ -87,25 +83,29 @@ final class BucketCommand implements Runnable {
             name = "quota",
             mixinStandardHelpOptions = true,
             description = {
-                "Limits how much a bucket may hold: what would be more is refused, and deletes always go.",
-                "Older versions, delete markers and parts of open uploads count, for they take space, too."
+                "Set or remove a bucket's quota.",
+                "Writes that would exceed the quota are rejected; deletes are always allowed. Noncurrent "
+                        + "versions, delete markers and parts of incomplete uploads count toward the quota."
             })
     void quota(
             @Mixin AdminConnection server,
-            @Parameters(paramLabel = "BUCKET", description = "Its name.") String bucket,
+            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket,
             @Option(
                             names = "--max-bytes",
                             paramLabel = "SIZE",
-                            description = "Such as 500MB, 50GiB or a number of bytes.")
+                            description = "Maximum total size, such as 500MB, 50GiB or a number of bytes.")
                     @Nullable
                     String maxBytes,
-            @Option(names = "--max-objects", paramLabel = "N", description = "Objects with their older versions.")
+            @Option(
+                            names = "--max-objects",
+                            paramLabel = "N",
+                            description = "Maximum number of objects, including noncurrent versions.")
                     @Nullable
                     Long maxObjects,
-            @Option(names = "--none", description = "Takes the limits away.") boolean none) {
+            @Option(names = "--none", description = "Remove the quota.") boolean none) {
         if (none == (maxBytes != null || maxObjects != null)) {
             throw new ParameterException(
-                    spec.commandLine(), "which limit? --max-bytes, --max-objects or both are needed; or --none");
+                    spec.commandLine(), "Specify --max-bytes, --max-objects or both, or --none to remove the quota.");
         }
         List<String> query = new ArrayList<>(List.of("bucket=" + Text.encoded(bucket)));
         if (maxBytes != null) {
@@ -117,11 +117,11 @@ final class BucketCommand implements Runnable {
         server.post(
                 "/admin/buckets/quota?" + String.join("&", query),
                 BucketQuota.class,
-                (quota, out) -> out.println("bucket " + quota.bucket() + " may hold "
-                        + (quota.maxBytes() == null ? "as much as fits" : Text.bytes(quota.maxBytes()))
+                (quota, out) -> out.println("Quota of bucket " + quota.bucket() + ": "
+                        + (quota.maxBytes() == null ? "no size limit" : Text.bytes(quota.maxBytes()))
                         + (quota.maxObjects() == null
                                 ? ""
-                                : ", in at most " + quota.maxObjects() + " objects and older versions")));
+                                : ", at most " + quota.maxObjects() + " objects including noncurrent versions")));
     }
 
     private long bytes(String text) {
@@ -138,9 +138,10 @@ final class BucketCommand implements Runnable {
                 return size;
             }
         } catch (ArithmeticException e) {
-            throw new ParameterException(spec.commandLine(), "--max-bytes " + text + " is more than can be counted", e);
+            throw new ParameterException(spec.commandLine(), "--max-bytes " + text + " is too large.", e);
         }
         throw new ParameterException(
-                spec.commandLine(), "--max-bytes " + text + " is no size: 500MB, 50GiB or a number of bytes is");
+                spec.commandLine(),
+                "Invalid --max-bytes " + text + ": expected a size such as 500MB, 50GiB or a number of bytes");
     }
 }

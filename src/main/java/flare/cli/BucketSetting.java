@@ -8,17 +8,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A setting of a bucket as people type it, and as S3's document has it. */
+/** A bucket setting. Converts between its command-line value and its S3 configuration document. */
 enum BucketSetting {
-    VERSIONING("on, or off"),
-    ENCRYPTION("on, or none"),
-    LIFECYCLE("30d: all goes after 30 days; a FILE with rules; or none"),
-    OBJECT_LOCK("on; governance:30d, compliance:1y: for new versions"),
-    POLICY("a FILE, or none"),
-    CORS("a FILE, or none"),
-    TAGS("team=red,cost=7, or none"),
+    VERSIONING("on or off"),
+    ENCRYPTION("on or none"),
+    LIFECYCLE("an expiration such as 30d, a FILE with rules, or none"),
+    OBJECT_LOCK("on, or a default retention: governance:30d, compliance:1y"),
+    POLICY("a FILE or none"),
+    CORS("a FILE or none"),
+    TAGS("tags such as team=red,cost=7, or none"),
     OWNERSHIP("BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter"),
-    PUBLIC_ACCESS_BLOCK("on, or none");
+    PUBLIC_ACCESS_BLOCK("on or none");
 
     private static final Pattern DAYS = Pattern.compile("([1-9][0-9]{0,5})d");
     private static final Pattern LOCK = Pattern.compile("(governance|compliance):([1-9][0-9]{0,5})([dy])");
@@ -31,17 +31,17 @@ enum BucketSetting {
         this.allowed = allowed;
     }
 
-    /** As it is typed. */
+    /** Returns the setting's name on the command line. */
     String spelling() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** What may be typed for it. */
+    /** Describes the allowed values. */
     String allowed() {
         return allowed;
     }
 
-    /** Whether text that is no value of its own is the name of a file. */
+    /** Returns true if the value is a file name. */
     boolean isInFile(String value) {
         return switch (this) {
             case POLICY, CORS -> true;
@@ -50,14 +50,17 @@ enum BucketSetting {
         };
     }
 
-    /** Whether the value takes the setting away. Versioning stays in some form, and so does a lock. */
+    /** Returns true if the value removes the setting. Versioning and object lock cannot be removed. */
     boolean isRemovedBy(String value) {
         return this != VERSIONING
                 && this != OBJECT_LOCK
                 && List.of("none", "off").contains(value);
     }
 
-    /** S3's document. Throws {@link IllegalArgumentException} for what is no value; of a file with a message that says why. */
+    /**
+     * Builds the S3 document. Throws {@link IllegalArgumentException} for an invalid value; for the content of a file,
+     * the exception has a message with the reason.
+     */
     String document(String value) {
         return switch (this) {
             case VERSIONING -> versioning(value);
@@ -74,7 +77,7 @@ enum BucketSetting {
         };
     }
 
-    /** The document in a few words, typed back where they can be. */
+    /** Summarizes the document, if possible as a value that {@code flare bucket set} accepts. */
     String shown(String s3Document) {
         return switch (this) {
             case VERSIONING -> wordOf(s3Document, "Status", "off");
@@ -192,7 +195,7 @@ enum BucketSetting {
         };
     }
 
-    /** The document of a file: S3's XML as it is, or the AWS CLI's JSON. */
+    /** Returns XML unchanged, and converts the AWS CLI's JSON to XML. */
     private static String xml(String root, String text) {
         return text.stripLeading().startsWith("<") ? text : AwsJson.toXml(root, text);
     }
@@ -204,7 +207,7 @@ enum BucketSetting {
                 .orElse(otherwise);
     }
 
-    /** What the server wrote has no comments, and no markup in texts. */
+    /** Returns the text of all such elements. A regex suffices: the server writes no comments or CDATA. */
     private static List<String> all(String document, String element) {
         Pattern pattern = Pattern.compile("<" + element + ">(.*?)</" + element + ">", Pattern.DOTALL);
         return pattern.matcher(document)

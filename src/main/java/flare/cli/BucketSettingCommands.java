@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code flare bucket show} and {@code set}. */
+/** The commands {@code flare bucket show} and {@code flare bucket set}. */
 final class BucketSettingCommands {
 
     private static final String PATH = "/admin/buckets/settings?bucket=";
@@ -30,10 +30,7 @@ final class BucketSettingCommands {
     @Command(
             name = "show",
             mixinStandardHelpOptions = true,
-            description = {
-                "Shows a bucket's settings, as 'flare bucket set' takes them.",
-                "With the name of one: that setting's whole document, as S3 has it."
-            })
+            description = {"Show a bucket's settings.", "With SETTING, print that setting's full S3 document."})
     @SuppressWarnings("NullAway.Init") // set by picocli
     static final class Show implements Runnable {
 
@@ -43,10 +40,14 @@ final class BucketSettingCommands {
         @Mixin
         private AdminConnection server;
 
-        @Parameters(index = "0", paramLabel = "BUCKET", description = "Its name.")
+        @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
         private String bucket;
 
-        @Parameters(index = "1", arity = "0..1", paramLabel = "SETTING", description = "Such as lifecycle or policy.")
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "SETTING",
+                description = "Setting name, such as lifecycle or policy.")
         private @Nullable String setting;
 
         @Override
@@ -59,7 +60,8 @@ final class BucketSettingCommands {
             String name = find(spec, setting).spelling();
             String document = server.ask(path, BucketSettings.class).documents().get(name);
             if (document == null) {
-                throw new CommandFailedException(FlareCommand.REFUSED, "bucket " + bucket + " has no " + name);
+                throw new CommandFailedException(
+                        ExitCode.FAILURE, "Bucket " + bucket + " has no " + name + " setting.");
             }
             PrintWriter out = spec.commandLine().getOut();
             out.println(document);
@@ -71,8 +73,8 @@ final class BucketSettingCommands {
             name = "set",
             mixinStandardHelpOptions = true,
             description = {
-                "Changes a setting of a bucket, or takes it away.",
-                "A file holds S3's document, or the JSON of the AWS CLI; - is what comes on standard input."
+                "Change or remove a bucket setting, such as versioning or encryption.",
+                "A FILE contains the S3 document or the AWS CLI's JSON. Use - for standard input."
             },
             footerHeading = "%nSettings and their values:%n")
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -83,13 +85,13 @@ final class BucketSettingCommands {
         @Mixin
         private AdminConnection server;
 
-        @Parameters(index = "0", paramLabel = "BUCKET", description = "Its name.")
+        @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
         private String bucket;
 
-        @Parameters(index = "1", paramLabel = "SETTING", description = "Its name, as below.")
+        @Parameters(index = "1", paramLabel = "SETTING", description = "Setting name; see below.")
         private String setting;
 
-        @Parameters(index = "2", paramLabel = "VALUE", description = "Its value, as below.")
+        @Parameters(index = "2", paramLabel = "VALUE", description = "New value; see below.")
         private String value;
 
         @Spec
@@ -127,14 +129,15 @@ final class BucketSettingCommands {
                 throw new ParameterException(
                         spec.commandLine(),
                         changed.isInFile(value)
-                                ? value + " can't be read as a document: " + e.getMessage()
-                                : changed.spelling() + " = " + value + " is not allowed: " + changed.allowed(),
+                                ? "Cannot parse " + value + ": " + e.getMessage()
+                                : "Invalid value '" + value + "' for " + changed.spelling() + ": expected "
+                                        + changed.allowed(),
                         e);
             }
         }
     }
 
-    /** The lines below the help of {@code set}. */
+    /** Returns the footer of the help for {@code set}. */
     private static String[] values() {
         return Arrays.stream(BucketSetting.values())
                 .map(each -> String.format("  %-20s %s", each.spelling(), each.allowed()))
@@ -159,20 +162,20 @@ final class BucketSettingCommands {
                 .findFirst()
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(),
-                        "there is no setting '" + name + "': "
+                        "Unknown setting '" + name + "': expected one of "
                                 + Arrays.stream(BucketSetting.values())
                                         .map(BucketSetting::spelling)
                                         .collect(Collectors.joining(", "))
-                                + " are; how much it may hold is set by 'flare bucket quota'"));
+                                + ". To set a quota, use 'flare bucket quota'."));
     }
 
     private static byte[] read(CommandSpec spec, String file) {
         try {
             return file.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));
         } catch (NoSuchFileException | InvalidPathException e) {
-            throw new ParameterException(spec.commandLine(), "there is no file " + file, e);
+            throw new ParameterException(spec.commandLine(), "File not found: " + file, e);
         } catch (IOException e) {
-            throw new ParameterException(spec.commandLine(), file + " can't be read: " + IoReason.of(e), e);
+            throw new ParameterException(spec.commandLine(), "Cannot read " + file + ": " + IoReason.of(e), e);
         }
     }
 }

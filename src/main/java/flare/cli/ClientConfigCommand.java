@@ -23,9 +23,9 @@ import picocli.CommandLine.Spec;
         name = "client-config",
         mixinStandardHelpOptions = true,
         description = {
-            "Prints what a client needs to use this server: to be pasted, or written to the file that is named.",
-            "Asks no server; what is not said by an option comes from the settings and the environment that 'flare server'"
-                    + " would read."
+            "Print the configuration for an S3 client.",
+            "This command does not contact a server. Defaults come from the settings and environment "
+                    + "variables that 'flare server' would read."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -36,25 +36,26 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class ClientConfigCommand implements Callable<Integer> {
 
-    /** Stands for a secret that is not to be shown, or not known. */
+    /** The placeholder for a secret key that is hidden or unknown. */
     static final String SECRET = "SECRET-KEY";
 
-    /** Good for a server that asks for no key: clients want one to send. */
+    /** Dummy credentials for a server without authentication, because clients insist on having some. */
     private static final String ANY = "anybody";
 
-    @Parameters(paramLabel = "CLIENT", description = "aws, rclone, s3cmd, restic, boto3, s3fs, mc or curl.")
+    @Parameters(paramLabel = "CLIENT", description = "One of aws, rclone, s3cmd, restic, boto3, s3fs, mc or curl.")
     private ClientTool client;
 
     @Option(
             names = "--endpoint",
             paramLabel = "URL",
-            description = "Where the clients reach the server (default: the domain or the address of the settings).")
+            description = "URL of the S3 endpoint (default: the configured domain or bind address).")
     private @Nullable String endpoint;
 
     @Option(
             names = "--virtual-host",
             negatable = true,
-            description = "Whether hosts below the endpoint name buckets (default: if it is in flare.s3.domain).")
+            description = "Use virtual-hosted-style addressing (default: on if the endpoint's host is in "
+                    + "flare.s3.domain).")
     private @Nullable Boolean virtualHost;
 
     @Option(names = "--region", paramLabel = "NAME", description = "Region (default: flare.s3.region).")
@@ -63,17 +64,17 @@ final class ClientConfigCommand implements Callable<Integer> {
     @Option(
             names = "--access-key",
             paramLabel = "KEY",
-            description = "Access key (default: that of the root); its secret is not known here.")
+            description = "Access key (default: the root access key). Its secret key is printed as a placeholder.")
     private @Nullable String accessKey;
 
-    @Option(names = "--show-secret", description = "Print the root's secret key instead of " + SECRET + ".")
+    @Option(names = "--show-secret", description = "Print the root secret key instead of " + SECRET + ".")
     private boolean showSecret;
 
     @Option(
             names = "--bucket",
             paramLabel = "NAME",
             defaultValue = "object",
-            description = "Bucket of the examples (default: ${DEFAULT-VALUE}).")
+            description = "Bucket to use in the examples (default: ${DEFAULT-VALUE}).")
     private String bucket;
 
     @Spec
@@ -89,7 +90,7 @@ final class ClientConfigCommand implements Callable<Integer> {
         String secret = secret(s3);
         PrintWriter out = command.commandLine().getOut();
         if (secret.equals(SECRET)) {
-            out.println("# " + SECRET + " stands for the secret key of " + key
+            out.println("# Replace " + SECRET + " with the secret key of " + key
                     + (accessKey == null ? " (--show-secret prints it)" : ""));
         }
         out.print(client.text(
@@ -102,7 +103,7 @@ final class ClientConfigCommand implements Callable<Integer> {
         try {
             return Settings.load();
         } catch (InvalidSettingException e) {
-            throw new CommandFailedException(FlareCommand.REFUSED, String.valueOf(e.getMessage()));
+            throw new CommandFailedException(ExitCode.FAILURE, String.valueOf(e.getMessage()));
         }
     }
 
@@ -135,7 +136,7 @@ final class ClientConfigCommand implements Callable<Integer> {
     private ParameterException notAllowed(String text) {
         return new ParameterException(
                 command.commandLine(),
-                "--endpoint " + text + " is not allowed: a URL without path, such as https://s3.example.com:8000, is");
+                "Invalid --endpoint " + text + ": expected a URL without a path, such as https://s3.example.com:8000");
     }
 
     private String secret(S3Settings s3) {
@@ -149,8 +150,7 @@ final class ClientConfigCommand implements Callable<Integer> {
                     : s3.rootSecretKey().orElse(ANY);
         } catch (IOException e) {
             throw new CommandFailedException(
-                    FlareCommand.REFUSED,
-                    "flare.s3.root-secret-key-file: " + SecretFile.explain(file.orElseThrow(), e));
+                    ExitCode.FAILURE, "flare.s3.root-secret-key-file: " + SecretFile.explain(file.orElseThrow(), e));
         }
     }
 }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A key pair that comes from elsewhere, so that clients need not change. */
+/** Options for importing existing credentials, so that clients do not have to be reconfigured. */
 final class ClientCredentials {
 
     private static final int MAX_BYTES = 4096;
@@ -20,19 +20,19 @@ final class ClientCredentials {
     @Option(
             names = "--access-key",
             paramLabel = "KEY",
-            description = "An access key of your own, with its secret; without it a key pair is made.")
+            description = "Use this access key instead of generating credentials. Requires a secret key.")
     private @Nullable String accessKey;
 
     @Option(
             names = "--secret-key-file",
             paramLabel = "FILE",
-            description = "File that holds its secret key, - for standard input.")
+            description = "Read the secret key from this file, or from standard input with -.")
     private @Nullable String secretFile;
 
     @Option(
             names = "--secret-key",
             paramLabel = "SECRET",
-            description = "Its secret key itself, which other users of this machine see in the process list.")
+            description = "The secret key. Other users of this machine can see it in the process list.")
     private @Nullable String secret;
 
     @Spec(Spec.Target.MIXEE)
@@ -47,15 +47,15 @@ final class ClientCredentials {
     @Nullable
     String secretKey() {
         if (secret != null && secretFile != null) {
-            throw wrong("--secret-key and --secret-key-file say the same: only one of them is allowed");
+            throw wrong("--secret-key and --secret-key-file cannot be used together.");
         }
         boolean given = secret != null || secretFile != null;
         if (given != (accessKey != null)) {
             throw wrong(
                     given
-                            ? "--access-key is missing: a secret key alone is no key pair"
-                            : "--access-key " + accessKey + " needs its secret: --secret-key-file FILE, - for standard"
-                                    + " input");
+                            ? "A secret key requires --access-key."
+                            : "--access-key " + accessKey
+                                    + " requires a secret key. Add --secret-key-file FILE (- for standard input).");
         }
         return secretFile == null ? secret : read(secretFile);
     }
@@ -64,11 +64,12 @@ final class ClientCredentials {
         try {
             String text = file.equals(STDIN) ? SecretFile.read(System.in) : SecretFile.read(Path.of(file));
             if (text.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
-                throw wrong("--secret-key-file " + file + " holds more than " + MAX_BYTES + " bytes: no secret key");
+                throw wrong("--secret-key-file " + file + " is too long for a secret key: more than " + MAX_BYTES
+                        + " bytes.");
             }
             return text;
         } catch (IOException e) {
-            throw wrong("--secret-key-file " + file + " can't be read: " + IoReason.of(e));
+            throw wrong("Cannot read --secret-key-file " + file + ": " + IoReason.of(e));
         }
     }
 

@@ -2,7 +2,7 @@ package flare.cli;
 
 import java.net.URI;
 
-/** What each client wants to read to find a server and be let in. */
+/** Configuration templates for S3 clients. */
 enum ClientTool {
     AWS,
     RCLONE,
@@ -14,10 +14,10 @@ enum ClientTool {
     CURL;
 
     /**
-     * A server as its clients see it.
+     * The values that a client needs to connect.
      *
-     * @param endpoint without a path
-     * @param virtualHost whether the endpoint is a domain below which hosts name buckets
+     * @param endpoint a URL without a path
+     * @param virtualHost true for virtual-hosted-style addressing
      */
     record Server(URI endpoint, boolean virtualHost, String region, String accessKey, String secretKey, String bucket) {
 
@@ -58,7 +58,7 @@ enum ClientTool {
                 aws_secret_access_key = %s
 
                 # then: aws --profile flare s3 ls s3://%s
-                # (before version 2.13 also: --endpoint-url %s)
+                # (before version 2.13, add --endpoint-url %s)
                 """.formatted(
                         server.region,
                         server.endpoint,
@@ -69,7 +69,7 @@ enum ClientTool {
                         server.endpoint);
     }
 
-    /** Its own default, {@code private}, is refused by buckets that have no ACLs. */
+    /** Sets {@code acl}, because buckets with ACLs disabled reject rclone's default, {@code private}. */
     private static String rclone(Server server) {
         return """
                 # into ~/.config/rclone/rclone.conf
@@ -88,7 +88,7 @@ enum ClientTool {
                 server.endpoint, server.region, !server.virtualHost, server.accessKey, server.secretKey, server.bucket);
     }
 
-    /** Where {@code acl_public} is not there, it copies ACLs with objects, and buckets that have none refuse that. */
+    /** Sets {@code acl_public}. Otherwise s3cmd copies ACLs with objects, which fails if ACLs are disabled. */
     private static String s3cmd(Server server) {
         String host = server.endpoint.getRawAuthority();
         return """
@@ -157,7 +157,7 @@ enum ClientTool {
 
     private static String s3fs(Server server) {
         return """
-                # into ~/.passwd-s3fs, which only its owner may read (chmod 600)
+                # into ~/.passwd-s3fs, and make that file private (chmod 600)
                 %s:%s
 
                 # then: s3fs %s MOUNTPOINT -o passwd_file=$HOME/.passwd-s3fs -o url=%s -o endpoint=%s%s
@@ -194,7 +194,7 @@ enum ClientTool {
                         server.bucket);
     }
 
-    /** As it is if that is safe, else in single quotes. */
+    /** Quotes a word for the shell if necessary. */
     private static String shell(String word) {
         return word.matches("[A-Za-z0-9_./:=+@%-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }

@@ -27,15 +27,15 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "cluster",
         mixinStandardHelpOptions = true,
-        description = "Runs a cluster on this machine, a process for each node.",
+        description = "Run a local test cluster with one process per node.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare cluster up --api 3 --data 5 --dir /tmp/c --port 8000",
             "  flare cluster status --dir /tmp/c",
-            "  flare cluster kill data-2 --dir /tmp/c       SIGKILL, as a power cut",
+            "  flare cluster kill data-2 --dir /tmp/c       Simulate a crash with SIGKILL",
             "  flare cluster start data-2 --dir /tmp/c",
-            "  flare cluster forget api-3 --dir /tmp/c      'up' does without it, once 'flare raft remove api-3' has",
-            "  flare cluster down --dir /tmp/c              everything stays; 'up' resumes it"
+            "  flare cluster forget api-3 --dir /tmp/c      Drop a node after 'raft remove'",
+            "  flare cluster down --dir /tmp/c              Stop the cluster; 'up' resumes it"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class ClusterCommand implements Runnable {
@@ -44,59 +44,58 @@ final class ClusterCommand implements Runnable {
     private static final int DEFAULT_NODES = 3;
     private static final int DEFAULT_PORT = 8000;
     private static final int DEFAULT_HEAP_MEBIBYTES = 256;
-    private static final String NODES = "Names such as api-1 or data-2.";
-    private static final String REPLACEABLE = " Replaces what a cluster has that does not run.";
+    private static final String NODES = "Node names, such as api-1 or data-2.";
+    private static final String REPLACEABLE = " Can be changed while the cluster is stopped.";
 
     @Spec
     private CommandSpec spec;
 
-    /** Which cluster, and how to show it. */
+    /** Options shared by all cluster commands. */
     static final class Place {
         @Option(
                 names = "--dir",
                 paramLabel = "DIR",
                 defaultValue = "flare-data/cluster",
-                description = "Where the cluster keeps everything (default: ${DEFAULT-VALUE}).")
+                description = "Directory of the cluster's data and logs (default: ${DEFAULT-VALUE}).")
         private Path directory;
 
-        @Option(names = "--json", description = "Print JSON.")
+        @Option(names = "--json", description = "Print the output as JSON.")
         private boolean json;
     }
 
-    /** What a new cluster consists of; all empty to resume one as it is. */
+    /** Options that define a new cluster. Omit them all to resume an existing cluster unchanged. */
     static final class Shape {
-        @Option(names = "--api", paramLabel = "N", description = "API nodes (default: 3).")
+        @Option(names = "--api", paramLabel = "N", description = "Number of API nodes (default: 3).")
         private @Nullable Integer api;
 
-        @Option(names = "--data", paramLabel = "N", description = "Data nodes (default: 3).")
+        @Option(names = "--data", paramLabel = "N", description = "Number of data nodes (default: 3).")
         private @Nullable Integer data;
 
         @Option(
                 names = "--peers",
                 paramLabel = "N",
-                description =
-                        "API nodes that vote on the metadata, an odd number (default: 3, or 1 of fewer); the others"
-                                + " follow it.")
+                description = "Number of API nodes that are Raft voters; must be odd (default: 3, or 1 with fewer"
+                        + " than 3 API nodes). The others are listeners.")
         private @Nullable Integer peers;
 
         @Option(
                 names = "--copies",
                 paramLabel = "N",
-                description = "Copies of each chunk (default: 3, or as many as data nodes).")
+                description = "Copies of each chunk (default: 3, or the number of data nodes if that is less).")
         private @Nullable Integer copies;
 
         @Option(
                 names = "--port",
                 paramLabel = "BASE",
-                description =
-                        "Object port of api-1, the next ones follow (default: 8000). Admin ports are 100 higher, Raft"
-                                + " ports 200, data nodes 300, their admin ports 400.")
+                description = "S3 port of api-1; further nodes count up from it (default: 8000). Admin ports "
+                        + "start at BASE+100, Raft ports at BASE+200, data ports at BASE+300, and the data "
+                        + "nodes' admin ports at BASE+400.")
         private @Nullable Integer port;
 
         @Option(
                 names = "--heap",
                 paramLabel = "MIB",
-                description = "Heap of each process (default: 256)." + REPLACEABLE)
+                description = "Heap size of each process (default: 256)." + REPLACEABLE)
         private @Nullable Integer heap;
 
         @Option(
@@ -113,14 +112,11 @@ final class ClusterCommand implements Runnable {
 
         @Option(
                 names = "--netns",
-                description =
-                        "Give each node an address of its own in a network namespace, all on one bridge. Needs root;"
-                                + " 'down' removes them.")
+                description = "Run each node in its own network namespace, connected by a bridge. Requires root. "
+                        + "'down' removes the namespaces.")
         private boolean netns;
 
-        @Option(
-                names = "--tls",
-                description = "Have the nodes reach each other over TLS, with certificates made in DIR/tls.")
+        @Option(names = "--tls", description = "Use TLS between nodes, with certificates generated in DIR/tls.")
         private boolean tls;
 
         private ClusterPlan fresh(Network network) {
@@ -140,7 +136,7 @@ final class ClusterCommand implements Runnable {
                     Set.of());
         }
 
-        /** How what was asked for now would make another cluster of the plan's, in words. */
+        /** Describes the options that conflict with an existing cluster's plan. */
         private List<String> differences(ClusterPlan plan) {
             return Stream.of(
                             difference("--api", api, plan.api()),
@@ -163,7 +159,7 @@ final class ClusterCommand implements Runnable {
                     : Optional.of(option + " " + there + ", not " + given);
         }
 
-        /** The plan with how its processes are to run from now on. */
+        /** Returns the plan with the heap size, settings and JVM options replaced by those given. */
         private ClusterPlan over(ClusterPlan plan) {
             return plan.with(
                     or(heap, plan.heapMebibytes()),
@@ -178,14 +174,13 @@ final class ClusterCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "what about the cluster? up, status, kill, start, forget and down are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
     @Command(
             name = "up",
             mixinStandardHelpOptions = true,
-            description = "Begins a cluster in DIR, or resumes the one that is there, and returns when it is ready.")
+            description = "Create or resume the cluster in DIR, and wait until it is ready.")
     int up(
             @Mixin Place place,
             @Mixin Shape shape,
@@ -193,7 +188,7 @@ final class ClusterCommand implements Runnable {
                             names = "--wait",
                             paramLabel = "SECONDS",
                             defaultValue = DEFAULT_WAIT_SECONDS,
-                            description = "How long to wait for it (default: ${DEFAULT-VALUE}).")
+                            description = "Maximum time to wait (default: ${DEFAULT-VALUE}).")
                     int waitSeconds) {
         return told(() -> {
             LocalCluster cluster;
@@ -214,10 +209,10 @@ final class ClusterCommand implements Runnable {
         List<String> differences = shape.differences(plan);
         if (!differences.isEmpty()) {
             throw new CommandFailedException(
-                    FlareCommand.REFUSED,
-                    "there is another cluster in " + place.directory + ": it has " + String.join("; ", differences)
-                            + ". Resume it with 'flare cluster up --dir " + place.directory
-                            + "', or name another --dir");
+                    ExitCode.FAILURE,
+                    "A different cluster already exists in " + place.directory + ": it has "
+                            + String.join("; ", differences) + ". Resume it with 'flare cluster up --dir "
+                            + place.directory + "', or choose another --dir.");
         }
         return shape.over(plan);
     }
@@ -225,12 +220,12 @@ final class ClusterCommand implements Runnable {
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
-            description = "Shows the nodes; exit status 1 unless all are ready.")
+            description = "Show the nodes. Exit with status 1 unless all are ready.")
     int status(@Mixin Place place) {
         return told(() -> show(place, LocalCluster.in(place.directory)));
     }
 
-    @Command(name = "kill", mixinStandardHelpOptions = true, description = "Ends nodes with SIGKILL.")
+    @Command(name = "kill", mixinStandardHelpOptions = true, description = "Kill nodes with SIGKILL.")
     int kill(
             @Mixin Place place,
             @Parameters(paramLabel = "NODE", arity = "1..*", description = NODES) List<String> nodes) {
@@ -244,7 +239,7 @@ final class ClusterCommand implements Runnable {
     @Command(
             name = "start",
             mixinStandardHelpOptions = true,
-            description = "Starts nodes that do not run, and returns when they are ready.")
+            description = "Start stopped nodes and wait until they are ready.")
     int start(
             @Mixin Place place,
             @Parameters(paramLabel = "NODE", arity = "1..*", description = NODES) List<String> nodes,
@@ -252,7 +247,7 @@ final class ClusterCommand implements Runnable {
                             names = "--wait",
                             paramLabel = "SECONDS",
                             defaultValue = DEFAULT_WAIT_SECONDS,
-                            description = "How long to wait for them (default: ${DEFAULT-VALUE}).")
+                            description = "Maximum time to wait (default: ${DEFAULT-VALUE}).")
                     int waitSeconds) {
         return told(() -> {
             LocalCluster cluster = LocalCluster.in(place.directory);
@@ -267,11 +262,12 @@ final class ClusterCommand implements Runnable {
             name = "forget",
             mixinStandardHelpOptions = true,
             description = {
-                "Has 'up' and 'status' do without nodes for good: those that were removed, or lost what they stored.",
-                "They must not run, and their directories stay. 'flare raft remove' and 'flare node remove' tell the"
-                        + " others."
+                "Permanently exclude nodes from 'up' and 'status'.",
+                "Use this for nodes that were removed or lost their data. The nodes must be stopped, and "
+                        + "their directories are kept. To remove them from the cluster itself, use 'flare raft "
+                        + "remove' or 'flare node remove'."
             },
-            footerHeading = "%nExample, of an API node whose disk was emptied:%n",
+            footerHeading = "%nExample for an API node whose disk was wiped:%n",
             footer = {"  flare cluster forget api-3", "  flare cluster up", "  flare raft remove api-3 --even"})
     int forget(
             @Mixin Place place,
@@ -282,8 +278,8 @@ final class ClusterCommand implements Runnable {
             if (place.json) {
                 Text.json(out, Map.of("forgotten", nodes));
             } else {
-                out.println("forgot " + String.join(", ", nodes) + "; 'flare cluster up --dir " + place.directory
-                        + "' does without");
+                out.println("Forgot " + String.join(", ", nodes) + ". 'flare cluster up --dir " + place.directory
+                        + "' now starts only the other nodes.");
             }
             out.flush();
             return 0;
@@ -293,7 +289,7 @@ final class ClusterCommand implements Runnable {
     @Command(
             name = "down",
             mixinStandardHelpOptions = true,
-            description = "Stops all nodes in order; their data stays.")
+            description = "Stop all nodes gracefully and keep their data.")
     int down(@Mixin Place place) {
         return told(() -> {
             int stopped = LocalCluster.in(place.directory).down();
@@ -301,8 +297,8 @@ final class ClusterCommand implements Runnable {
             if (place.json) {
                 Text.json(out, ("{\"stopped\":" + stopped + "}").getBytes(java.nio.charset.StandardCharsets.UTF_8));
             } else {
-                out.println("stopped " + stopped + " nodes; 'flare cluster up --dir " + place.directory
-                        + "' resumes the cluster");
+                out.println("Stopped " + stopped + " nodes. To resume the cluster, run 'flare cluster up --dir "
+                        + place.directory + "'.");
             }
             out.flush();
             return 0;
@@ -310,7 +306,7 @@ final class ClusterCommand implements Runnable {
     }
 
     private ShownProgress waiting(Place place) {
-        return new ShownProgress(spec.commandLine().getErr(), "starting", !place.json && ShownProgress.onTerminal());
+        return new ShownProgress(spec.commandLine().getErr(), "Starting", !place.json && ShownProgress.onTerminal());
     }
 
     private static LocalCluster.Watcher watcher(ShownProgress shown) {
@@ -318,7 +314,7 @@ final class ClusterCommand implements Runnable {
                 shown.show(ready, awaited, () -> ready + " of " + awaited + " nodes are ready, waiting for " + next);
     }
 
-    /** Of what was done there is nothing to tell people; scripts get the nodes as they are now. */
+    /** Prints the state of the nodes with {@code --json}, and nothing otherwise. */
     private int done(Place place, LocalCluster cluster) {
         if (place.json) {
             show(place, cluster);
@@ -335,17 +331,17 @@ final class ClusterCommand implements Runnable {
             Optional<NodeReport> api = nodes.stream()
                     .filter(node -> node.isReady() && !node.role().equalsIgnoreCase("data"))
                     .findFirst();
-            api.ifPresent(node -> out.println("console in a browser: " + node.admin() + "/console/"));
+            api.ifPresent(node -> out.println("Console: " + node.admin() + "/console/"));
             Text.table(
                     out,
                     List.of("NODE", "ROLE", "STATE", "PID", "ADDRESS", "ADMIN", "NOTE"),
                     nodes.stream().map(ClusterCommand::row).toList());
             cluster.credentials().ifPresent(out::println);
             api.ifPresent(node ->
-                    out.println("for 'flare status', 'flare node' and the like: export FLARE_ADMIN=" + node.admin()));
+                    out.println("To use 'flare status' and other commands, run: export FLARE_ADMIN=" + node.admin()));
         }
         out.flush();
-        return nodes.stream().allMatch(NodeReport::isReady) ? 0 : FlareCommand.REFUSED;
+        return nodes.stream().allMatch(NodeReport::isReady) ? 0 : ExitCode.FAILURE;
     }
 
     private static List<String> row(NodeReport node) {
@@ -364,7 +360,7 @@ final class ClusterCommand implements Runnable {
         try {
             return action.get();
         } catch (LocalClusterException e) {
-            throw new CommandFailedException(FlareCommand.REFUSED, String.valueOf(e.getMessage()));
+            throw new CommandFailedException(ExitCode.FAILURE, String.valueOf(e.getMessage()));
         }
     }
 }

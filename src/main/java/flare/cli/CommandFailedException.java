@@ -1,6 +1,6 @@
 package flare.cli;
 
-/** A command did not do what was asked; the message is one sentence for the person who typed it. */
+/** The failure of a command, with a message for the user and an exit code. */
 final class CommandFailedException extends RuntimeException {
 
     private final int exitStatus;

@@ -6,14 +6,14 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.function.LongConsumer;
 
-/** Writes down what is read from it, and tells how much that was. */
+/** An input stream that copies everything it reads to an output stream and reports its progress. */
 final class CopyingInput extends FilterInputStream {
 
     private final OutputStream copy;
     private final LongConsumer bytesCopied;
     private long bytes;
 
-    /** @param bytesCopied told the number so far, often */
+    /** @param bytesCopied receives the running total after each read */
     CopyingInput(InputStream in, OutputStream copy, LongConsumer bytesCopied) {
         super(in);
         this.copy = copy;
@@ -43,6 +43,6 @@ final class CopyingInput extends FilterInputStream {
 
     @Override
     public long skip(long bytes) throws IOException {
-        throw new IOException("nothing of what is copied may be passed over");
+        throw new IOException("Cannot skip bytes of a stream that is being copied");
     }
 }

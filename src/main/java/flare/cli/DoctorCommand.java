@@ -13,10 +13,10 @@ import picocli.CommandLine.Option;
         name = "doctor",
         mixinStandardHelpOptions = true,
         description = {
-            "Has a server examine itself and what it reaches: how fast its disks sync and what is free of them, the peers of"
-                    + " the metadata, every data node and its clock, the copies, the open files, the cluster secret.",
-            "Writes a small file to each of its disks for half a second. A process that keeps chunks only tells of its own"
-                    + " disks."
+            "Diagnose problems and suggest fixes.",
+            "Checks disk sync speed and free space, the Raft peers, each data node and its clock, chunk "
+                    + "copies, open files and the cluster secret. The server writes a small test file to each of its "
+                    + "disks for half a second. A data-only process checks only its own disks."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
             "  flare doctor --all",
             "  flare doctor --admin http://10.0.0.7:8001 --json",
             "",
-            "Exit status: 0 nothing has failed, 1 something has, 2 wrong usage, 3 no server answered."
+            "Exit status: 0 no check failed, 1 a check failed, 2 usage error, 3 server unreachable."
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class DoctorCommand implements Callable<Integer> {
@@ -32,13 +32,13 @@ final class DoctorCommand implements Callable<Integer> {
     @Mixin
     private AdminConnection server;
 
-    @Option(names = "--all", description = "Show what is as it should be, too.")
+    @Option(names = "--all", description = "Also show the checks that passed.")
     private boolean all;
 
     @Override
     public Integer call() {
         DoctorReport report = server.get("/admin/doctor", DoctorReport.class, this::print);
-        return report.worst() == Severity.FAIL ? FlareCommand.REFUSED : 0;
+        return report.worst() == Severity.FAIL ? ExitCode.FAILURE : 0;
     }
 
     private void print(DoctorReport report, PrintWriter out) {
@@ -48,7 +48,7 @@ final class DoctorCommand implements Callable<Integer> {
         report.findings().stream()
                 .filter(finding -> all || finding.severity() != Severity.OK)
                 .forEach(finding -> print(finding, out));
-        out.println(report.findings().size() + " things looked at, " + sound + " are as they should be");
+        out.println(report.findings().size() + " checks, " + sound + " passed");
     }
 
     private static void print(Finding finding, PrintWriter out) {

@@ -15,12 +15,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "encryption",
         mixinStandardHelpOptions = true,
-        description = "Shows and changes the keys for encrypted objects.",
+        description = "Manage the keys for encryption at rest.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare encryption status        which master keys there are, and the file without which nothing is readable",
-            "  flare encryption rotate-key    encrypt new objects under another master key",
-            "  flare encryption restore-key   write a lost key file back from the server's memory"
+            "  flare encryption status        Show the master keys and the key file",
+            "  flare encryption rotate-key    Use a new master key for new objects",
+            "  flare encryption restore-key   Restore a lost key file from server memory"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class EncryptionCommand implements Runnable {
@@ -30,34 +30,33 @@ final class EncryptionCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "what about encryption? status, rotate-key and restore-key are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
-            description = "Shows the master keys. Exit status 1 if the server's key file lacks a key.")
+            description = "Show the master keys. Exit with status 1 if a key is missing from the server's key file.")
     int status(@Mixin AdminConnection server) {
         EncryptionStatus status =
                 server.get(KeyAdministration.STATUS, EncryptionStatus.class, EncryptionCommand::print);
-        return status.missing().isEmpty() ? 0 : FlareCommand.REFUSED;
+        return status.missing().isEmpty() ? 0 : ExitCode.FAILURE;
     }
 
     @Command(
             name = "rotate-key",
             mixinStandardHelpOptions = true,
             description = {
-                "Makes another master key, for new objects.",
-                "Objects that are there stay under theirs and readable; no data is rewritten."
+                "Create a new master key for new objects.",
+                "Existing objects keep their master key and remain readable. No data is rewritten."
             })
     void rotate(
             @Mixin AdminConnection server,
             @Option(
                             names = "--new-file-key",
-                            description =
-                                    "Also make a new key in the files encryption-key, and have it open all master keys:"
-                                            + " when somebody may have read the old one, or no copy of it is left.")
+                            description = "Also add a new file key to each encryption-key file and rewrap all "
+                                    + "master keys with it. Use this if the old file key was exposed or all "
+                                    + "copies of the file are lost.")
                     boolean newFileKey) {
         server.post(
                 KeyAdministration.STATUS + "/rotate" + (newFileKey ? "?new-file-key=true" : ""),
@@ -69,19 +68,20 @@ final class EncryptionCommand implements Runnable {
             name = "restore-key",
             mixinStandardHelpOptions = true,
             description = {
-                "Writes the keys in the server's memory back to its key file, after the file was deleted or replaced.",
-                "Keys that are in the file are kept. If the file belongs on another disk, mount that disk first.",
-                "Exit status 1 if the file still lacks a key."
+                "Write the keys in the server's memory back to its key file.",
+                "Use this after the file was deleted or replaced. Keys that are in the file are kept. If "
+                        + "the file belongs on another disk, mount that disk first.",
+                "Exits with status 1 if a key is still missing from the file."
             })
     int restore(@Mixin AdminConnection server) {
         EncryptionStatus status =
                 server.post(KeyAdministration.RESTORE, EncryptionStatus.class, EncryptionCommand::print);
-        return status.missing().isEmpty() ? 0 : FlareCommand.REFUSED;
+        return status.missing().isEmpty() ? 0 : ExitCode.FAILURE;
     }
 
     private static void print(EncryptionStatus status, PrintWriter out) {
         if (status.masterKeys().isEmpty()) {
-            out.println("There is no key yet: the first encrypted object makes it.");
+            out.println("No keys exist yet. They are created when the first object is encrypted.");
             return;
         }
         List<List<String>> rows = new ArrayList<>();
@@ -94,7 +94,7 @@ final class EncryptionCommand implements Runnable {
                     key.openedBy() + (missing ? " MISSING" : ""),
                     current ? "new objects" : "older objects"));
         }
-        Text.table(out, List.of("MASTER KEY", "CREATED", "OPENED BY", "FOR"), rows);
+        Text.table(out, List.of("MASTER KEY", "CREATED", "FILE KEY", "USED FOR"), rows);
         out.println();
         if (!status.memoryOnly().isEmpty()) {
             out.println("The key " + String.join(", ", status.memoryOnly()) + " is only in memory, not in "
@@ -108,7 +108,7 @@ final class EncryptionCommand implements Runnable {
             out.println("Mount the key's disk, or put your copy of the file back.");
             return;
         }
-        out.println("What opens them is in the file " + status.file() + " of this process.");
-        out.println("Without any copy of that file encrypted objects are lost: keep one in a safe place.");
+        out.println("This server keeps the file key in " + status.file() + ".");
+        out.println("Keep a copy of that file in a safe place. Without it, encrypted objects are lost.");
     }
 }

@@ -2,6 +2,7 @@ package flare.cli;
 
 import flare.telemetry.BuildInfo;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -11,46 +12,41 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The command {@code flare}: looks at a running server and orders it about through its admin port. */
+/** The {@code flare} command. Most of its subcommands manage a running server through the admin API. */
 @Command(
         name = "flare",
         mixinStandardHelpOptions = true,
         versionProvider = FlareCommand.Version.class,
-        description = "A distributed object store.",
+        description = "Flare is an S3-compatible distributed object store.",
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare server                      start an API node and three data nodes here",
-            "  flare status                      the cluster, its nodes and what they are at",
-            "  flare status --json               the same for a script",
+            "  flare server                         Start a server with three data nodes",
+            "  flare status                         Show the state of the cluster",
+            "  flare status --json                  Show the same as JSON",
             "  flare node list --admin http://127.0.0.1:8001",
-            "  flare node drain 3                place nothing new on node 3",
-            "  flare reclaim                     delete now what nothing refers to",
-            "  flare raft status                 the peers that keep the metadata",
-            "  flare scrub status                when all copies were checked last, and what was found",
-            "  flare repair status               how many chunks lack copies; pause and resume, too",
-            "  flare settings set copies=3       keep three copies of everything",
-            "  flare cluster up --api 3 --data 5 a cluster on this machine, a process for each node",
-            "  flare ready                       whether the server here could take a write now, for health checks",
+            "  flare node drain 3                   Move all data off node 3",
+            "  flare reclaim                        Free the space of deleted objects now",
+            "  flare raft status                    Show the Raft peers",
+            "  flare scrub status                   Show the results of the last scrub",
+            "  flare repair status                  Show how many chunks are missing copies",
+            "  flare settings set copies=3          Keep three copies of every chunk",
+            "  flare cluster up --api 3 --data 5    Start a local test cluster",
+            "  flare ready                          Check that the server accepts writes",
             "  flare bucket set photos versioning on",
             "  flare bucket quota photos --max-bytes 50GiB",
-            "  flare uploads list                multipart uploads that nobody finished",
-            "  flare doctor                      what is wrong or at risk, and what to do about it",
-            "  flare fsck                        whether the metadata agrees with itself, or with --disks with the disks",
-            "  flare metadata export FILE        a backup of the metadata, while the cluster goes on",
-            "  flare object locate a/key --verify  on which nodes an object's bytes are, and whether they are sound",
-            "  flare user add anna               another key pair than that of the settings",
-            "  flare client-config aws           what the AWS CLI needs to use this server",
+            "  flare uploads list                   List incomplete multipart uploads",
+            "  flare doctor                         Diagnose problems",
+            "  flare fsck                           Check the metadata for consistency",
+            "  flare metadata export FILE           Back up the metadata while online",
+            "  flare object locate a/key --verify   Find and verify an object's copies",
+            "  flare user add anna                  Create a user with credentials",
+            "  flare client-config aws              Print a configuration for the AWS CLI",
             "",
-            "Exit status: 0 done, 1 the server refused or reports a problem, 2 wrong usage, 3 no server answered."
+            "Exit status: 0 success, 1 the server rejected the request or reported a problem, 2 usage "
+                    + "error, 3 server unreachable."
         })
 public final class FlareCommand implements Runnable {
-
-    /** The server was reached and refused, or reports a problem. */
-    static final int REFUSED = 1;
-
-    static final int WRONG_USAGE = CommandLine.ExitCode.USAGE;
-    static final int UNREACHABLE = 3;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -59,10 +55,10 @@ public final class FlareCommand implements Runnable {
     private FlareCommand() {}
 
     /**
-     * The command line, ready to execute.
+     * Builds the command line parser.
      *
-     * @param more further subcommands, named first, each an object annotated with picocli's {@link Command}: what runs a server lives
-     *     in packages that this one may not know
+     * @param more additional picocli {@link Command} objects, which are listed first. The server command is passed this
+     *     way because this package must not depend on it
      */
     public static CommandLine create(Object... more) {
         CommandLine line = new CommandLine(new FlareCommand());
@@ -103,7 +99,7 @@ public final class FlareCommand implements Runnable {
                 Stream.of(line), line.getSubcommands().values().stream().flatMap(FlareCommand::everyCommand));
     }
 
-    /** What is wrong, what was perhaps meant, and where to read on: the whole usage would push that off the screen. */
+    /** Prints the error, suggestions and a pointer to the help. The full usage would push the error off the screen. */
     private static int report(ParameterException wrong) {
         CommandLine command = wrong.getCommandLine();
         PrintWriter err = command.getErr();
@@ -111,7 +107,7 @@ public final class FlareCommand implements Runnable {
         UnmatchedArgumentException.printSuggestions(wrong, err);
         err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
         err.flush();
-        return WRONG_USAGE;
+        return ExitCode.USAGE;
     }
 
     private static int report(Exception failure, PrintWriter err) throws Exception {
@@ -124,7 +120,16 @@ public final class FlareCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing");
+        throw new ParameterException(spec.commandLine(), "Missing command.");
+    }
+
+    /** Returns the error message for a command that was run without one of its subcommands. */
+    static String missingSubcommand(CommandSpec command) {
+        List<String> names = command.subcommands().values().stream()
+                .map(CommandLine::getCommandName)
+                .distinct()
+                .toList();
+        return "Missing subcommand: expected one of " + String.join(", ", names) + ".";
     }
 
     static final class Version implements IVersionProvider {

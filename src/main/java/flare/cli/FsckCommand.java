@@ -21,12 +21,14 @@ import picocli.CommandLine.Spec;
         name = "fsck",
         mixinStandardHelpOptions = true,
         description = {
-            "Has a server check the rows of its metadata against each other: references and copies of every blob, objects and"
-                    + " versions of every bucket, what each node holds, the queues.",
-            "It reads a checkpoint, changes no row, and may take minutes. Each peer has metadata of its own: ask each.",
-            "A peer that alone has problems is replaced ('flare raft'); where all have them, 'flare metadata import --repair'.",
-            "With --disks it compares what is recorded of all chunks with what the data nodes' disks have, both ways; with"
-                    + " --repair it also has healing make missing copies again."
+            "Check the metadata for consistency, or compare it with the disks.",
+            "Checks blob references and copies, objects and versions, per-node totals and queues. The check"
+                    + " reads a checkpoint, changes nothing and can take minutes. Each Raft peer has its own copy of "
+                    + "the metadata, so run it against each peer.",
+            "If only one peer has problems, replace it with 'flare raft'. If all peers have them, use "
+                    + "'flare metadata import --repair'.",
+            "With --disks, compares the chunk records with the data nodes' disks in both directions. Add "
+                    + "--repair to heal missing copies."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -35,8 +37,8 @@ import picocli.CommandLine.Spec;
             "  flare fsck --disks --repair",
             "  flare fsck --admin http://10.0.0.7:8001 --json",
             "",
-            "Exit status: 0 no problem, or all that is missing will be made again, 1 there are some, or the check failed or could not look at all, 2 wrong usage,"
-                    + " 3 no server answered."
+            "Exit status: 0 no problems or all missing copies will be healed, 1 problems found or check "
+                    + "incomplete, 2 usage error, 3 server unreachable."
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class FsckCommand implements Callable<Integer> {
@@ -48,16 +50,13 @@ final class FsckCommand implements Callable<Integer> {
 
     @Option(
             names = "--disks",
-            description =
-                    "Compare the records of all chunks with the copies on the data nodes' disks instead. Their names:"
-                            + " 'flare scrub' reads their bytes.")
+            description = "Compare the chunk records with the copies on the data nodes' disks. This does not read"
+                    + " the data; use 'flare scrub' for that.")
     private boolean disks;
 
     @Option(
             names = "--repair",
-            description =
-                    "With --disks: where a copy is missing, have the chunk's others read, and healing make it again if one of"
-                            + " them is good.")
+            description = "With --disks, heal each missing copy if another copy of the chunk is verified as good.")
     private boolean repair;
 
     @Spec
@@ -71,25 +70,25 @@ final class FsckCommand implements Callable<Integer> {
         if (repair) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--repair is for copies on disks and goes with --disks. Rows of the metadata are put right as they are imported:"
-                            + " 'flare metadata import --repair'");
+                    "--repair requires --disks. To repair the metadata itself, use 'flare metadata import "
+                            + "--repair'.");
         }
         FsckResult result = server.postAndWait("/admin/fsck", FsckResult.class, FsckCommand::print);
-        return result.problems() == 0 ? 0 : FlareCommand.REFUSED;
+        return result.problems() == 0 ? 0 : ExitCode.FAILURE;
     }
 
     private static void print(FsckResult result, PrintWriter out) {
         result.first().forEach(out::println);
-        out.println(result.rows() + " rows of the metadata up to log entry " + result.index() + " were checked: "
-                + (result.problems() == 0 ? "no problem" : result.problems() + " problems")
+        out.println("Checked " + result.rows() + " metadata rows up to log entry " + result.index() + ": "
+                + (result.problems() == 0 ? "no problems" : result.problems() + " problems")
                 + (result.problems() > result.first().size()
-                        ? ", of which these are the first " + result.first().size()
+                        ? " (the first " + result.first().size() + " are shown)"
                         : ""));
     }
 
     private int compare() throws IOException {
         DiskComparison result = server.show(lastLine(), DiskComparison.class, this::print);
-        return result.coversAll() && !result.findsDamage() ? 0 : FlareCommand.REFUSED;
+        return result.coversAll() && !result.findsDamage() ? 0 : ExitCode.FAILURE;
     }
 
     private byte[] lastLine() throws IOException {
@@ -97,15 +96,15 @@ final class FsckCommand implements Callable<Integer> {
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(
                         server.stream("POST", repair ? DISKS + "/repair" : DISKS), StandardCharsets.UTF_8));
                 ShownProgress progress =
-                        new ShownProgress(terminal, "comparing", !server.json() && ShownProgress.onTerminal())) {
+                        new ShownProgress(terminal, "Comparing", !server.json() && ShownProgress.onTerminal())) {
             for (String line = next(lines); line != null; line = next(lines)) {
                 byte[] json = line.getBytes(StandardCharsets.UTF_8);
                 DiskComparison soFar = server.read(json, DiskComparison.class);
                 if (soFar.error() != null) {
                     server.show(json, DiskComparison.class, FsckCommand::printFound);
                     throw new CommandFailedException(
-                            FlareCommand.REFUSED,
-                            "the comparison ended after " + soFar.chunks() + " chunks: " + soFar.error());
+                            ExitCode.FAILURE,
+                            "The comparison failed after " + soFar.chunks() + " chunks: " + soFar.error());
                 }
                 if (soFar.finished()) {
                     return json;
@@ -118,7 +117,7 @@ final class FsckCommand implements Callable<Integer> {
             }
         }
         throw new CommandFailedException(
-                FlareCommand.REFUSED, "the server ended its answer early: its log may say why; try again");
+                ExitCode.FAILURE, "The server ended its response early. Check its log and try again.");
     }
 
     private static @Nullable String next(BufferedReader lines) {
@@ -126,7 +125,7 @@ final class FsckCommand implements Callable<Integer> {
             return lines.readLine();
         } catch (IOException e) {
             throw new CommandFailedException(
-                    FlareCommand.REFUSED, "the connection broke before the end of the comparison: " + e.getMessage());
+                    ExitCode.FAILURE, "The connection broke before the comparison finished: " + e.getMessage());
         }
     }
 
@@ -138,21 +137,21 @@ final class FsckCommand implements Callable<Integer> {
 
     private void print(DiskComparison result, PrintWriter out) {
         printFound(result, out);
-        out.println(result.chunks() + " chunks with " + result.copies() + " copies were compared with "
-                + result.onDisks() + " copies on disks");
-        out.println("missing: " + result.missing() + " copies; chunks lost: " + result.lost()
-                + (result.doubtful() > 0 ? ", in doubt: " + result.doubtful() : ""));
-        out.println("on disks and not recorded: " + result.orphans() + " that nothing refers to, " + result.unlocated()
-                + " of chunks in use, " + result.foreign() + " foreign; " + result.inFlight() + " being written");
+        out.println("Compared " + result.chunks() + " chunks with " + result.copies() + " recorded copies against "
+                + result.onDisks() + " copies on disk");
+        out.println("Missing copies: " + result.missing() + ", lost chunks: " + result.lost()
+                + (result.doubtful() > 0 ? ", possibly lost: " + result.doubtful() : ""));
+        out.println("On disk but not recorded: " + result.orphans() + " orphans, " + result.unlocated()
+                + " copies of live chunks, " + result.foreign() + " foreign, " + result.inFlight() + " being written");
         if (result.repaired() > 0) {
-            out.println("healing makes them again, see 'flare repair status': " + result.repaired() + " copies");
+            out.println("Queued for healing: " + result.repaired() + " copies. See 'flare repair status'.");
         }
         if (repair && result.missing() > result.repaired()) {
-            out.println("left as they are, since no other copy is known to be good: "
-                    + (result.missing() - result.repaired()) + " copies; try again once all nodes answer");
+            out.println("Not repaired because no other copy is known to be good: "
+                    + (result.missing() - result.repaired()) + " copies. Try again when all nodes are reachable.");
         }
         if (result.missing() > 0 && !repair) {
-            out.println("'flare fsck --disks --repair' has missing copies made again where another one is good.");
+            out.println("Run 'flare fsck --disks --repair' to heal missing copies from good ones.");
         }
     }
 
@@ -161,6 +160,6 @@ final class FsckCommand implements Callable<Integer> {
         if (damaged.upload() != null) {
             return "part " + damaged.part() + " of upload " + damaged.upload() + " of " + key;
         }
-        return key + (damaged.newest() ? "" : ", older version") + " (version " + damaged.version() + ")";
+        return key + (damaged.newest() ? "" : ", noncurrent") + " (version " + damaged.version() + ")";
     }
 }

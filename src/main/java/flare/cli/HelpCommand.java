@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
         name = "help",
         helpCommand = true,
         mixinStandardHelpOptions = true,
-        description = "Shows the help of a command, such as: flare help user key add")
+        description = "Show the help for a command, such as 'flare help user key add'.")
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class HelpCommand implements Runnable {
 

@@ -11,11 +11,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "lifecycle",
         mixinStandardHelpOptions = true,
-        description = "Shows what buckets' lifecycle rules delete, and pauses it.",
+        description = "Show, pause or resume lifecycle expiration.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare lifecycle status     how many buckets have rules, and what expired last",
-            "  flare lifecycle pause      delete nothing by any rule, until it is resumed",
+            "  flare lifecycle status     Show pending buckets and the last run",
+            "  flare lifecycle pause      Stop expiring objects in all buckets",
             "  flare lifecycle resume"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
@@ -28,14 +28,13 @@ final class LifecycleCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "what about lifecycle rules? status, pause and resume are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
-            description = "Shows what is still to be done, and what the last pass deleted.")
+            description = "Show the pending buckets and the results of the last run.")
     void status(@Mixin AdminConnection server) {
         server.get(PATH, LifecycleStatus.class, LifecycleCommand::print);
     }
@@ -43,7 +42,7 @@ final class LifecycleCommand implements Runnable {
     @Command(
             name = "pause",
             mixinStandardHelpOptions = true,
-            description = "Deletes nothing more by any bucket's rules. Kept over restarts.")
+            description = "Pause expiration in all buckets. The pause persists across restarts.")
     void pause(@Mixin AdminConnection server) {
         server.post(PATH + "/pause", LifecycleStatus.class, LifecycleCommand::print);
     }
@@ -51,7 +50,7 @@ final class LifecycleCommand implements Runnable {
     @Command(
             name = "resume",
             mixinStandardHelpOptions = true,
-            description = "Goes on, also with what became due meanwhile.")
+            description = "Resume expiration, including for objects that became due during the pause.")
     void resume(@Mixin AdminConnection server) {
         server.post(PATH + "/resume", LifecycleStatus.class, LifecycleCommand::print);
     }
@@ -65,12 +64,12 @@ final class LifecycleCommand implements Runnable {
                     default -> "expiring";
                 });
         out.println("buckets   " + status.buckets() + " with rules"
-                + (status.waiting().isEmpty() ? "" : "; still to be done: " + String.join(", ", status.waiting())));
+                + (status.waiting().isEmpty() ? "" : "; pending: " + String.join(", ", status.waiting())));
         LifecycleStatus.Pass last = status.last();
         if (last != null) {
-            out.println("last      until " + last.ended() + ": " + last.objects() + " objects, " + last.noncurrent()
-                    + " older versions, " + last.deleteMarkers() + " delete markers, " + last.uploads()
-                    + " uploads");
+            out.println("last run  ended " + last.ended() + ", expired " + last.objects() + " objects, "
+                    + last.noncurrent() + " noncurrent versions, " + last.deleteMarkers() + " delete markers, "
+                    + last.uploads() + " uploads");
         }
     }
 }

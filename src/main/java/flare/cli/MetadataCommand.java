@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "metadata",
         mixinStandardHelpOptions = true,
-        description = "Backs up the metadata: which objects there are, and where their bytes are. Not the bytes.",
+        description = "Back up and restore the metadata (not the object data).",
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare metadata export metadata-2026-01-31.tar",
@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
             "  flare metadata import metadata-2026-01-31.tar --dir /var/lib/flare --repair",
             "  flare metadata reset-time",
             "",
-            "A backup holds the secret keys of all users: keep it as you keep the data directory."
+            "A backup contains the secret keys of all users. Protect it like the data directory."
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class MetadataCommand implements Runnable {
@@ -51,7 +51,7 @@ final class MetadataCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
-    /** What is told of a backup. */
+    /** The summary of a backup, which is also printed as JSON. */
     record Shown(
             String cluster,
             int epoch,
@@ -79,36 +79,36 @@ final class MetadataCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "what about the metadata? export, verify, import and reset-time are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
     @Command(
             name = "export",
             mixinStandardHelpOptions = true,
             description = {
-                "Has a server write a backup of the metadata, with all that was acknowledged before, and verifies it on its way.",
-                "FILE appears only once the backup is whole and on the disk. It must not exist."
+                "Write a verified backup of the metadata while the cluster is online.",
+                "The backup includes all writes acknowledged before it started. FILE must not exist, and "
+                        + "appears only when the backup is complete and synced to disk."
             })
     void export(
             @Mixin AdminConnection server,
-            @Parameters(paramLabel = "FILE", description = "Where to; - for the standard output.") String file) {
+            @Parameters(paramLabel = "FILE", description = "Output file, or - for standard output.") String file) {
         boolean standard = file.equals(STANDARD);
         CommandSpec command = subcommand("export");
         BackupReport report;
         try (ShownProgress progress = new ShownProgress(
-                command.commandLine().getErr(), "exporting", !server.json() && ShownProgress.onTerminal())) {
+                command.commandLine().getErr(), "Exporting", !server.json() && ShownProgress.onTerminal())) {
             report = standard ? exportToOutput(server, progress) : exportTo(server, Path.of(file), progress);
         }
         PrintWriter out = standard
                 ? command.commandLine().getErr()
                 : command.commandLine().getOut();
-        print(out, server.json(), report, standard ? "the backup" : file);
+        print(out, server.json(), report, standard ? "The backup" : file);
         if (!server.json() && hasEncrypted(server)) {
-            out.println(
-                    "keys      encrypted objects also need the file encryption-key of an API process, which is not in the");
-            out.println(
-                    "          backup: keep a copy of it in a safe place, apart from this one. Without it they are lost");
+            out.println("keys      Encrypted objects also need an API node's encryption-key file, which is not "
+                    + "in the backup.");
+            out.println("          Keep a copy of it in a safe place, separate from the backup. Without it they"
+                    + " are lost.");
             out.flush();
         }
     }
@@ -117,8 +117,9 @@ final class MetadataCommand implements Runnable {
             name = "reset-time",
             mixinStandardHelpOptions = true,
             description = {
-                "Sets the metadata's time back to the servers' clocks, after a wrong clock moved it ahead.",
-                "Check the clocks first: objects written while they are behind get dates that are too early, and expire too early."
+                "Reset the metadata's time after a wrong clock moved it ahead.",
+                "The time is set back to the servers' clocks, so check those first. Objects written while "
+                        + "the clocks are behind get dates that are too early, and expire too early."
             })
     void resetTime(@Mixin AdminConnection server) {
         server.post("/admin/metadata/reset-time", TimeReset.class, (reset, out) -> {
@@ -145,18 +146,18 @@ final class MetadataCommand implements Runnable {
     @Command(
             name = "verify",
             mixinStandardHelpOptions = true,
-            description = "Reads a backup and says what it is of, if it is whole. Asks no server.")
+            description = "Verify a backup and show its summary, without contacting a server.")
     void verify(
-            @Option(names = "--json", description = "Print JSON.") boolean json,
-            @Parameters(paramLabel = "FILE", description = "The backup; - for the standard input.") String file) {
+            @Option(names = "--json", description = "Print the output as JSON.") boolean json,
+            @Parameters(paramLabel = "FILE", description = "Backup file, or - for standard input.") String file) {
         CommandSpec command = subcommand("verify");
         try (InputStream in =
                 file.equals(STANDARD) ? new FileInputStream(FileDescriptor.in) : Files.newInputStream(Path.of(file))) {
             print(command.commandLine().getOut(), json, BackupReader.read(in, BackupReader.NOWHERE), file);
         } catch (BackupException e) {
-            throw new CommandFailedException(FlareCommand.REFUSED, file + ": " + e.getMessage());
+            throw new CommandFailedException(ExitCode.FAILURE, file + ": " + e.getMessage());
         } catch (IOException e) {
-            throw new CommandFailedException(FlareCommand.REFUSED, file + " can't be read: " + IoReason.of(e));
+            throw new CommandFailedException(ExitCode.FAILURE, "Cannot read " + file + ": " + IoReason.of(e));
         }
     }
 
@@ -164,41 +165,42 @@ final class MetadataCommand implements Runnable {
             name = "import",
             mixinStandardHelpOptions = true,
             description = {
-                "Makes the metadata directory of a first peer from a backup, for a cluster that has lost all of them.",
-                "Asks no server: none of the old ones may ever run again. Others join this one once it runs.",
-                "With --repair also for metadata of which 'flare fsck' finds that its rows contradict each other."
+                "Restore the metadata from a backup after all Raft peers were lost.",
+                "Creates the metadata directory of a new first peer, without contacting a server. Other "
+                        + "peers join it once it is running. Never start any of the old peers again.",
+                "With --repair, also fixes the inconsistencies that 'flare fsck' reports."
             })
     void restore(
-            @Option(names = "--json", description = "Print JSON.") boolean json,
+            @Option(names = "--json", description = "Print the output as JSON.") boolean json,
             @Option(
                             names = "--dir",
                             paramLabel = "DIR",
                             required = true,
-                            description = "flare.data-dir of the process that is to start. It has no metadata.")
+                            description = "The new peer's flare.data-dir. It must not contain metadata.")
                     Path directory,
             @Option(
                             names = "--peer",
                             paramLabel = "ID@HOST:PORT",
                             defaultValue = "api-1@127.0.0.1:8010",
-                            description = "This peer as in its flare.raft.peers (default: ${DEFAULT-VALUE}).")
+                            description = "The new peer's entry in flare.raft.peers (default: ${DEFAULT-VALUE}).")
                     String peer,
             @Option(
                             names = "--repair",
-                            description =
-                                    "Have counts, queues and indexes be what the rows they stand for say. What no row tells is"
-                                            + " reported, and an error where it is read. Blobs that are counted on more often than they"
-                                            + " are referred to keep their space.")
+                            description = "Rebuild counts, queues and indexes from the primary rows. Problems "
+                                    + "that cannot be fixed are reported, and reads of the affected data "
+                                    + "fail. Reference counts that are too high are kept, so those blobs keep"
+                                    + " their space.")
                     boolean repair,
             @Option(
                             names = "--lower-counts",
-                            description =
-                                    "With --repair: those, too, unless a version has no content. What nothing refers to is then"
-                                            + " deleted once deletion is resumed.")
+                            description = "With --repair, also lower reference counts that are too high, unless a"
+                                    + " version has no content. Unreferenced blobs are deleted once deletion "
+                                    + "is resumed.")
                     boolean lowerCounts,
-            @Parameters(paramLabel = "FILE", description = "The backup.") Path file) {
+            @Parameters(paramLabel = "FILE", description = "Backup file.") Path file) {
         CommandSpec command = subcommand("import");
         if (lowerCounts && !repair) {
-            throw new ParameterException(command.commandLine(), "--lower-counts is allowed with --repair only");
+            throw new ParameterException(command.commandLine(), "--lower-counts requires --repair.");
         }
         PrintWriter out = command.commandLine().getOut();
         MetadataImport.Imported imported;
@@ -209,37 +211,34 @@ final class MetadataCommand implements Runnable {
                     peer,
                     !repair ? FsckRepair.NONE : lowerCounts ? FsckRepair.ALL : FsckRepair.KEEP_REFERENCES);
         } catch (InvalidSettingException e) {
-            throw new CommandFailedException(
-                    FlareCommand.WRONG_USAGE, "--peer " + peer + " is not allowed: id@host:port is");
+            throw new CommandFailedException(ExitCode.USAGE, "Invalid --peer " + peer + ": expected id@host:port");
         } catch (IOException e) {
-            throw new CommandFailedException(FlareCommand.REFUSED, "nothing was imported: " + IoReason.of(e));
+            throw new CommandFailedException(ExitCode.FAILURE, "Nothing was imported: " + IoReason.of(e));
         } catch (IllegalStateException e) {
-            throw new CommandFailedException(FlareCommand.REFUSED, "nothing was imported: " + e.getMessage());
+            throw new CommandFailedException(ExitCode.FAILURE, "Nothing was imported: " + e.getMessage());
         }
         if (json) {
             Text.json(out, imported);
         } else {
-            out.println(directory + " holds the metadata of "
-                    + imported.backup().header().taken() + ", as peer " + imported.peer() + ", epoch "
-                    + imported.epoch());
-            out.println("log       goes on behind entry " + imported.index() + "; " + imported.sessions()
+            out.println("Restored the metadata of " + imported.backup().header().taken() + " to " + directory
+                    + " as peer " + imported.peer() + ", epoch " + imported.epoch());
+            out.println("log       Continues after entry " + imported.index() + "; " + imported.sessions()
                     + " sessions were closed");
             MetadataImport.Repaired repaired = imported.repaired();
             if (repaired != null) {
-                repaired.first().forEach(problem -> out.println("left      " + problem));
-                out.println(
-                        "repair    " + repaired.problems() + " problems were found, " + repaired.left() + " are left");
+                repaired.first().forEach(problem -> out.println("unfixed   " + problem));
+                out.println("repair    " + repaired.problems() + " problems found, " + repaired.left() + " remain");
             }
-            out.println(
-                    "locks     that were set after the backup are not in it: what they kept is deleted by the last step below");
+            out.println("locks     Object locks set after the backup are lost. The last step below deletes the "
+                    + "data they protected.");
             if (!imported.fileKeys().isEmpty()) {
-                out.println("keys      encrypted objects need the key "
-                        + String.join(", ", imported.fileKeys())
-                        + ": put the file encryption-key that has it into " + directory);
+                out.println("keys      Encrypted objects need the key " + String.join(", ", imported.fileKeys())
+                        + ". Copy the encryption-key file that contains it to " + directory);
             }
-            out.println("next      start it with flare.raft.peer = " + imported.peer()
-                    + ", see that objects are whole ('flare scrub start', 'flare fsck'),");
-            out.println("          then 'flare repair resume --orphans': until then nothing is deleted from disks");
+            out.println("next      Start the server with flare.raft.peer = " + imported.peer()
+                    + " and check the data ('flare scrub start', 'flare fsck').");
+            out.println("          Then run 'flare repair resume --orphans'. Until then, nothing is deleted "
+                    + "from the disks.");
         }
         out.flush();
     }
@@ -261,17 +260,17 @@ final class MetadataCommand implements Runnable {
                 FileOutputStream out = new FileOutputStream(FileDescriptor.out)) {
             return BackupReader.read(new CopyingInput(in, out, progress), BackupReader.NOWHERE);
         } catch (IOException e) {
-            throw failed("what was written is no backup", e);
+            throw failed("The output is not a valid backup", e);
         }
     }
 
     private static CommandFailedException failed(String result, IOException failure) {
         return new CommandFailedException(
-                FlareCommand.REFUSED,
+                ExitCode.FAILURE,
                 result + ": "
                         + (failure instanceof BackupException
                                 ? failure.getMessage()
-                                : "the server gave up, the connection broke, or the disk refused: "
+                                : "the server aborted, the connection broke, or the disk failed: "
                                         + IoReason.of(failure)));
     }
 
@@ -280,11 +279,11 @@ final class MetadataCommand implements Runnable {
         if (json) {
             Text.json(out, shown);
         } else {
-            out.println(name + " is whole: " + shown.files() + " files, " + Text.bytes(shown.bytes()));
+            out.println(name + " is valid: " + shown.files() + " files, " + Text.bytes(shown.bytes()));
             out.println("cluster   " + shown.cluster() + ", epoch " + shown.epoch() + ", feature level "
                     + shown.featureLevel());
             out.println("state     up to log entry " + shown.index() + " of term " + shown.term());
-            out.println("taken     " + shown.taken() + " by Flare " + shown.version());
+            out.println("created   " + shown.taken() + " by Flare " + shown.version());
         }
         out.flush();
     }

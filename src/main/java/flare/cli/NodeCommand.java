@@ -19,23 +19,24 @@ import picocli.CommandLine.Spec;
         name = "node",
         aliases = "nodes",
         mixinStandardHelpOptions = true,
-        description = "Shows data nodes, adds them, and moves them between states.",
+        description = "List, add, drain and remove data nodes.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare node add http://10.0.0.7:9000 --zone rack-2 --weight 1.5",
-            "  flare node set 3 --zone rack-1     copies of a chunk prefer distinct zones",
-            "  flare node drain 3 --wait          its copies move away; 'node remove 3' once those are deleted there, too"
+            "  flare node set 3 --zone rack-1     Move node 3 to another zone",
+            "  flare node drain 3 --wait          Move all copies off node 3",
+            "  flare node remove 3                Remove it once its copies are deleted"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class NodeCommand implements Runnable {
 
-    private static final String NUMBER = "The node's number, as 'flare node list' shows it.";
+    private static final String NUMBER = "Node id, as shown by 'flare node list'.";
 
     private static final String ZONE =
-            "What fails together, such as a machine or a rack; copies of a chunk prefer distinct ones.";
+            "Failure domain, such as a machine or a rack. Copies of a chunk go to different zones if possible.";
 
     private static final String WEIGHT =
-            "Its share of the bytes next to others'; 1 by default. Twice the disk: twice the weight.";
+            "Share of the data relative to other nodes (default: 1). Use twice the weight for twice the disk size.";
 
     private static final int MAX_ID = 999_999_999;
 
@@ -44,12 +45,10 @@ final class NodeCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "what about the nodes? list, add, set, drain, undrain, lost and remove are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "Shows the data nodes.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List the data nodes.")
     void list(@Mixin AdminConnection server) {
         server.get("/admin/nodes", NodeStatus[].class, (nodes, out) -> Text.nodes(out, Arrays.asList(nodes)));
     }
@@ -57,16 +56,16 @@ final class NodeCommand implements Runnable {
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description =
-                    "Takes a data node that runs into the cluster; copies then move to it until it has its share.")
+            description = "Add a running data node to the cluster and rebalance data onto it.")
     void add(
             @Mixin AdminConnection server,
-            @Parameters(paramLabel = "URL", description = "Of its data port, such as http://10.0.0.7:9000.") String url,
+            @Parameters(paramLabel = "URL", description = "URL of the node's data port, such as http://10.0.0.7:9000.")
+                    String url,
             @Option(
                             names = "--zone",
                             paramLabel = "ZONE",
                             defaultValue = "",
-                            description = ZONE + " Its machine by default.")
+                            description = ZONE + " Default: the node's machine.")
                     String zone,
             @Option(names = "--weight", paramLabel = "NUMBER", defaultValue = "1", description = WEIGHT)
                     double weight) {
@@ -74,20 +73,20 @@ final class NodeCommand implements Runnable {
                 "/admin/nodes/add?url=" + Text.encoded(url) + "&zone=" + Text.encoded(zone) + "&weight=" + weight,
                 NodeStatus.class,
                 (node, out) ->
-                        out.println("node " + node.id() + " at " + node.url() + " is " + node.state() + place(node)));
+                        out.println("Node " + node.id() + " at " + node.url() + " is " + node.state() + place(node)));
     }
 
     @Command(
             name = "set",
             mixinStandardHelpOptions = true,
-            description = "Gives a node another zone or weight; copies then move.")
+            description = "Change a node's zone or weight and rebalance accordingly.")
     void set(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "ID", description = NUMBER) int id,
             @Option(names = "--zone", paramLabel = "ZONE", description = ZONE) @Nullable String zone,
             @Option(names = "--weight", paramLabel = "NUMBER", description = WEIGHT) @Nullable Double weight) {
         if (zone == null && weight == null) {
-            throw new ParameterException(spec.commandLine(), "what is to be set? --zone, --weight or both are allowed");
+            throw new ParameterException(spec.commandLine(), "Specify --zone, --weight or both.");
         }
         List<String> query = new ArrayList<>();
         if (zone != null) {
@@ -99,7 +98,7 @@ final class NodeCommand implements Runnable {
         server.post(
                 "/admin/nodes/" + allowed(id) + "/place?" + String.join("&", query),
                 NodeStatus.class,
-                (node, out) -> out.println("node " + node.id() + " is" + place(node)));
+                (node, out) -> out.println("Node " + node.id() + " is" + place(node)));
     }
 
     private static String place(NodeStatus node) {
@@ -109,15 +108,18 @@ final class NodeCommand implements Runnable {
     @Command(
             name = "drain",
             mixinStandardHelpOptions = true,
-            description = "Places nothing new on the node and moves away what it has, serving it until then.")
+            description = "Move all copies off a node. It serves reads but receives no new copies.")
     void drain(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "ID", description = NUMBER) int id,
             @Option(
                             names = "--force",
-                            description = "Even where too few nodes are left for a write: then none succeeds.")
+                            description = "Drain even if too few nodes would remain for writes. All writes then fail.")
                     boolean force,
-            @Option(names = "--wait", description = "Return once it has no copies; with status 1 if they can't move.")
+            @Option(
+                            names = "--wait",
+                            description =
+                                    "Wait until the node has no copies. Exit with status 1 if they cannot be moved.")
                     boolean wait) {
         if (wait) {
             server.quietly("POST", path(id, NodeState.DRAINING, force));
@@ -131,17 +133,17 @@ final class NodeCommand implements Runnable {
         move(server, id, NodeState.DRAINING, force);
     }
 
-    /** Refused where its copies can't move. */
+    /** Finds the node that is being drained. Throws if the drain cannot finish. */
     private static NodeStatus node(NodeStatus[] nodes, int id) {
         NodeStatus node = Arrays.stream(nodes)
                 .filter(one -> one.id() == id)
                 .findFirst()
-                .orElseThrow(() -> new CommandFailedException(FlareCommand.REFUSED, "node " + id + " is gone"));
+                .orElseThrow(() -> new CommandFailedException(ExitCode.FAILURE, "Node " + id + " no longer exists."));
         if (node.stuck() != null) {
-            throw new CommandFailedException(FlareCommand.REFUSED, node.stuck());
+            throw new CommandFailedException(ExitCode.FAILURE, node.stuck());
         }
         if (node.copies() > 0 && node.state().equals("active")) {
-            throw new CommandFailedException(FlareCommand.REFUSED, "node " + id + " was taken into use again");
+            throw new CommandFailedException(ExitCode.FAILURE, "Node " + id + " was reactivated.");
         }
         return node;
     }
@@ -150,7 +152,7 @@ final class NodeCommand implements Runnable {
             name = "undrain",
             aliases = "activate",
             mixinStandardHelpOptions = true,
-            description = "Uses the node for new copies again.")
+            description = "Make a node accept new copies again.")
     void undrain(@Mixin AdminConnection server, @Parameters(paramLabel = "ID", description = NUMBER) int id) {
         move(server, id, NodeState.ACTIVE, false);
     }
@@ -158,18 +160,17 @@ final class NodeCommand implements Runnable {
     @Command(
             name = "lost",
             mixinStandardHelpOptions = true,
-            description =
-                    "Counts the node's copies as gone: they are made again from the others. Refused for a node that"
-                            + " answers and has copies, unless its disk failed, and where more than a third of the nodes"
-                            + " would be lost.")
+            description = "Mark a node as lost and heal its copies from other nodes. Fails if the node is "
+                    + "reachable and has copies (unless its disk failed), or if more than a third of the "
+                    + "nodes would be lost.")
     void lost(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "ID", description = NUMBER) int id,
             @Option(
                             names = "--force",
-                            description =
-                                    "Its copies are given up indeed, or so many nodes are gone. Repair still waits until"
-                                            + " they are no more than a third.")
+                            description = "Mark the node as lost even if it has good copies or too many nodes "
+                                    + "would be lost. Repair still waits until at most a third of the nodes "
+                                    + "are lost.")
                     boolean force) {
         move(server, id, NodeState.LOST, force);
     }
@@ -177,15 +178,14 @@ final class NodeCommand implements Runnable {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description =
-                    "Takes the node out of the cluster for good; refused while it holds copies, or some that are to be deleted.")
+            description = "Remove a node permanently. Fails while it has copies, including copies that await deletion.")
     void remove(@Mixin AdminConnection server, @Parameters(paramLabel = "ID", description = NUMBER) int id) {
         move(server, id, NodeState.REMOVED, false);
     }
 
     private void move(AdminConnection server, int id, NodeState state, boolean force) {
         server.post(path(id, state, force), NodeStatus.class, (node, out) -> {
-            out.println("node " + node.id() + " is " + node.state() + " and holds " + node.copies() + " copies"
+            out.println("Node " + node.id() + " is " + node.state() + " and holds " + node.copies() + " copies"
                     + next(node));
             if (node.stuck() != null) {
                 out.println("WARNING   " + node.stuck());
@@ -200,14 +200,15 @@ final class NodeCommand implements Runnable {
 
     private static String next(NodeStatus node) {
         return node.state().equals(NodeState.DRAINING.name().toLowerCase(Locale.ROOT))
-                ? ": 'flare status' shows how far it is, 'flare node remove " + node.id() + "' once it has none"
+                ? ". Follow the progress with 'flare status', and run 'flare node remove " + node.id()
+                        + "' when it has none."
                 : "";
     }
 
     private int allowed(int id) {
         if (id < 1 || id > MAX_ID) {
             throw new ParameterException(
-                    spec.commandLine(), "ID " + id + " is not allowed: a number that 'flare node list' shows is");
+                    spec.commandLine(), "Invalid node id " + id + ". See 'flare node list' for the ids.");
         }
         return id;
     }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
         name = "object",
         aliases = "objects",
         mixinStandardHelpOptions = true,
-        description = "Shows where the bytes of an object are.",
+        description = "Show where an object's data is stored.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare object locate a/key",
@@ -29,13 +29,13 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class ObjectCommand implements Runnable {
 
-    /** Chunks asked for at once. */
+    /** The number of chunks per request. */
     private static final int PAGE = 256;
 
-    /** The same where each copy is read by its node before there is an answer. */
+    /** The number of chunks per request with {@code --verify}, which reads every copy before responding. */
     private static final int VERIFIED_PAGE = 16;
 
-    /** On such a page: a server gives a copy a minute, and checks those of half a page at once. */
+    /** The timeout for a verified page. The server allows a minute per copy and checks half a page at a time. */
     private static final Duration VERIFIED_LIMIT = Duration.ofMinutes(3);
 
     @Spec
@@ -43,38 +43,36 @@ final class ObjectCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "what about the object? locate is allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
     @Command(
             name = "locate",
             mixinStandardHelpOptions = true,
             description = {
-                "Shows each chunk of an object and each copy of it: node, zone, state, length and checksum.",
-                "A copy is located; pending while it is made; freed while it waits to be deleted."
+                "List an object's chunks and the node, zone and state of each copy.",
+                "A copy's state is located (stored), pending (being created) or freed (awaiting deletion)."
             },
             footerHeading = "%nExit status: ",
-            footer = "1 if a chunk has no copy, or a copy is found corrupt or missing, or can't be verified.")
+            footer = "1 if a chunk has no copy, or if a copy is corrupt, missing or cannot be verified.")
     int locate(
             @Mixin AdminConnection server,
-            @Parameters(paramLabel = "KEY", description = "The object's key.") String key,
+            @Parameters(paramLabel = "KEY", description = "Object key.") String key,
             @Option(
                             names = "--bucket",
                             paramLabel = "NAME",
                             defaultValue = "object",
-                            description = "The bucket it is in (default: object).")
+                            description = "Bucket name (default: object).")
                     String bucket,
             @Option(
                             names = "--version-id",
                             paramLabel = "ID",
-                            description = "This version of it (default: the newest).")
+                            description = "Version id (default: the current version).")
                     @Nullable
                     String version,
             @Option(
                             names = "--verify",
-                            description =
-                                    "Have each node read and check its copies. A damaged one is set aside there and"
-                                            + " made anew from another.")
+                            description = "Read and verify every copy. Corrupt copies are quarantined and healed.")
                     boolean verify) {
         String path = "/admin/objects/locate?bucket=" + Text.encoded(bucket) + "&key=" + Text.encoded(key)
                 + (version == null ? "" : "&version=" + Text.encoded(version)) + "&verify=" + verify + "&limit="
@@ -86,21 +84,21 @@ final class ObjectCommand implements Runnable {
                     : server.ask(page, LocatedObject.class);
         });
         server.show(Located.of(pieces), ObjectCommand::print);
-        return pieces.whole ? 0 : FlareCommand.REFUSED;
+        return pieces.whole ? 0 : ExitCode.FAILURE;
     }
 
     private interface Pages {
-        /** @param from the byte that the page begins with; null for the first page */
+        /** @param from the byte offset at which the page starts, or null for the first page */
         LocatedObject page(@Nullable Long from);
     }
 
-    /** All pieces of an object, asked for as they are read: those of a long one may be more than memory holds. */
+    /** Fetches an object's pieces page by page, because those of a large object may not fit in memory. */
     private static final class Pieces implements Iterator<Piece> {
         private final Pages pages;
         private final LocatedObject first;
         private LocatedObject page;
         private Iterator<Piece> left;
-        /** Whether each piece so far has a copy, and none that was found damaged. */
+        /** True while every piece so far has a copy and no copy has failed verification. */
         private boolean whole = true;
 
         private Pieces(Pages pages) {
@@ -116,7 +114,8 @@ final class ObjectCommand implements Runnable {
                 page = pages.page(page.next());
                 if (page.internalVersion() != first.internalVersion()) {
                     throw new CommandFailedException(
-                            FlareCommand.REFUSED, "the object was replaced while it was looked at: say it again");
+                            ExitCode.FAILURE,
+                            "The object was overwritten while it was being listed. Run the command again.");
                 }
                 left = page.pieces().iterator();
             }
@@ -126,7 +125,7 @@ final class ObjectCommand implements Runnable {
         @Override
         public Piece next() {
             if (!hasNext()) {
-                throw new NoSuchElementException("the object ends here");
+                throw new NoSuchElementException("No more pieces");
             }
             Piece piece = left.next();
             whole &= isWhole(piece);
@@ -134,7 +133,7 @@ final class ObjectCommand implements Runnable {
         }
     }
 
-    /** All pages of a {@link LocatedObject} as one. */
+    /** All pages of a {@link LocatedObject} combined. */
     record Located(
             String bucket,
             String key,
@@ -169,7 +168,7 @@ final class ObjectCommand implements Runnable {
 
     private static void print(Located object, PrintWriter out) {
         out.println(object.bucket() + "/" + object.key() + ", version " + object.version() + ", "
-                + Text.bytes(object.size()) + ", ETag " + object.etag() + ", of " + object.lastModified());
+                + Text.bytes(object.size()) + ", ETag " + object.etag() + ", last modified " + object.lastModified());
         row(out, "OFFSET", "LENGTH", "CHUNK", "CRC32C", "NODE", "ZONE", "STATE", "CHECK", "NOTE");
         object.pieces().forEachRemaining(piece -> print(piece, out));
     }
@@ -180,7 +179,7 @@ final class ObjectCommand implements Runnable {
         if (piece.chunk() == null || piece.crc32c() == null) {
             row(out, offset, length, "in the metadata", "", "", "", "", "", "");
         } else if (piece.copies().isEmpty()) {
-            row(out, offset, length, piece.chunk(), piece.crc32c(), "NONE", "", "", "", "every copy is gone");
+            row(out, offset, length, piece.chunk(), piece.crc32c(), "NONE", "", "", "", "all copies are lost");
         }
         for (LocatedObject.Copy copy : piece.copies()) {
             row(

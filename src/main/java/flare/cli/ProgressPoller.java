@@ -6,34 +6,33 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/** Background work that a command waits for: asked for again and again, and shown on a terminal. */
+/** Polls background work until it is done, and shows its progress on a terminal. */
 final class ProgressPoller {
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    /** Questions in a row that may fail: another process may have to lead first. */
+    /** The limit of consecutive failed polls. It allows time for a leader election. */
     private static final int MAX_FAILURES = 60;
-    /** Nothing else tells work that can't go on from work that is slow. */
+    /** Work that makes no progress for this long is considered stuck. */
     private static final Duration STANDSTILL = Duration.ofHours(1);
 
     private final AdminConnection server;
     private final PrintWriter terminal;
     private int failures;
 
-    /** @param terminal where progress is shown if somebody looks */
     ProgressPoller(AdminConnection server, PrintWriter terminal) {
         this.server = server;
         this.terminal = terminal;
     }
 
     /**
-     * Refuses to wait on once the work has stood still for long.
+     * Waits until the work is done. Throws if it is stuck.
      *
-     * @param left of the work, in whatever unit; 0: it is done
-     * @param progress the same in words
+     * @param left returns the remaining work in any unit, or 0 when it is done
+     * @param progress describes the progress
      */
     <T> void until(String path, Class<T> type, ToLongFunction<T> left, Function<T, String> progress) {
         try (ShownProgress shown =
-                new ShownProgress(terminal, "waiting", !server.json() && ShownProgress.onTerminal())) {
+                new ShownProgress(terminal, "Waiting", !server.json() && ShownProgress.onTerminal())) {
             Optional<T> now = ask(path, type);
             long last = -1;
             long most = 0;
@@ -50,10 +49,9 @@ final class ProgressPoller {
                     movedNanos = System.nanoTime();
                 } else if (System.nanoTime() - movedNanos > STANDSTILL.toNanos()) {
                     throw new CommandFailedException(
-                            FlareCommand.REFUSED,
-                            "nothing has moved for an hour ("
-                                    + now.map(progress).orElse("no answer")
-                                    + "): 'flare status' may say why. The work goes on without this command");
+                            ExitCode.FAILURE,
+                            "No progress for an hour (" + now.map(progress).orElse("no response")
+                                    + "). Check 'flare status'. The work continues in the background.");
                 }
                 pause();
                 now = ask(path, type);
@@ -80,8 +78,7 @@ final class ProgressPoller {
             Thread.sleep(PAUSE.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CommandFailedException(
-                    FlareCommand.REFUSED, "interrupted; the work goes on without this command");
+            throw new CommandFailedException(ExitCode.FAILURE, "Interrupted. The work continues in the background.");
         }
     }
 }

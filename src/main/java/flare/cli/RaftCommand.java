@@ -17,23 +17,24 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "raft",
         mixinStandardHelpOptions = true,
-        description = "Shows and changes the peers that keep the metadata.",
+        description = "Manage the Raft peers that store the metadata.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare raft status                        who votes, who leads, who lags",
-            "  flare raft add api-2 api-3               two listeners become voters",
-            "  flare raft add api-4 --replace api-2     one takes the place of another",
+            "  flare raft status                        Show voters, leader and lag",
+            "  flare raft add api-2 api-3               Promote two listeners to voters",
+            "  flare raft add api-4 --replace api-2     Replace a voter",
             "  flare raft remove api-5-0a1b2c3d",
             "  flare raft transfer api-1"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class RaftCommand implements Runnable {
 
-    private static final String PEERS = "Ids, as 'flare raft status' shows them; their random ends may be left off.";
-    private static final String EVEN = "Even numbers of voters are meant: they survive no more than one less would.";
+    private static final String PEERS = "Peer ids, as shown by 'flare raft status'. The random suffix may be omitted.";
+    private static final String EVEN =
+            "Allow an even number of voters, which tolerates no more failures than one voter fewer.";
 
     private static final String STOPS =
-            "The process of a removed peer stops, and its data nodes with it: they go on once it is started again with"
+            "A removed peer's process stops, including its data nodes. To keep using those, restart it with"
                     + " flare.roles = [data].";
 
     @Spec
@@ -41,11 +42,10 @@ final class RaftCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "what about the peers? status, add, remove and transfer are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
-    @Command(name = "status", mixinStandardHelpOptions = true, description = "Shows the peers, each asked now.")
+    @Command(name = "status", mixinStandardHelpOptions = true, description = "Show the current state of each peer.")
     void status(@Mixin AdminConnection server) {
         server.get("/admin/raft", RaftPeerStatus[].class, RaftCommand::print);
     }
@@ -53,15 +53,15 @@ final class RaftCommand implements Runnable {
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description =
-                    "Makes listeners voters: API processes started with flare.raft.join = true that have caught up.")
+            description = "Promote listeners to voters. A listener is an API node that was started with "
+                    + "flare.raft.join = true; it must have caught up.")
     void add(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "PEER", arity = "1..*", description = PEERS) List<String> peers,
             @Option(
                             names = "--replace",
                             paramLabel = "PEER",
-                            description = "The voter whose place the first one takes. " + STOPS)
+                            description = "Remove this voter and put the first new peer in its place. " + STOPS)
                     @Nullable
                     String replaced,
             @Option(names = "--even", description = EVEN) boolean even) {
@@ -75,7 +75,7 @@ final class RaftCommand implements Runnable {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description = {"Takes peers out for good. Another one leads first, if need be.", STOPS})
+            description = {"Remove peers permanently, transferring leadership first if necessary.", STOPS})
     void remove(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "PEER", arity = "1..*", description = PEERS) List<String> peers,
@@ -83,10 +83,13 @@ final class RaftCommand implements Runnable {
         post(server, "remove", query(peers, even));
     }
 
-    @Command(name = "transfer", mixinStandardHelpOptions = true, description = "Has another voter lead.")
+    @Command(name = "transfer", mixinStandardHelpOptions = true, description = "Transfer leadership to another voter.")
     void transfer(
             @Mixin AdminConnection server,
-            @Parameters(paramLabel = "PEER", arity = "0..1", description = "Default: the one that is furthest.")
+            @Parameters(
+                            paramLabel = "PEER",
+                            arity = "0..1",
+                            description = "The new leader (default: the most up-to-date voter).")
                     @Nullable
                     String peer) {
         post(server, "transfer", query(peer == null ? List.of() : List.of(peer), false));

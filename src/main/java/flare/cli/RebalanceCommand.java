@@ -15,14 +15,14 @@ import picocli.CommandLine.Spec;
         name = "rebalance",
         mixinStandardHelpOptions = true,
         description = {
-            "Brings copies where the node map wants them.",
-            "Begins by itself when nodes come, go or change their zone or weight."
+            "Show, start or cancel rebalancing of data across nodes.",
+            "Rebalancing starts automatically when a node is added or removed, or when its zone or weight changes."
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare rebalance status     each node's bytes next to its share",
-            "  flare rebalance cancel     stays called off until the next line",
-            "  flare rebalance start      goes on, or levels again what has become uneven"
+            "  flare rebalance status     Compare each node's data with its target share",
+            "  flare rebalance cancel     Stop until 'flare rebalance start'",
+            "  flare rebalance start      Resume, or start a new rebalance"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class RebalanceCommand implements Runnable {
@@ -34,22 +34,23 @@ final class RebalanceCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "what about rebalancing? status, start and cancel are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
-    @Command(name = "status", mixinStandardHelpOptions = true, description = "Shows each node's bytes and its share.")
+    @Command(
+            name = "status",
+            mixinStandardHelpOptions = true,
+            description = "Show each node's data and its target share.")
     void status(@Mixin AdminConnection server) {
         server.get(PATH, RebalanceStatus.class, RebalanceCommand::print);
     }
 
-    @Command(
-            name = "start",
-            mixinStandardHelpOptions = true,
-            description = "Moves copies until all stand where the node map wants them.")
+    @Command(name = "start", mixinStandardHelpOptions = true, description = "Start or resume rebalancing.")
     int start(
             @Mixin AdminConnection server,
-            @Option(names = "--wait", description = "Return once they do; with status 1 if it was called off.")
+            @Option(
+                            names = "--wait",
+                            description = "Wait until rebalancing is done. Exit with status 1 if it is canceled.")
                     boolean wait) {
         if (!wait) {
             server.post(PATH + "/start", RebalanceStatus.class, RebalanceCommand::print);
@@ -61,15 +62,15 @@ final class RebalanceCommand implements Runnable {
                         PATH,
                         RebalanceStatus.class,
                         now -> now.state().equals("moving") ? Math.max(1, surplus(now)) : 0,
-                        now -> "about " + Text.bytes(surplus(now)) + " are to be moved");
+                        now -> "about " + Text.bytes(surplus(now)) + " left to move");
         RebalanceStatus ended = server.get(PATH, RebalanceStatus.class, RebalanceCommand::print);
-        return ended.state().equals("balanced") ? 0 : FlareCommand.REFUSED;
+        return ended.state().equals("balanced") ? 0 : ExitCode.FAILURE;
     }
 
     @Command(
             name = "cancel",
             mixinStandardHelpOptions = true,
-            description = "Moves nothing more, also after later changes of the nodes, until it is started again.")
+            description = "Stop rebalancing until it is started again, even if nodes change.")
     void cancel(@Mixin AdminConnection server) {
         server.post(PATH + "/cancel", RebalanceStatus.class, RebalanceCommand::print);
     }
@@ -81,11 +82,11 @@ final class RebalanceCommand implements Runnable {
     }
 
     private static void print(RebalanceStatus status, PrintWriter out) {
-        out.println("rebalancing: "
+        out.println("Rebalance: "
                 + switch (status.state()) {
-                    case "balanced" -> "nothing to do, every copy stands where the node map wants it";
-                    case "moving" -> "about " + Text.bytes(surplus(status)) + " are to be moved";
-                    default -> "called off until 'flare rebalance start'";
+                    case "balanced" -> "nothing to do, the cluster is balanced";
+                    case "moving" -> "about " + Text.bytes(surplus(status)) + " left to move";
+                    default -> "canceled until 'flare rebalance start'";
                 });
         Text.table(
                 out,

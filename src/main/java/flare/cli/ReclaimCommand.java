@@ -9,11 +9,11 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "reclaim",
         mixinStandardHelpOptions = true,
-        description = "Deletes now, on all data nodes, what nothing refers to, and waits for it.",
+        description = "Free the space of deleted objects and orphans now.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare reclaim   after a large deletion: its room is back at once, not after flare.data.trash-ttl",
-            "  flare space     tells what still holds bytes back"
+            "  flare reclaim   Free space without waiting for flare.data.trash-ttl",
+            "  flare space     Show why space has not been freed yet"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class ReclaimCommand implements Callable<Integer> {
@@ -25,12 +25,12 @@ final class ReclaimCommand implements Callable<Integer> {
     public Integer call() {
         ReclaimResult result =
                 server.toLeader().postAndWait("/admin/reclaim", ReclaimResult.class, ReclaimCommand::print);
-        return result.complete() ? 0 : FlareCommand.REFUSED;
+        return result.complete() ? 0 : ExitCode.FAILURE;
     }
 
     private static void print(ReclaimResult result, PrintWriter out) {
-        out.println("deleted " + result.copiesDeleted() + " copies of deleted objects and " + result.orphansDeleted()
-                + " that nothing referred to");
-        result.left().forEach(reason -> out.println("left: " + reason));
+        out.println("Deleted " + result.copiesDeleted() + " copies of deleted objects and " + result.orphansDeleted()
+                + " orphans");
+        result.left().forEach(reason -> out.println("Not reclaimed: " + reason));
     }
 }

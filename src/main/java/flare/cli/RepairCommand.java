@@ -12,13 +12,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "repair",
         mixinStandardHelpOptions = true,
-        description = "Shows and orders the making of copies that chunks lack.",
+        description = "Show, pause or resume the healing of missing copies.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare repair status             how many chunks lack copies, and who is at it",
-            "  flare repair pause              make no copies, and rebalance nothing, until it is resumed",
+            "  flare repair status             Show the repair queue and the workers",
+            "  flare repair pause              Pause healing and rebalancing",
             "  flare repair resume",
-            "  flare repair resume --orphans   and let a stopped orphan sweep delete what it found"
+            "  flare repair resume --orphans   Also resume a stopped orphan sweep"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class RepairCommand implements Runnable {
@@ -30,13 +30,13 @@ final class RepairCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "what about repair? status, pause and resume are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
-            description = "Shows what is left, and how far the workers are.")
+            description = "Show the remaining work and the progress of each worker.")
     void status(@Mixin AdminConnection server) {
         server.toLeader().get(PATH, RepairStatus.class, RepairCommand::print);
     }
@@ -44,20 +44,19 @@ final class RepairCommand implements Runnable {
     @Command(
             name = "pause",
             mixinStandardHelpOptions = true,
-            description = "Makes no more copies after those under way: what loses copies stays short of them."
-                    + " Kept over restarts.")
+            description = "Pause healing and rebalancing. Copies in flight finish, but lost copies are not "
+                    + "replaced. The pause persists across restarts.")
     void pause(@Mixin AdminConnection server) {
         server.post(PATH + "/pause", RepairStatus.class, RepairCommand::print);
     }
 
-    @Command(name = "resume", mixinStandardHelpOptions = true, description = "Ends a pause.")
+    @Command(name = "resume", mixinStandardHelpOptions = true, description = "Resume healing and rebalancing.")
     void resume(
             @Mixin AdminConnection server,
             @Option(
                             names = "--orphans",
-                            description =
-                                    "Deleting goes on after a restore, and an orphan sweep that has stopped, which this once deletes any number"
-                                            + " of chunks that nothing refers to.")
+                            description = "Also resume deletion after a restore, and let a stopped orphan sweep "
+                                    + "delete any number of orphans once.")
                     boolean orphans) {
         server.post(PATH + "/resume" + (orphans ? "?orphans=true" : ""), RepairStatus.class, RepairCommand::print);
     }
@@ -65,8 +64,8 @@ final class RepairCommand implements Runnable {
     private static void print(RepairStatus status, PrintWriter out) {
         out.println("repair    "
                 + (status.state().equals("paused") ? "PAUSED until 'flare repair resume'" : status.state()));
-        out.println("left      " + status.lacking() + " wait for repair, " + status.pulling() + " copies being made, "
-                + status.freed() + " to be deleted");
+        out.println("queue     " + status.lacking() + " awaiting repair, " + status.pulling() + " copies in flight, "
+                + status.freed() + " awaiting deletion");
         if (!status.workers().isEmpty()) {
             out.println();
             StatusCommand.workers(out, status.workers());

@@ -13,13 +13,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "scrub",
         mixinStandardHelpOptions = true,
-        description = "Shows and orders the check of every copy of every chunk.",
+        description = "Manage scrubbing, which verifies every copy of every chunk.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare scrub status     how far the pass is, and what was found",
-            "  flare scrub start      check everything now, from the start, as fast as flare.repair.rate allows",
-            "  flare scrub start --wait && echo 'every copy is good, or is made anew'",
-            "  flare scrub pause      rest where it is",
+            "  flare scrub status     Show the progress and the errors found",
+            "  flare scrub start      Verify everything now, at flare.repair.rate",
+            "  flare scrub start --wait && echo 'all copies are good or being healed'",
+            "  flare scrub pause      Pause the current pass",
             "  flare scrub resume"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
@@ -32,14 +32,14 @@ final class ScrubCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "what about scrubbing? status, start, pause and resume are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
-            description = "Shows how far it is, as of some seconds ago. Exit status 1 if a chunk has no good copy.")
+            description = "Show the progress, which may be a few seconds old. Exit with status 1 if a chunk has "
+                    + "no good copy.")
     int status(@Mixin AdminConnection server) {
         return exitStatus(server.get(PATH, ScrubStatus.class, ScrubCommand::print));
     }
@@ -47,14 +47,13 @@ final class ScrubCommand implements Runnable {
     @Command(
             name = "start",
             mixinStandardHelpOptions = true,
-            description = "Begins a pass now, anew where one is under way; ends a pause.")
+            description = "Start a new pass now. This restarts a running pass and ends a pause.")
     int start(
             @Mixin AdminConnection server,
             @Option(
                             names = "--wait",
-                            description =
-                                    "Return once it has ended, with status 1 unless every copy was read and is good or"
-                                            + " made anew.")
+                            description = "Wait for the pass to finish. Exit with status 1 unless every copy was "
+                                    + "read and is good or being healed.")
                     boolean wait) {
         if (!wait) {
             post(server, "start");
@@ -72,18 +71,18 @@ final class ScrubCommand implements Runnable {
         ScrubStatus ended = server.get(PATH, ScrubStatus.class, ScrubCommand::print);
         ScrubStatus.Pass last = ended.last();
         boolean isWhole = last != null && last.unanswered() == 0 && last.kept() == 0;
-        return isWhole && !ended.state().equals("paused") ? exitStatus(ended) : FlareCommand.REFUSED;
+        return isWhole && !ended.state().equals("paused") ? exitStatus(ended) : ExitCode.FAILURE;
     }
 
     @Command(
             name = "pause",
             mixinStandardHelpOptions = true,
-            description = "Rests where it is, until 'resume' or 'start'.")
+            description = "Pause scrubbing until 'resume' or 'start'.")
     void pause(@Mixin AdminConnection server) {
         post(server, "pause");
     }
 
-    @Command(name = "resume", mixinStandardHelpOptions = true, description = "Goes on where it rested.")
+    @Command(name = "resume", mixinStandardHelpOptions = true, description = "Resume scrubbing where it was paused.")
     void resume(@Mixin AdminConnection server) {
         post(server, "resume");
     }
@@ -99,7 +98,7 @@ final class ScrubCommand implements Runnable {
     }
 
     private static int exitStatus(ScrubStatus status) {
-        return damaged(status.pass()) + damaged(status.last()) > 0 ? FlareCommand.REFUSED : 0;
+        return damaged(status.pass()) + damaged(status.last()) > 0 ? ExitCode.FAILURE : 0;
     }
 
     private static long damaged(ScrubStatus.@Nullable Pass pass) {
@@ -107,9 +106,9 @@ final class ScrubCommand implements Runnable {
     }
 
     private static void print(ScrubStatus status, PrintWriter out) {
-        out.println("state     " + status.state() + (status.byHand() ? ", by hand" : ""));
-        out.println("holds     " + status.heldCopies() + " copies, " + Text.bytes(status.heldBytes()) + "; checked at "
-                + Text.bytes(status.bytesPerSecond()) + " a second");
+        out.println("state     " + status.state() + (status.byHand() ? ", started manually" : ""));
+        out.println("data      " + status.heldCopies() + " copies, " + Text.bytes(status.heldBytes()) + "; scrub rate "
+                + Text.bytes(status.bytesPerSecond()) + "/s");
         if (status.pass() != null) {
             out.println("pass      since " + status.pass().started() + ": " + checked(status.pass()));
         }
@@ -118,15 +117,15 @@ final class ScrubCommand implements Runnable {
                     + status.last().ended() + ": " + checked(status.last()));
         }
         if (status.next() != null) {
-            out.println("next      from " + status.next());
+            out.println("next      starts " + status.next());
         }
     }
 
     private static String checked(ScrubStatus.Pass pass) {
         return pass.copies() + " copies, " + Text.bytes(pass.bytes()) + "; " + pass.corrupt() + " corrupt, "
                 + pass.missing() + " missing"
-                + (pass.kept() == 0 ? "" : ", " + pass.kept() + " of them kept")
-                + (pass.unanswered() == 0 ? "" : ", " + pass.unanswered() + " not answered")
+                + (pass.kept() == 0 ? "" : ", " + pass.kept() + " kept for lack of a good copy")
+                + (pass.unanswered() == 0 ? "" : ", " + pass.unanswered() + " unreachable")
                 + (pass.damaged() == 0 ? "" : "; " + pass.damaged() + " CHUNKS WITHOUT A GOOD COPY");
     }
 }

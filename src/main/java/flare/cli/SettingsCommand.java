@@ -2,8 +2,6 @@ package flare.cli;
 
 import flare.admin.json.Status;
 import java.io.PrintWriter;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -18,15 +16,15 @@ import picocli.CommandLine.Spec;
         name = "settings",
         mixinStandardHelpOptions = true,
         description = {
-            "Shows and changes what is chosen for the whole cluster.",
-            "Files of settings only seed it at the first start."
+            "Show or change cluster-wide settings.",
+            "Configuration files only provide the initial values at the cluster's first start."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare settings show",
-            "  flare settings set copies=3                      what is stored already gets its third copy, too",
-            "  flare settings set strategy=consistent-hash      or round-robin; copies are moved to match",
-            "  flare settings set feature-level=2               ends an upgrade now: no way back to older versions"
+            "  flare settings set copies=3                   Also applies to existing data",
+            "  flare settings set strategy=consistent-hash   Triggers a rebalance",
+            "  flare settings set feature-level=2            Finish an upgrade; no rollback"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class SettingsCommand implements Runnable {
@@ -38,10 +36,10 @@ final class SettingsCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "what about the settings? show and set are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
-    @Command(name = "show", mixinStandardHelpOptions = true, description = "Shows them.")
+    @Command(name = "show", mixinStandardHelpOptions = true, description = "Show the cluster-wide settings.")
     void show(@Mixin AdminConnection server) {
         server.get(PATH, Status.Cluster.class, SettingsCommand::print);
     }
@@ -49,22 +47,20 @@ final class SettingsCommand implements Runnable {
     @Command(
             name = "set",
             mixinStandardHelpOptions = true,
-            description = "Changes some. Returns at once; 'flare status' shows how what is stored follows.")
+            description =
+                    "Change cluster-wide settings. Existing data is adjusted in the background; see 'flare status'.")
     void set(
             @Mixin AdminConnection server,
             @Parameters(
                             paramLabel = "NAME=VALUE",
                             arity = "1..*",
-                            description = "copies=NUMBER, strategy=NAME; or feature-level=NUMBER.")
+                            description = "copies=NUMBER, strategy=round-robin, strategy=consistent-hash or "
+                                    + "feature-level=NUMBER.")
                     Map<String, String> changes) {
         String query = changes.entrySet().stream()
-                .map(change -> encoded(change.getKey()) + "=" + encoded(change.getValue()))
+                .map(change -> Text.encoded(change.getKey()) + "=" + Text.encoded(change.getValue()))
                 .collect(Collectors.joining("&"));
         server.post(PATH + "?" + query, Status.Cluster.class, SettingsCommand::print);
-    }
-
-    private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
     private static void print(Status.Cluster cluster, PrintWriter out) {

@@ -12,12 +12,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** How far something is, on one line of a terminal that is written over. Nothing where nobody looks. */
+/** A progress line that is redrawn in place on a terminal. Prints nothing if it is disabled. */
 final class ShownProgress implements LongConsumer, AutoCloseable {
 
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int BAR_WIDTH = 20;
-    /** Before that an estimate says more of the beginning than of the rest. */
+    /** The remaining time is not estimated before this, because early rates are unreliable. */
     private static final double MIN_ESTIMATED_SECONDS = 2;
 
     private final PrintWriter out;
@@ -30,7 +30,7 @@ final class ShownProgress implements LongConsumer, AutoCloseable {
     private boolean written;
     private @Nullable Timer ticker;
 
-    /** @param what is being done, as in "reading" */
+    /** @param what the name of the activity, such as "Exporting" */
     ShownProgress(PrintWriter out, String what, boolean shown) {
         this(out, what, shown, System::nanoTime);
     }
@@ -44,7 +44,7 @@ final class ShownProgress implements LongConsumer, AutoCloseable {
         this.shown = shown;
     }
 
-    /** Whether a person sees what is written to standard error; {@code System.console()} asks about the two others. */
+    /** Returns true if standard error is a terminal. {@code System.console()} only checks input and output. */
     static boolean onTerminal() {
         try {
             Path file = Files.readSymbolicLink(Path.of("/proc/self/fd/2"));
@@ -60,10 +60,10 @@ final class ShownProgress implements LongConsumer, AutoCloseable {
     }
 
     /**
-     * With a bar, and an estimate of the time left at the rate so far.
+     * Shows a progress bar and estimates the remaining time from the rate so far.
      *
-     * @param done of the work, in the unit of {@code of}
-     * @param state asked for only when it is shown
+     * @param done the completed work, in the same unit as {@code of}
+     * @param state called only when the line is redrawn
      */
     void show(long done, long of, Supplier<String> state) {
         double part = of <= 0 ? 0 : Math.max(0, Math.min(1, (double) done / of));
@@ -84,19 +84,19 @@ final class ShownProgress implements LongConsumer, AutoCloseable {
                 : ", " + Text.span((long) Math.ceil(seconds * (1 - part) / (part - beganAt))) + " left";
     }
 
-    /** @param state asked for only when it is shown */
+    /** @param state called only when the line is redrawn */
     synchronized void show(Supplier<String> state) {
         long now = nanoTime.getAsLong();
         if (shown && now - nextNanos >= 0) {
             nextNanos = now + PERIOD_NANOS;
             written = true;
-            // Cut at the edge: of a line that goes on in the next one, only that would be wiped.
+            // Turn off line wrapping, because only the last row of a wrapped line would be erased.
             out.print("\r\033[K\033[?7l" + what + ": " + state.get() + "\033[?7h");
             out.flush();
         }
     }
 
-    /** Tells each second how long it has been at it. */
+    /** Starts showing the elapsed time every second. */
     ShownProgress ticking() {
         if (shown) {
             ticker = new Timer("shown-progress", true);
@@ -113,7 +113,7 @@ final class ShownProgress implements LongConsumer, AutoCloseable {
         return this;
     }
 
-    /** Wipes the line. */
+    /** Erases the line. */
     @Override
     public synchronized void close() {
         if (ticker != null) {

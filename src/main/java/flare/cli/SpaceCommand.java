@@ -12,15 +12,15 @@ import picocli.CommandLine.Option;
         name = "space",
         mixinStandardHelpOptions = true,
         description = {
-            "Shows what is stored and what it takes: by bucket, by data node, in all; how much more fits; and why space is not"
-                    + " back yet after deletions.",
-            "Bytes of buckets count every version, and parts of open uploads, each as often as it was stored."
+            "Show disk usage by bucket and node, and the available space.",
+            "Also explains why the space of deleted objects has not been freed yet. Bucket sizes include "
+                    + "all versions and the parts of incomplete uploads, even if they share data."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare space",
-            "  flare space --after photos            buckets behind this name",
-            "  flare space --json --limit 10000      as the server tells it, with 'next' for the next page"
+            "  flare space --after photos            Show buckets after this name",
+            "  flare space --json --limit 10000      Print JSON; 'next' names the next page"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class SpaceCommand implements Runnable {
@@ -32,14 +32,14 @@ final class SpaceCommand implements Runnable {
             names = "--after",
             paramLabel = "BUCKET",
             defaultValue = "",
-            description = "Shows buckets behind this name.")
+            description = "List only buckets after this name.")
     private String after;
 
     @Option(
             names = "--limit",
             paramLabel = "N",
             defaultValue = "1000",
-            description = "Shows at most so many buckets (1 to 10000; default: ${DEFAULT-VALUE}).")
+            description = "Maximum number of buckets to list, 1 to 10000 (default: ${DEFAULT-VALUE}).")
     private int limit;
 
     @Override
@@ -50,14 +50,14 @@ final class SpaceCommand implements Runnable {
                 SpaceCommand::print);
     }
 
-    /** In short, for the status. */
+    /** Returns the one-line summary for {@code flare status}. */
     static String line(SpaceTotals space) {
         SpaceTotals.Stored stored = space.stored();
         long bytes = stored.objectBytes() + stored.olderBytes() + stored.uploadBytes();
-        return (space.counted() ? Text.bytes(bytes) + " stored" : "what is stored is being counted") + ", "
+        return (space.counted() ? Text.bytes(bytes) + " stored" : "usage is being counted") + ", "
                 + Text.bytes(space.raw().copyBytes()) + " on data nodes; "
-                + Text.bytes(space.room().freeBytes()) + " more fit; "
-                + Text.bytes(space.raw().freedBytes() + space.raw().trashBytes()) + " are being given back";
+                + Text.bytes(space.room().freeBytes()) + " available; "
+                + Text.bytes(space.raw().freedBytes() + space.raw().trashBytes()) + " being reclaimed";
     }
 
     private static void print(SpaceStatus space, PrintWriter out) {
@@ -65,7 +65,7 @@ final class SpaceCommand implements Runnable {
         out.println();
         Text.table(
                 out,
-                List.of("NODE", "COPIES HOLD", "TO BE DELETED", "TRASH", "FREE", "TOTAL"),
+                List.of("NODE", "USED", "TO BE DELETED", "TRASH", "FREE", "TOTAL"),
                 space.nodes().stream()
                         .map(node -> List.of(
                                 Integer.toString(node.id()),
@@ -79,7 +79,7 @@ final class SpaceCommand implements Runnable {
         boolean counted = space.totals().counted();
         Text.table(
                 out,
-                List.of("BUCKET", "OBJECTS", "BYTES", "OLDER VERSIONS", "BYTES", "OPEN UPLOADS", "BYTES"),
+                List.of("BUCKET", "OBJECTS", "BYTES", "NONCURRENT", "BYTES", "UPLOADS", "BYTES"),
                 space.buckets().stream()
                         .map(bucket -> List.of(
                                 bucket.name(),
@@ -91,11 +91,11 @@ final class SpaceCommand implements Runnable {
                                 counted ? Text.bytes(bucket.uploadBytes()) : "?"))
                         .toList());
         if (space.next() != null) {
-            out.println("There are more: --after " + space.next());
+            out.println("More buckets follow. Continue with --after " + space.next());
         }
         if (!space.waiting().isEmpty()) {
             out.println();
-            space.waiting().forEach(reason -> out.println("WAITS     " + reason));
+            space.waiting().forEach(reason -> out.println("PENDING   " + reason));
         }
     }
 
@@ -103,23 +103,23 @@ final class SpaceCommand implements Runnable {
         SpaceTotals.Stored stored = totals.stored();
         SpaceTotals.Raw raw = totals.raw();
         if (totals.counted()) {
-            out.println(
-                    "stored    " + Text.bytes(stored.objectBytes()) + " in objects, " + Text.bytes(stored.olderBytes())
-                            + " in older versions, " + Text.bytes(stored.uploadBytes()) + " in open uploads");
-            out.println("blobs     " + Text.bytes(stored.blobBytes()) + " in use, of which at least "
-                    + Text.bytes(stored.heldBytes()) + " are only held by slices; " + Text.bytes(stored.deadBytes())
-                    + " are of nothing any more");
+            out.println("stored    " + Text.bytes(stored.objectBytes()) + " in objects, "
+                    + Text.bytes(stored.olderBytes()) + " in noncurrent versions, " + Text.bytes(stored.uploadBytes())
+                    + " in incomplete uploads");
+            out.println("blobs     " + Text.bytes(stored.blobBytes()) + " in use, including at least "
+                    + Text.bytes(stored.heldBytes()) + " of unused ranges in partly referenced blobs; "
+                    + Text.bytes(stored.deadBytes()) + " unreferenced");
         } else {
-            out.println("stored    not counted yet, after an update");
+            out.println("stored    still being counted after an upgrade");
         }
         out.println("on nodes  " + Text.bytes(raw.copyBytes()) + " in copies, " + Text.bytes(raw.freedBytes()) + " in "
                 + raw.freedCopies() + " copies to be deleted, " + Text.bytes(raw.trashBytes()) + " in the trash");
-        out.println("raw       " + Text.bytes(raw.freeBytes()) + " free of " + Text.bytes(raw.totalBytes()) + ", "
-                + Text.bytes(raw.reserveBytes()) + " of them in reserve"
-                + (raw.unheardNodes() == 0 ? "" : "; " + raw.unheardNodes() + " nodes told nothing yet"));
-        out.println("usable    " + Text.bytes(totals.room().freeBytes()) + " more fit of "
-                + Text.bytes(totals.room().totalBytes()) + ", with "
-                + totals.room().copies() + " copies");
+        out.println("raw       " + Text.bytes(raw.freeBytes()) + " free of " + Text.bytes(raw.totalBytes())
+                + ", including " + Text.bytes(raw.reserveBytes()) + " reserved"
+                + (raw.unheardNodes() == 0 ? "" : "; " + raw.unheardNodes() + " nodes have not reported yet"));
+        out.println("usable    " + Text.bytes(totals.room().freeBytes()) + " available of "
+                + Text.bytes(totals.room().totalBytes()) + ", with copies="
+                + totals.room().copies());
     }
 
     private static String heard(long bytes) {

@@ -17,32 +17,32 @@ import picocli.CommandLine.Mixin;
         name = "status",
         mixinStandardHelpOptions = true,
         description = {
-            "Shows the cluster, its data nodes and its background work.",
-            "Exit status 1 where the server asked can't write, and on a worker's alarm; 3 where only the leader, which knows of"
-                    + " alarms, can't be asked."
+            "Show the cluster, its data nodes and its background work.",
+            "Exits with status 1 if the server cannot accept writes or a worker has raised an alarm. Exits "
+                    + "with status 3 if the leader, which reports the alarms, is unreachable."
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare status                                             of the server on this machine",
-            "  flare status --admin http://10.0.0.2:8001                of another one",
-            "  flare status --json | jq '.workers[] | select(.alarm)'   what an operator must look at"
+            "  flare status                                             Local server",
+            "  flare status --admin http://10.0.0.2:8001                Remote server",
+            "  flare status --json | jq '.workers[] | select(.alarm)'   Only alarms"
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class StatusCommand implements Callable<Integer> {
 
-    private static final String UNKNOWN = "the cluster's work and its alarms are not known: ";
+    private static final String UNKNOWN = "Cannot get the status of background work and alarms: ";
 
     @Mixin
     private AdminConnection server;
 
     /**
-     * The cluster's background work, which is its leader's.
+     * The cluster's background work, which runs on the leader.
      *
-     * @param unknown why the leader can't be asked; empty where it was
+     * @param unknown the reason why the leader could not be queried, or empty if it was
      */
     private record Work(List<WorkerStatus> workers, Optional<String> unknown) {
 
-        /** In the place of what the asked server says. */
+        /** Returns the fields that replace those in the queried server's response. */
         Map<String, Object> fields() {
             return unknown.isEmpty()
                     ? Map.of("workers", workers)
@@ -64,12 +64,12 @@ final class StatusCommand implements Callable<Integer> {
         });
         boolean alarmed = work.workers.stream().anyMatch(worker -> worker.alarm() != null);
         if (alarmed || !problems(status).isEmpty()) {
-            return FlareCommand.REFUSED;
+            return ExitCode.FAILURE;
         }
-        return work.unknown.isEmpty() ? 0 : FlareCommand.UNREACHABLE;
+        return work.unknown.isEmpty() ? 0 : ExitCode.UNREACHABLE;
     }
 
-    /** The problem is among the obstacles, which an older server does not tell. */
+    /** Older servers report only {@code problem}. Newer servers include it in {@code obstacles}. */
     private static List<String> problems(Status status) {
         List<String> obstacles = status.obstacles() == null ? List.of() : status.obstacles();
         return obstacles.isEmpty() && status.problem() != null ? List.of(status.problem()) : obstacles;
@@ -83,22 +83,22 @@ final class StatusCommand implements Callable<Integer> {
         out.println("server    flare " + status.version());
         Status.Raft raft = status.raft();
         if (raft == null && status.problem() == null) {
-            out.println("role      keeps chunks only: an API process tells of the cluster");
+            out.println("role      data only; query an API node for the cluster's status");
         }
         if (status.cluster() != null) {
             Status.Cluster cluster = status.cluster();
-            out.println("cluster   " + cluster.id() + ", copies " + cluster.wantedCopies() + ", chunks of "
+            out.println("cluster   " + cluster.id() + ", copies " + cluster.wantedCopies() + ", chunk size "
                     + Text.bytes(cluster.chunkBytes()) + ", " + cluster.placementStrategy());
         }
         if (raft != null && !raft.peer().isEmpty()) {
-            out.println("log       peer " + raft.peer() + ", leader " + (raft.leader() == null ? "none" : raft.leader())
+            out.println("raft      peer " + raft.peer() + ", leader " + (raft.leader() == null ? "none" : raft.leader())
                     + ", term " + raft.term() + ", applied " + raft.appliedIndex() + " of " + raft.committedIndex()
                     + (raft.sessionLive() ? "" : ", NO LIVE SESSION"));
         }
         if (status.counts() != null) {
             Status.Counts counts = status.counts();
-            out.println("holds     " + counts.objects() + " objects, " + counts.chunks() + " chunks; "
-                    + counts.repairs() + " wait for repair, " + counts.freed() + " copies wait to be deleted");
+            out.println("data      " + counts.objects() + " objects, " + counts.chunks() + " chunks; "
+                    + counts.repairs() + " awaiting repair, " + counts.freed() + " copies awaiting deletion");
         }
         if (status.space() != null) {
             out.println("space     " + SpaceCommand.line(status.space()));
@@ -122,11 +122,11 @@ final class StatusCommand implements Callable<Integer> {
             return new Work(status.workers(), Optional.empty());
         }
         String leaderUrl = raft.leaderUrl();
-        // What each process does for itself, too, matters where it has an alarm.
+        // A follower also runs some local workers. Show those only if they have an alarm.
         List<WorkerStatus> own = status.workers().stream()
                 .filter(worker -> worker.alarm() != null)
                 .toList();
-        return leaderUrl == null ? unknown(own, "no leader with an admin port is known") : workOf(leaderUrl, own);
+        return leaderUrl == null ? unknown(own, "the leader or its admin URL is unknown") : workOf(leaderUrl, own);
     }
 
     private Work workOf(String leaderUrl, List<WorkerStatus> own) {
@@ -142,7 +142,7 @@ final class StatusCommand implements Callable<Integer> {
         }
         return unknown(
                 own,
-                "the token is not sent to the leader unasked, over a connection that others may read; add --admin "
+                "the token is not sent to the leader automatically over an unencrypted connection; add --admin "
                         + leaderUrl);
     }
 
@@ -154,13 +154,15 @@ final class StatusCommand implements Callable<Integer> {
         return String.join(", ", certificate.names())
                 + (certificate.expired() ? ", EXPIRED on " : ", expires ")
                 + certificate.notAfter()
-                + (certificate.problem() == null ? "" : "; the newer one IS NOT SERVED: " + certificate.problem());
+                + (certificate.problem() == null
+                        ? ""
+                        : "; the new certificate IS NOT SERVED: " + certificate.problem());
     }
 
     static void workers(PrintWriter out, List<WorkerStatus> workers) {
         Text.table(
                 out,
-                List.of("WORK", "STATE", "DONE", "LEFT", "A SECOND", "ENDS IN", "NOTE"),
+                List.of("WORKER", "STATE", "DONE", "LEFT", "PER SECOND", "ETA", "NOTE"),
                 workers.stream()
                         .map(worker -> List.of(
                                 worker.name(),

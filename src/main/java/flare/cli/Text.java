@@ -3,15 +3,17 @@ package flare.cli;
 import flare.admin.json.AdminJson;
 import flare.admin.json.NodeStatus;
 import flare.model.ByteSize;
+import flare.model.Durations;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How answers look to people. */
+/** Formatting of command output. */
 final class Text {
 
     private Text() {}
@@ -24,7 +26,7 @@ final class Text {
         }
     }
 
-    /** @param value a record, or a list of them */
+    /** Prints a record or a list of records as JSON. */
     static void json(PrintWriter out, Object value) {
         try {
             AdminJson.write(out, value);
@@ -70,7 +72,7 @@ final class Text {
         if (!node.usable() && node.reason() != null) {
             notes.add(node.reason());
         } else if (node.lags() != null) {
-            notes.add("slow in " + node.lags() + ": passed over where others can serve");
+            notes.add("slow in " + node.lags() + "; other nodes are preferred");
         }
         if (node.stuck() != null) {
             notes.add(node.stuck());
@@ -78,7 +80,7 @@ final class Text {
         return String.join("; ", notes);
     }
 
-    /** Columns as wide as their widest cell. */
+    /** Prints a table whose columns are as wide as their widest cell. */
     static void table(PrintWriter out, List<String> header, List<List<String>> rows) {
         List<List<String>> lines = new ArrayList<>();
         lines.add(header);
@@ -98,21 +100,15 @@ final class Text {
         }
     }
 
-    /** Its two highest units: an estimate says no more. */
     static String span(long seconds) {
-        if (seconds >= 86_400) {
-            return seconds / 86_400 + " d " + seconds % 86_400 / 3_600 + " h";
-        } else if (seconds >= 3_600) {
-            return seconds / 3_600 + " h " + seconds % 3_600 / 60 + " min";
-        }
-        return seconds >= 60 ? seconds / 60 + " min " + seconds % 60 + " s" : seconds + " s";
+        return Durations.format(Duration.ofSeconds(seconds));
     }
 
     static String bytes(long bytes) {
         return new ByteSize(bytes).format();
     }
 
-    /** As a value in a query. */
+    /** Encodes a query parameter value. */
     static String encoded(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }

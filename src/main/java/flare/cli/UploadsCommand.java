@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "uploads",
         mixinStandardHelpOptions = true,
-        description = "Shows multipart uploads that nobody finished yet, and aborts them: their parts take up space.",
+        description = "List and abort incomplete multipart uploads.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare uploads list --older-than 1d",
@@ -33,18 +33,18 @@ final class UploadsCommand implements Runnable {
 
     private static final Pattern AGE = Pattern.compile("([0-9]{1,6})([smhd])");
 
-    private static final String BUCKET = "Only of this bucket.";
-    private static final String OLDER = "Only those that began longer ago: 90s, 30m, 12h or 7d.";
+    private static final String BUCKET = "Only uploads in this bucket.";
+    private static final String OLDER = "Only uploads older than this, such as 90s, 30m, 12h or 7d.";
 
     @Spec
     private CommandSpec spec;
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "what about the uploads? list and abort are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "Shows the uploads that are open.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List incomplete uploads.")
     void list(
             @Mixin AdminConnection server,
             @Option(names = "--bucket", paramLabel = "NAME", description = BUCKET) @Nullable String bucket,
@@ -53,7 +53,7 @@ final class UploadsCommand implements Runnable {
                             names = "--limit",
                             paramLabel = "N",
                             defaultValue = "1000",
-                            description = "So many at most (default: 1000, up to 10000).")
+                            description = "Maximum number of uploads to list, up to 10000 (default: 1000).")
                     int limit) {
         List<String> query = query(bucket, olderThan);
         query.add("limit=" + limit);
@@ -62,7 +62,7 @@ final class UploadsCommand implements Runnable {
 
     private static void print(UploadList list, PrintWriter out) {
         if (list.uploads().isEmpty()) {
-            out.println("no upload is open");
+            out.println("No incomplete uploads.");
             return;
         }
         Text.table(
@@ -78,34 +78,34 @@ final class UploadsCommand implements Runnable {
                                 upload.key()))
                         .toList());
         if (list.more()) {
-            out.println("there are more: --limit, --bucket or --older-than choose others");
+            out.println("More uploads exist. Raise --limit, or filter with --bucket or --older-than.");
         }
     }
 
     @Command(
             name = "abort",
             mixinStandardHelpOptions = true,
-            description = "Aborts one upload, or with --yes all that are older: their parts are deleted.")
+            description = "Abort one upload or all uploads older than AGE, and delete their parts.")
     void abort(
             @Mixin AdminConnection server,
             @Parameters(
                             arity = "0..1",
                             paramLabel = "UPLOAD",
-                            description = "The upload's id, as 'flare uploads list' shows it.")
+                            description = "Upload id, as shown by 'flare uploads list'.")
                     @Nullable
                     String id,
             @Option(names = "--bucket", paramLabel = "NAME", description = BUCKET) @Nullable String bucket,
             @Option(names = "--older-than", paramLabel = "AGE", description = OLDER) @Nullable String olderThan,
-            @Option(names = "--yes", description = "Really all that are older.") boolean yes) {
+            @Option(names = "--yes", description = "Confirm aborting all uploads that match --older-than.")
+                    boolean yes) {
         if ((id == null) == (olderThan == null)) {
-            throw new ParameterException(
-                    spec.commandLine(), "which uploads? either an UPLOAD or --older-than AGE is needed");
+            throw new ParameterException(spec.commandLine(), "Specify either UPLOAD or --older-than AGE.");
         }
         if (id == null && !yes) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--yes is needed to abort all uploads older than " + olderThan
-                            + "; 'flare uploads list --older-than " + olderThan + "' shows them");
+                    "Add --yes to abort all uploads older than " + olderThan
+                            + ". To see them first, run 'flare uploads list --older-than " + olderThan + "'.");
         }
         List<String> query = query(bucket, olderThan);
         if (id != null) {
@@ -116,8 +116,8 @@ final class UploadsCommand implements Runnable {
                 "/admin/uploads/abort?" + String.join("&", query),
                 AbortedUploads.class,
                 (result, out) ->
-                        out.println("aborted " + result.aborted() + (result.aborted() == 1 ? " upload" : " uploads")
-                                + (result.more() ? "; there are more: say it again" : "")));
+                        out.println("Aborted " + result.aborted() + (result.aborted() == 1 ? " upload." : " uploads.")
+                                + (result.more() ? " More remain; run the command again." : "")));
     }
 
     private List<String> query(@Nullable String bucket, @Nullable String olderThan) {
@@ -136,7 +136,7 @@ final class UploadsCommand implements Runnable {
         if (!matcher.matches()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--older-than " + text + " is not allowed: an age such as 90s, 30m, 12h or 7d is");
+                    "Invalid --older-than " + text + ": expected an age such as 90s, 30m, 12h or 7d");
         }
         long number = Long.parseLong(matcher.group(1));
         return switch (matcher.group(2)) {

@@ -24,16 +24,17 @@ import picocli.CommandLine.Spec;
         aliases = "users",
         mixinStandardHelpOptions = true,
         description = {
-            "Manages users: who may use the object port beside the key pair of the settings.",
-            "A user has access keys and policies; without a policy the user may do nothing."
+            "Manage users and their credentials and policies.",
+            "Users access the S3 endpoint with their own access keys instead of the root credentials. A "
+                    + "user without a policy has no permissions."
         },
         subcommands = {UserKeyCommand.class, UserPolicyCommand.class},
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare user add anna --policy readwrite      prints an access key and, this once, its secret",
+            "  flare user add anna --policy readwrite      Print the new credentials once",
             "  flare user add bob --access-key BOB --secret-key-file bob.secret",
             "  flare user list",
-            "  flare user key add anna                     a second key, to change over to",
+            "  flare user key add anna                     Add a second key for rotation",
             "  flare user key remove anna OLDACCESSKEY",
             "  flare user policy put anna photos --file photos.json",
             "  flare user disable anna",
@@ -42,22 +43,20 @@ import picocli.CommandLine.Spec;
 final class UserCommand implements Runnable {
 
     static final String USERS = "/admin/users";
-    static final String NAME = "The user's name.";
+    static final String NAME = "User name.";
 
     @Spec
     private CommandSpec spec;
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "what about the users? add, list, show, remove, enable, disable, key and policy are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description = "Adds a user with a key pair and prints both keys: the secret is not shown again.")
+            description = "Create a user and print its credentials. The secret key is shown only once.")
     void add(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = NAME) String name,
@@ -65,20 +64,26 @@ final class UserCommand implements Runnable {
             @Option(
                             names = "--id",
                             paramLabel = "HEX",
-                            description = "Canonical id of 64 hexadecimal digits, for a user whose buckets came from"
-                                    + " elsewhere or were made before (default: a random one).")
+                            description = "Canonical id of 64 hexadecimal digits (default: random). Set it if the"
+                                    + " user already owns buckets, for example after a migration.")
                     @Nullable
                     String id,
-            @Option(names = "--display-name", paramLabel = "TEXT", description = "What others see (default: NAME).")
+            @Option(
+                            names = "--display-name",
+                            paramLabel = "TEXT",
+                            description = "Display name that other users see (default: NAME).")
                     @Nullable
                     String displayName,
-            @Option(names = "--email", paramLabel = "ADDRESS", description = "Kept, and nothing more.") @Nullable
+            @Option(
+                            names = "--email",
+                            paramLabel = "ADDRESS",
+                            description = "Email address, stored for information only.")
+                    @Nullable
                     String email,
             @Option(
                             names = "--policy",
                             paramLabel = "POLICY",
-                            description = "Built-in policies to put at once, such as readwrite or readonly; may be said"
-                                    + " again.")
+                            description = "Attach a built-in policy, such as readwrite or readonly. May be repeated.")
                     @Nullable
                     List<String> policies) {
         NewUser user = new NewUser(id, displayName, email, pair.accessKey(), pair.secretKey());
@@ -93,10 +98,10 @@ final class UserCommand implements Runnable {
         out.println("canonical id  " + issued.id());
         out.println("access key    " + issued.accessKey());
         out.println("secret key    " + issued.secretKey());
-        out.println("Keep the secret key: it is not shown again.");
+        out.println("Save the secret key now. It will not be shown again.");
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "Shows the users.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List the users.")
     void list(@Mixin AdminConnection server) {
         UserList page = server.ask(USERS, UserList.class);
         List<UserStatus> all = new ArrayList<>(page.users());
@@ -109,7 +114,7 @@ final class UserCommand implements Runnable {
 
     private static void print(List<UserStatus> users, PrintWriter out) {
         if (users.isEmpty()) {
-            out.println("there is no user: 'flare user add NAME' adds one");
+            out.println("No users. Create one with 'flare user add NAME'.");
             return;
         }
         Text.table(
@@ -126,7 +131,10 @@ final class UserCommand implements Runnable {
                         .toList());
     }
 
-    @Command(name = "show", mixinStandardHelpOptions = true, description = "Shows a user with keys, without secrets.")
+    @Command(
+            name = "show",
+            mixinStandardHelpOptions = true,
+            description = "Show a user with its policies and access keys, but not its secret keys.")
     void show(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         server.get(path(name), UserStatus.class, UserCommand::print);
     }
@@ -138,13 +146,15 @@ final class UserCommand implements Runnable {
             out.println("display name  " + user.displayName());
         }
         if (user.email() != null) {
-            out.println("e-mail        " + user.email());
+            out.println("email         " + user.email());
         }
         out.println("created       " + user.created());
         out.println("policies      "
-                + (user.policies().isEmpty() ? "none: the user may do nothing" : String.join(", ", user.policies())));
+                + (user.policies().isEmpty()
+                        ? "none (the user has no permissions)"
+                        : String.join(", ", user.policies())));
         for (UserStatus.Key key : user.keys()) {
-            out.println("key           " + key.accessKey() + ", made " + key.created()
+            out.println("key           " + key.accessKey() + ", created " + key.created()
                     + (key.enabled() ? "" : ", disabled"));
         }
     }
@@ -152,19 +162,19 @@ final class UserCommand implements Runnable {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description = "Removes a user with all keys and policies. What the user owns stays, and stays owned by the"
-                    + " canonical id.")
+            description = "Remove a user with all keys and policies. The user's buckets and objects remain, owned"
+                    + " by the same canonical id.")
     void remove(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         server.order(
                 "DELETE",
                 path(name),
                 Order.NOTHING,
                 UserStatus.class,
-                (user, out) ->
-                        out.println("user " + user.name() + " is removed; what it owned belongs to " + user.id()));
+                (user, out) -> out.println(
+                        "Removed user " + user.name() + ". Its buckets and objects are still owned by " + user.id()));
     }
 
-    @Command(name = "enable", mixinStandardHelpOptions = true, description = "Lets a disabled user in again.")
+    @Command(name = "enable", mixinStandardHelpOptions = true, description = "Enable a disabled user.")
     void enable(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         turn(server, name, "enable");
     }
@@ -172,7 +182,7 @@ final class UserCommand implements Runnable {
     @Command(
             name = "disable",
             mixinStandardHelpOptions = true,
-            description = "Keeps a user out, at once, whatever the key.")
+            description = "Disable a user. All of the user's access keys stop working immediately.")
     void disable(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
         turn(server, name, "disable");
     }
@@ -183,14 +193,14 @@ final class UserCommand implements Runnable {
                 path(name) + "/" + order,
                 Order.NOTHING,
                 UserStatus.class,
-                (user, out) -> out.println("user " + user.name() + " is " + (user.enabled() ? "enabled" : "disabled")));
+                (user, out) -> out.println("User " + user.name() + " is " + (user.enabled() ? "enabled" : "disabled")));
     }
 
     static String path(String user) {
         return USERS + "/" + segment(user);
     }
 
-    /** Names need no escape; what is none is told apart by the server. */
+    /** Encodes a path segment. Valid names need no encoding; invalid ones must reach the server to be rejected. */
     static String segment(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }

@@ -15,31 +15,30 @@ import picocli.CommandLine.Spec;
         name = "key",
         aliases = "keys",
         mixinStandardHelpOptions = true,
-        description = "Manages the access keys of a user. 'flare user show NAME' shows them.",
-        footerHeading = "%nTo change over to another key:%n",
+        description = "Manage a user's access keys. List them with 'flare user show NAME'.",
+        footerHeading = "%nTo rotate a key:%n",
         footer = {
-            "  flare user key add anna                   and give the client what it prints",
-            "  flare user key disable anna OLDACCESSKEY  and see that nothing misses it",
+            "  flare user key add anna                   Give the new key to the clients",
+            "  flare user key disable anna OLDACCESSKEY  Check that nothing breaks",
             "  flare user key remove anna OLDACCESSKEY",
         })
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class UserKeyCommand implements Runnable {
 
-    private static final String KEY = "The access key.";
+    private static final String KEY = "Access key.";
 
     @Spec
     private CommandSpec spec;
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "what about the keys? add, remove, enable and disable are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description = "Adds a key pair and prints it: the secret is not shown again.")
+            description = "Add an access key and print the credentials. The secret key is shown only once.")
     void add(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
@@ -55,7 +54,7 @@ final class UserKeyCommand implements Runnable {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description = "Removes an access key: nobody gets in with it from now on.")
+            description = "Remove an access key. It stops working immediately.")
     void remove(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
@@ -63,7 +62,7 @@ final class UserKeyCommand implements Runnable {
         change(server, "DELETE", name, key, "", "removed");
     }
 
-    @Command(name = "enable", mixinStandardHelpOptions = true, description = "Lets a disabled access key count again.")
+    @Command(name = "enable", mixinStandardHelpOptions = true, description = "Enable a disabled access key.")
     void enable(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
@@ -71,7 +70,10 @@ final class UserKeyCommand implements Runnable {
         change(server, "PUT", name, key, "/enable", "enabled");
     }
 
-    @Command(name = "disable", mixinStandardHelpOptions = true, description = "Lets an access key not count, at once.")
+    @Command(
+            name = "disable",
+            mixinStandardHelpOptions = true,
+            description = "Disable an access key. It stops working immediately.")
     void disable(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
@@ -86,6 +88,6 @@ final class UserKeyCommand implements Runnable {
                 UserCommand.path(name) + "/keys/" + UserCommand.segment(key) + order,
                 Order.NOTHING,
                 UserStatus.class,
-                (user, out) -> out.println("access key " + key + " of user " + user.name() + " is " + done));
+                (user, out) -> out.println("Access key " + key + " of user " + user.name() + " is " + done));
     }
 }

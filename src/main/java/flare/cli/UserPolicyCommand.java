@@ -20,10 +20,10 @@ import picocli.CommandLine.Spec;
         name = "policy",
         aliases = "policies",
         mixinStandardHelpOptions = true,
-        description = "Manages what a user may do: IAM policies in JSON, each under a name.",
+        description = "Manage a user's permissions with named IAM policies.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  flare user policy put anna readwrite            a built-in one, also readonly, writeonly, admin",
+            "  flare user policy put anna readwrite      Or readonly, writeonly or admin",
             "  flare user policy put anna photos --file photos.json",
             "  flare user policy show anna photos",
             "  flare user policy remove anna readwrite",
@@ -31,21 +31,20 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // set by picocli
 final class UserPolicyCommand implements Runnable {
 
-    private static final String POLICY = "The policy's name.";
+    private static final String POLICY = "Policy name.";
 
     @Spec
     private CommandSpec spec;
 
     @Override
     public void run() {
-        throw new ParameterException(
-                spec.commandLine(), "what about the policies? put, list, show and remove are allowed");
+        throw new ParameterException(spec.commandLine(), FlareCommand.missingSubcommand(spec));
     }
 
     @Command(
             name = "put",
             mixinStandardHelpOptions = true,
-            description = "Puts a policy in place of one of that name, at once: from a file, or the built-in one.")
+            description = "Add or replace a policy, either built-in or from a file. It takes effect immediately.")
     void put(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
@@ -53,13 +52,13 @@ final class UserPolicyCommand implements Runnable {
             @Option(
                             names = "--file",
                             paramLabel = "FILE",
-                            description = "File that holds the JSON, - for standard input (default: the built-in policy"
-                                    + " of that name).")
+                            description = "JSON policy file, or - for standard input (default: the built-in "
+                                    + "policy named POLICY).")
                     @Nullable
                     String file) {
         Order document = file == null ? Order.NOTHING : new Order(read(file));
         for (String warning :
-                change(server, "PUT", name, policy, document, "put").warnings()) {
+                change(server, "PUT", name, policy, document, "set").warnings()) {
             spec.commandLine().getErr().println("flare: warning: policy " + policy + ": " + warning);
         }
         spec.commandLine().getErr().flush();
@@ -69,17 +68,17 @@ final class UserPolicyCommand implements Runnable {
         try {
             byte[] json = file.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));
             if (json.length == 0) {
-                throw new ParameterException(spec.commandLine(), "--file " + file + " is empty: no policy");
+                throw new ParameterException(spec.commandLine(), "--file " + file + " is empty.");
             }
             return DocumentFile.decode(json).getBytes(StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), "--file " + file + ": " + e.getMessage(), e);
         } catch (IOException e) {
-            throw new ParameterException(spec.commandLine(), "--file " + file + " can't be read: " + IoReason.of(e));
+            throw new ParameterException(spec.commandLine(), "Cannot read --file " + file + ": " + IoReason.of(e));
         }
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "Shows the names of a user's policies.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List the names of a user's policies.")
     void list(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name) {
@@ -89,7 +88,7 @@ final class UserPolicyCommand implements Runnable {
                 (user, out) -> user.policies().forEach(out::println));
     }
 
-    @Command(name = "show", mixinStandardHelpOptions = true, description = "Prints a policy's JSON.")
+    @Command(name = "show", mixinStandardHelpOptions = true, description = "Print a policy as JSON.")
     void show(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
@@ -97,7 +96,10 @@ final class UserPolicyCommand implements Runnable {
         server.document(path(name, policy));
     }
 
-    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Removes a policy, at once.")
+    @Command(
+            name = "remove",
+            mixinStandardHelpOptions = true,
+            description = "Remove a policy. It stops applying immediately.")
     void remove(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
@@ -112,7 +114,7 @@ final class UserPolicyCommand implements Runnable {
                 path(name, policy),
                 document,
                 UserStatus.class,
-                (user, out) -> out.println("policy " + policy + " of user " + user.name() + " is " + done));
+                (user, out) -> out.println("Policy " + policy + " of user " + user.name() + " is " + done));
     }
 
     private static String path(String name, String policy) {

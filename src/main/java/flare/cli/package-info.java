@@ -1,4 +1,4 @@
-/** The command line, over the admin API. */
+/** The command-line interface, a client of the admin API. */
 @NullMarked
 package flare.cli;
 

@@ -36,7 +36,7 @@ class BackupFileTest {
     }
 
     @Test
-    void isThereOnlyOnceItIsKept() throws IOException {
+    void existsOnlyAfterCommit() throws IOException {
         try (BackupFile backup = BackupFile.create(file)) {
             write(backup, "whole");
             assertThat(file).doesNotExist();
@@ -52,9 +52,9 @@ class BackupFileTest {
         assertThat(files()).containsExactly(file);
     }
 
-    /** As where each of several machines writes one to a directory that they share. */
+    /** This happens when several machines write backups to a shared directory. */
     @Test
-    void twoOfOneNameAreNotMixed() throws IOException {
+    void concurrentBackupsToOneNameAreNotMixed() throws IOException {
         try (BackupFile first = BackupFile.create(file);
                 BackupFile second = BackupFile.create(file)) {
             write(first, "the first");
@@ -62,7 +62,7 @@ class BackupFileTest {
             first.keep();
             assertThat(file).hasContent("the first");
             write(second, "ond");
-            assertThatThrownBy(second::keep).hasMessageContaining("was written by another command meanwhile");
+            assertThatThrownBy(second::keep).hasMessageContaining("was created by another command in the meantime");
         }
         assertThat(file).hasContent("the first");
         assertThat(files()).containsExactly(file);

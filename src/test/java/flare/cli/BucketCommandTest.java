@@ -6,34 +6,34 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Buckets, and how much each may hold. */
+/** Tests bucket quotas. */
 class BucketCommandTest extends FlareCommandFixture {
 
     @ParameterizedTest
     @CsvSource({"5, 5", "500MB, 500000000", "50GiB, 53687091200", "50gib, 53687091200", "2K, 2000", "7B, 7"})
-    void takesSizesAsPeopleWriteThem(String size, long bytes) {
+    void parsesSizesWithUnits(String size, long bytes) {
         answer = "{\"bucket\":\"photos\",\"maxBytes\":" + bytes + ",\"maxObjects\":null}";
         assertThat(run("bucket", "quota", "photos", "--max-bytes", size)).isZero();
         assertThat(asked).containsExactly("POST /admin/buckets/quota?bucket=photos&max-bytes=" + bytes + " null");
-        assertThat(out.toString()).startsWith("bucket photos may hold ");
+        assertThat(out.toString()).startsWith("Quota of bucket photos: ");
     }
 
     @Test
-    void refusesWhatIsNoLimit() {
+    void rejectsInvalidQuota() {
         assertThat(run("bucket", "quota", "photos")).isEqualTo(2);
         assertThat(run("bucket", "quota", "photos", "--none", "--max-objects", "3"))
                 .isEqualTo(2);
         assertThat(run("bucket", "quota", "photos", "--max-bytes", "much")).isEqualTo(2);
         assertThat(run("bucket", "quota", "photos", "--max-bytes", "999999PiB")).isEqualTo(2);
-        assertThat(err.toString()).contains("500MB, 50GiB or a number of bytes is", "more than can be counted");
+        assertThat(err.toString()).contains("500MB, 50GiB or a number of bytes", "is too large");
         assertThat(asked).isEmpty();
     }
 
     @Test
-    void takesTheLimitsAway() {
+    void removesQuota() {
         answer = "{\"bucket\":\"photos\",\"maxBytes\":null,\"maxObjects\":null}";
         assertThat(run("bucket", "quota", "photos", "--none")).isZero();
         assertThat(asked).containsExactly("POST /admin/buckets/quota?bucket=photos null");
-        assertThat(out.toString()).contains("bucket photos may hold as much as fits");
+        assertThat(out.toString()).contains("Quota of bucket photos: no size limit");
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code flare bucket show} and {@code set}, over a whole server. */
+/** Tests {@code flare bucket show} and {@code flare bucket set} against a real server. */
 class BucketSettingCommandsTest extends FlareCommandFixture {
 
     private static Flare flare;
@@ -52,7 +52,6 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
         return run0(line);
     }
 
-    /** What is shown can be typed back. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -77,7 +76,7 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
     }
 
     @Test
-    void takesTheJsonOfTheAwsCliAndXml() throws IOException {
+    void acceptsAwsCliJsonAndXml() throws IOException {
         Path cors = Files.writeString(files.resolve("cors.json"), """
                 \uFEFF{"CORSRules": [{"AllowedOrigins": ["https://a.example", "https://b.example"], "AllowedMethods": ["GET"],
                   "MaxAgeSeconds": 60}]}
@@ -91,8 +90,8 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
         Path again = Files.writeString(files.resolve("cors.xml"), out.toString());
         assertThat(bucket("set", "photos", "cors", again.toString())).isZero();
         assertThat(bucket("set", "photos", "cors", "none")).isZero();
-        assertThat(bucket("show", "photos", "cors")).isEqualTo(FlareCommand.REFUSED);
-        assertThat(err.toString()).contains("bucket photos has no cors");
+        assertThat(bucket("show", "photos", "cors")).isEqualTo(ExitCode.FAILURE);
+        assertThat(err.toString()).contains("Bucket photos has no cors");
     }
 
     @ParameterizedTest
@@ -116,7 +115,7 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
         assertThat(out.toString()).contains("größe");
 
         Files.writeString(file, text, StandardCharsets.ISO_8859_1);
-        assertThat(bucket("set", "photos", setting, file.toString())).isEqualTo(FlareCommand.WRONG_USAGE);
+        assertThat(bucket("set", "photos", setting, file.toString())).isEqualTo(ExitCode.USAGE);
         assertThat(err.toString()).contains("line 1 is not valid UTF-8. Save the file as UTF-8");
         assertThat(bucket("set", "photos", setting, "none")).isZero();
     }
@@ -126,7 +125,7 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
     void explainsHowToAddAMissingFilter() throws IOException {
         Path exported = Files.writeString(files.resolve("exported.json"), """
                 {"Rules":[{"Expiration":{"Days":30},"ID":"a","Status":"Enabled"}]}""");
-        assertThat(bucket("set", "photos", "lifecycle", exported.toString())).isEqualTo(FlareCommand.REFUSED);
+        assertThat(bucket("set", "photos", "lifecycle", exported.toString())).isEqualTo(ExitCode.FAILURE);
         assertThat(err.toString()).contains("Lifecycle rule 1 (ID 'a')", "add \"Filter\": {}");
     }
 
@@ -138,21 +137,21 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
     }
 
     @Test
-    void saysWhatIsWrong() throws IOException {
-        assertThat(bucket("set", "photos", "colour", "red")).isEqualTo(FlareCommand.WRONG_USAGE);
-        assertThat(err.toString()).contains("there is no setting 'colour'", "versioning");
-        assertThat(bucket("set", "photos", "versioning", "maybe")).isEqualTo(FlareCommand.WRONG_USAGE);
-        assertThat(err.toString()).contains("versioning = maybe is not allowed: on, or off");
+    void explainsInvalidInput() throws IOException {
+        assertThat(bucket("set", "photos", "colour", "red")).isEqualTo(ExitCode.USAGE);
+        assertThat(err.toString()).contains("Unknown setting 'colour'", "versioning");
+        assertThat(bucket("set", "photos", "versioning", "maybe")).isEqualTo(ExitCode.USAGE);
+        assertThat(err.toString()).contains("Invalid value 'maybe' for versioning: expected on or off");
         assertThat(bucket("set", "photos", "policy", files.resolve("none.json").toString()))
-                .isEqualTo(FlareCommand.WRONG_USAGE);
-        assertThat(err.toString()).contains("there is no file");
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(err.toString()).contains("File not found");
         Path broken = Files.writeString(files.resolve("broken.json"), "{\n\"Rules\": [,]}");
-        assertThat(bucket("set", "photos", "lifecycle", broken.toString())).isEqualTo(FlareCommand.WRONG_USAGE);
+        assertThat(bucket("set", "photos", "lifecycle", broken.toString())).isEqualTo(ExitCode.USAGE);
         assertThat(err.toString()).contains("line 2");
         Path policy = Files.writeString(files.resolve("policy.json"), "{\"Statement\": 5}");
-        assertThat(bucket("set", "photos", "policy", policy.toString())).isEqualTo(FlareCommand.REFUSED);
-        assertThat(bucket("show", "missing")).isEqualTo(FlareCommand.REFUSED);
-        assertThat(err.toString()).contains("bucket");
+        assertThat(bucket("set", "photos", "policy", policy.toString())).isEqualTo(ExitCode.FAILURE);
+        assertThat(bucket("show", "missing")).isEqualTo(ExitCode.FAILURE);
+        assertThat(err.toString()).containsIgnoringCase("bucket");
     }
 
     @Test

@@ -64,7 +64,7 @@ class ClientConfigCommandTest {
     }
 
     @Test
-    void quotesForTheReader() {
+    void quotesSecretsForShellAndPython() {
         withRoot();
         assertThat(printed("client-config", "restic", "--show-secret"))
                 .contains("export AWS_SECRET_ACCESS_KEY='s3cr3t/with'\\''odd\"signs'\n");
@@ -73,7 +73,7 @@ class ClientConfigCommandTest {
     }
 
     @Test
-    void knowsTheDomainAndHttps() {
+    void usesConfiguredDomainAndHttps() {
         withRoot();
         set.put("flare.s3.domain", "s3.example.com");
         set.put("flare.http.tls.certificate", "a.crt");
@@ -91,13 +91,13 @@ class ClientConfigCommandTest {
     }
 
     @Test
-    void keepsClientsFromSendingAclsThatNewBucketsRefuse() {
+    void avoidsAclsThatNewBucketsReject() {
         assertThat(printed("client-config", "rclone")).contains("acl = bucket-owner-full-control\n");
         assertThat(printed("client-config", "s3cmd")).contains("acl_public = False\n");
     }
 
     @Test
-    void printsAPairForAServerThatAsksForNone() {
+    void printsDummyCredentialsWithoutAuthentication() {
         assertThat(printed("client-config", "aws"))
                 .contains("aws_access_key_id = anybody\n", "aws_secret_access_key = anybody\n")
                 .doesNotContain("SECRET-KEY");
@@ -113,13 +113,13 @@ class ClientConfigCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"s3.example.com", "ftp://x", "http://x/path", "http://", "http://x?y", "%"})
-    void refusesEndpointsThatAreNone(String endpoint) {
+    void rejectsInvalidEndpoint(String endpoint) {
         assertThat(run("client-config", "aws", "--endpoint", endpoint)).isEqualTo(2);
-        assertThat(err.toString()).contains("--endpoint " + endpoint + " is not allowed: a URL without path");
+        assertThat(err.toString()).contains("Invalid --endpoint " + endpoint + ": expected a URL without a path");
     }
 
     @Test
-    void refusesClientsItDoesNotKnow() {
+    void rejectsUnknownClient() {
         assertThat(run("client-config", "ftp")).isEqualTo(2);
         assertThat(err.toString()).contains("'ftp'");
     }

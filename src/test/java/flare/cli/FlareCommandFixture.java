@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** The command line against a server that answers what a test wants it to, and keeps what it was asked. */
+/** Runs the command line against a fake admin API that returns canned responses and records the requests. */
 abstract class FlareCommandFixture {
 
     /** A node that is full and being drained. */
@@ -22,7 +22,7 @@ abstract class FlareCommandFixture {
             {"id":3,"uuid":"u","url":"http://127.0.0.1:9002","zone":"","weight":1.0,"state":"draining","usable":false,\
             "reason":"full","copies":12,"bytes":3145728,"freeBytes":10,"totalBytes":100,"addedLater":true}""";
 
-    /** What a server that leads says of itself. */
+    /** The status response of a leader. */
     static final String LEADER = """
             {"version":"0.1.0","cluster":null,"raft":{"peer":"api-1","leader":"api-1","term":3,"leading":true,\
             "appliedIndex":95,"committedIndex":96,"sessionLive":true},"nodes":[],"sessions":null,"counts":null,"workers":\
@@ -36,7 +36,7 @@ abstract class FlareCommandFixture {
     HttpServer server;
     int status = 200;
     String answer = "";
-    /** Given before {@link #answer}, each once. */
+    /** Responses that are each sent once, before the default response is used. */
     final Queue<String> answers = new ConcurrentLinkedQueue<>();
 
     @BeforeEach

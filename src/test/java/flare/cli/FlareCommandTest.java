@@ -21,11 +21,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Usage, help and version, and what the command says of a server that refuses or is none. */
+/** Tests usage errors, help, version, and the messages for failing or unreachable servers. */
 class FlareCommandTest extends FlareCommandFixture {
 
     @Test
-    void passesOnARefusalAsOneSentence() {
+    void printsServerErrorOnOneLine() {
         status = 409;
         answer = "{\"error\":\"node 3 still holds 12 copies\"}";
 
@@ -34,7 +34,7 @@ class FlareCommandTest extends FlareCommandFixture {
     }
 
     @Test
-    void saysWhatToDoWhenNoServerIsReached() {
+    void explainsWhatToDoWhenServerIsUnreachable() {
         int free = FreePorts.one();
 
         int exit = FlareCommand.create()
@@ -45,23 +45,23 @@ class FlareCommandTest extends FlareCommandFixture {
         assertThat(err.toString().lines())
                 .singleElement()
                 .asString()
-                .startsWith("flare: no server reached at http://127.0.0.1:" + free)
-                .endsWith("start one with 'flare server', or name its admin port with --admin");
+                .startsWith("flare: Cannot reach a server at http://127.0.0.1:" + free)
+                .endsWith("Start one with 'flare server', or give its admin URL with --admin.");
     }
 
     @Test
-    void tellsAServerThatDoesNotAnswerFromNone() throws Exception {
+    void distinguishesUnresponsiveServerFromUnreachableServer() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String url = "http://127.0.0.1:" + silent.getLocalPort();
-            // Another server's word for the leader: it is given less time than the one that is named here.
+            // Name the silent server as the leader, because requests to the leader have a shorter timeout.
             answer = LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"" + url + "\"");
             assertThat(run("status")).isEqualTo(3);
-            assertThat(out.toString()).contains(url + " was reached and did not answer within 3 s");
+            assertThat(out.toString()).contains(url + " accepted the connection but did not respond within 3 s");
         }
     }
 
     @Test
-    void givesUpAnAnswerThatStandsStill() throws Exception {
+    void abortsStalledResponse() throws Exception {
         CountDownLatch end = new CountDownLatch(1);
         server.createContext("/still", exchange -> {
             exchange.sendResponseHeaders(200, 2);
@@ -81,26 +81,26 @@ class FlareCommandTest extends FlareCommandFixture {
             assertThat(answer.read()).isEqualTo('a');
             assertThatThrownBy(answer::readAllBytes)
                     .isInstanceOf(CommandFailedException.class)
-                    .hasMessageStartingWith("the server began to answer, and has sent nothing for 1 s");
+                    .hasMessageStartingWith("the server started to respond but has sent nothing for 1 s");
         } finally {
             end.countDown();
         }
     }
 
     @Test
-    void saysWhyABackupIsNotRead() {
+    void reportsWhyBackupCannotBeRead() {
         assertThat(run0("metadata", "import", "/nonesuch", "--dir", "/nonesuch-either"))
                 .isEqualTo(1);
-        assertThat(err.toString()).contains("nothing was imported: NoSuchFileException: /nonesuch");
+        assertThat(err.toString()).contains("Nothing was imported: NoSuchFileException: /nonesuch");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"<html>", "", "null", "[1]"})
-    void doesNotTakeAnotherServerForFlare(String page) {
+    void detectsServerThatIsNotFlare(String page) {
         answer = page;
 
         assertThat(run("status")).isEqualTo(1);
-        assertThat(err.toString()).contains("no admin port of Flare");
+        assertThat(err.toString()).contains("is not a Flare admin API");
     }
 
     @ParameterizedTest
@@ -122,7 +122,7 @@ class FlareCommandTest extends FlareCommandFixture {
                 "cluster",
                 "cluster kill"
             })
-    void refusesWrongUsage(String line) {
+    void rejectsInvalidUsage(String line) {
         String[] words = line.isEmpty() ? new String[0] : line.split(" ");
 
         int exit = FlareCommand.create().setErr(new PrintWriter(err, true)).execute(words);
@@ -132,7 +132,7 @@ class FlareCommandTest extends FlareCommandFixture {
     }
 
     @Test
-    void tellsWhatWasPerhapsMeant() {
+    void suggestsSimilarCommand() {
         FlareCommand.create().setErr(new PrintWriter(err, true)).execute("statsu");
 
         assertThat(err.toString()).contains("Did you mean").contains("status");
@@ -140,15 +140,15 @@ class FlareCommandTest extends FlareCommandFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "ftp://localhost", "http:", "http://a b"})
-    void refusesAnAdminPortThatIsNoUrl(String url) {
+    void rejectsInvalidAdminUrl(String url) {
         int exit = FlareCommand.create().setErr(new PrintWriter(err, true)).execute("status", "--admin", url);
 
         assertThat(exit).isEqualTo(2);
-        assertThat(err.toString()).contains("a URL such as http://127.0.0.1:8001 is");
+        assertThat(err.toString()).contains("expected a URL such as http://127.0.0.1:8001");
     }
 
     @Test
-    void takesFurtherSubcommandsAndNamesThemInItsHelp() {
+    void listsAdditionalSubcommandsInHelp() {
         @Command(name = "server", description = "Starts a server.")
         class Server implements Runnable {
             private boolean started;
@@ -175,7 +175,7 @@ class FlareCommandTest extends FlareCommandFixture {
     }
 
     @Test
-    void refusesHelpForAnUnknownSubcommand() {
+    void rejectsHelpForUnknownSubcommand() {
         assertThat(run0("help", "user", "kye")).isEqualTo(2);
         assertThat(err.toString()).contains("Unknown subcommand 'kye'", "Try 'flare user --help'");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Nodes, Raft peers and the settings that they share. */
+/** Tests the node, raft and settings commands. */
 class MemberCommandsTest extends FlareCommandFixture {
 
     @Test
@@ -20,24 +20,24 @@ class MemberCommandsTest extends FlareCommandFixture {
     }
 
     @Test
-    void saysOfANodeThatItIsSlow() {
+    void showsSlowNode() {
         answer = "["
                 + NODE.replace("\"usable\":false", "\"usable\":true")
                         .replace("\"reason\":\"full\"", "\"reason\":null,\"lags\":\"reads and writes\"")
                 + "]";
         assertThat(run("node", "list")).isZero();
-        assertThat(out.toString()).contains("  slow in reads and writes: passed over where others can serve");
+        assertThat(out.toString()).contains("  slow in reads and writes; other nodes are preferred");
     }
 
     @Test
-    void addsANodeAndSetsItsPlace() {
+    void addsNodeAndSetsZone() {
         answer = """
                 {"id":4,"uuid":"u","url":"http://h:9003","zone":"r 1","weight":2.5,"state":"active","usable":false,
                 "reason":null,"copies":0,"bytes":0,"freeBytes":-1,"totalBytes":-1}""";
         assertThat(run("node", "add", "http://h:9003", "--zone", "r 1", "--weight", "2.5"))
                 .isZero();
         assertThat(out.toString())
-                .isEqualToNormalizingNewlines("node 4 at http://h:9003 is active in zone r 1, weight 2.5\n");
+                .isEqualToNormalizingNewlines("Node 4 at http://h:9003 is active in zone r 1, weight 2.5\n");
         assertThat(run("node", "set", "4", "--zone", "")).isZero();
         assertThat(run("node", "undrain", "4")).isZero();
         assertThat(asked)
@@ -45,34 +45,35 @@ class MemberCommandsTest extends FlareCommandFixture {
                         "POST /admin/nodes/add?url=http%3A%2F%2Fh%3A9003&zone=r+1&weight=2.5 null",
                         "POST /admin/nodes/4/place?zone= null", "POST /admin/nodes/4/active null");
         assertThat(run("node", "set", "4")).isEqualTo(2);
-        assertThat(err.toString()).contains("--zone, --weight or both are allowed");
+        assertThat(err.toString()).contains("Specify --zone, --weight or both");
     }
 
     @Test
-    void drainsANodeShowingTheToken() {
+    void drainsNodeAndSendsToken() {
         answer = NODE;
 
         assertThat(run("node", "drain", "3", "--token", "swordfish")).isZero();
         assertThat(asked).containsExactly("POST /admin/nodes/3/draining Bearer swordfish");
         assertThat(out.toString())
-                .isEqualToNormalizingNewlines("node 3 is draining and holds 12 copies:"
-                        + " 'flare status' shows how far it is, 'flare node remove 3' once it has none\n");
+                .isEqualToNormalizingNewlines(
+                        "Node 3 is draining and holds 12 copies."
+                                + " Follow the progress with 'flare status', and run 'flare node remove 3' when it has none.\n");
     }
 
     @Test
-    void saysOfADrainThatItCanNotEnd() {
+    void warnsWhenDrainCannotFinish() {
         answer = NODE.replace("\"reason\":\"full\"", "\"reason\":\"full\",\"stuck\":\"3 copies need as many nodes\"");
 
         assertThat(run("node", "drain", "3", "--force")).isZero();
         assertThat(asked).containsExactly("POST /admin/nodes/3/draining?force=true null");
-        assertThat(out.toString()).endsWith("once it has none\nWARNING   3 copies need as many nodes\n");
+        assertThat(out.toString()).endsWith("when it has none.\nWARNING   3 copies need as many nodes\n");
         answer = "[" + answer + "]";
         assertThat(run("node", "list")).isZero();
         assertThat(out.toString()).endsWith("  full; 3 copies need as many nodes\n");
     }
 
     @Test
-    void countsANodesCopiesAsGone() {
+    void marksNodeAsLost() {
         answer = NODE;
 
         assertThat(run("node", "lost", "3")).isZero();
@@ -81,7 +82,7 @@ class MemberCommandsTest extends FlareCommandFixture {
     }
 
     @Test
-    void exchangesARaftPeerAndShowsThePeers() {
+    void replacesRaftPeerAndListsPeers() {
         answer = """
                 [{"id":"api-4-0a1b2c3d","address":"h:8010","role":"follower","voter":true,"term":3,"committedIndex":9,\
                 "appliedIndex":8,"lag":1},{"id":"api-2","address":"g:8010","role":"unreachable","voter":true,"term":-1,\
@@ -96,7 +97,7 @@ class MemberCommandsTest extends FlareCommandFixture {
     }
 
     @Test
-    void handsTheLeadToAnyPeer() {
+    void transfersLeadershipToAnyPeer() {
         answer = "[]";
 
         assertThat(run("raft", "transfer")).isZero();

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** Where objects are, and uploads that are open. */
+/** Tests the object and uploads commands. */
 class ObjectCommandsTest extends FlareCommandFixture {
 
     private static String located(long next) {
@@ -31,13 +31,13 @@ class ObjectCommandsTest extends FlareCommandFixture {
                 .startsWith("GET /admin/objects/locate?bucket=photos&key=a+b&version=null&verify=true&limit=16 ");
         assertThat(asked.get(1)).contains("&limit=16&from=51 ");
         assertThat(out.toString())
-                .contains("photos/a b, version null, 100 bytes, ETag e, of 2026-01-02T03:04:05Z")
+                .contains("photos/a b, version null, 100 bytes, ETag e, last modified 2026-01-02T03:04:05Z")
                 .containsPattern("\\n0 +50 +9-4/1 +00000abc +2 +east +located +sound +the node is draining\\n")
                 .containsPattern("\\n50 +1 +in the metadata\\n");
     }
 
     @Test
-    void itsPagesAreOneJsonDocument() throws IOException {
+    void printsAllPagesAsOneJsonDocument() throws IOException {
         answer = located(0);
         answers.add(located(51));
         assertThat(run("object", "locate", "a b", "--json")).isZero();
@@ -59,11 +59,11 @@ class ObjectCommandsTest extends FlareCommandFixture {
         assertThat(run("object", "locate", "a b", "--json")).isEqualTo(1);
         assertThat(err.toString().lines())
                 .hasSize(2)
-                .allMatch(line -> line.startsWith("flare: the object was replaced while it was looked at"));
+                .allMatch(line -> line.startsWith("flare: The object was overwritten while it was being listed"));
     }
 
     @Test
-    void listsUploadsThatAreOpen() {
+    void listsIncompleteUploads() {
         answer = """
                 {"uploads":[{"bucket":"photos","key":"a b","id":"00000000000a1b2c","initiated":"2026-01-02T03:04:05Z",\
                 "parts":3,"bytes":15728640}],"more":true}""";
@@ -75,7 +75,7 @@ class ObjectCommandsTest extends FlareCommandFixture {
                 .startsWith("GET /admin/uploads?bucket=photos&older-than=43200&limit=1000 ");
         assertThat(out.toString())
                 .contains("00000000000a1b2c  2026-01-02T03:04:05Z  3      15.0 MiB  photos  a b")
-                .contains("there are more");
+                .contains("More uploads exist");
     }
 
     @Test
@@ -86,16 +86,17 @@ class ObjectCommandsTest extends FlareCommandFixture {
         assertThat(asked).hasSize(2);
         assertThat(asked.get(0)).startsWith("POST /admin/uploads/abort?id=00000000000a1b2c&limit=10000 ");
         assertThat(asked.get(1)).startsWith("POST /admin/uploads/abort?older-than=604800&limit=10000 ");
-        assertThat(out.toString()).contains("aborted 1 upload\n");
+        assertThat(out.toString()).contains("Aborted 1 upload.\n");
     }
 
     @Test
-    void abortsNothingThatWasNotSaid() {
+    void abortsNothingWithoutValidSelectionAndConfirmation() {
         assertThat(run("uploads", "abort")).isEqualTo(2);
         assertThat(run("uploads", "abort", "--older-than", "7d")).isEqualTo(2);
         assertThat(run("uploads", "abort", "--older-than", "soon", "--yes")).isEqualTo(2);
         assertThat(err.toString())
-                .contains("which uploads?", "--yes is needed", "--older-than soon is not allowed: an age such as 90s");
+                .contains(
+                        "Specify either UPLOAD", "Add --yes", "Invalid --older-than soon: expected an age such as 90s");
         assertThat(asked).isEmpty();
     }
 }

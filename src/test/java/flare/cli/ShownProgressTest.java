@@ -20,14 +20,14 @@ class ShownProgressTest {
             now.set(TimeUnit.SECONDS.toNanos(10));
             shown.show(150, 200, () -> "100 bytes");
         }
-        // Half of what there was when it began to look took ten seconds.
+        // Half of the work that remained at the first update took ten seconds.
         assertThat(out.toString())
                 .containsPattern("moving: \\[###############\\.\\.\\.\\.\\.] 75 %, 10 s left; 100 bytes")
                 .endsWith("\r\033[K");
     }
 
     @Test
-    void writesNothingWhereNobodyLooks() {
+    void writesNothingWhenDisabled() {
         AtomicLong now = new AtomicLong();
         try (ShownProgress shown = new ShownProgress(new PrintWriter(out), "moving", false, now::get).ticking()) {
             now.set(TimeUnit.SECONDS.toNanos(10));

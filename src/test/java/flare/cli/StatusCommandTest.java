@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** The cluster's status, and the space that it has and takes. */
+/** Tests the status and space commands. */
 class StatusCommandTest extends FlareCommandFixture {
 
     private static final String TOTALS = """
@@ -25,12 +25,12 @@ class StatusCommandTest extends FlareCommandFixture {
 
         assertThat(run("status")).isZero();
         assertThat(out.toString())
-                .contains("cluster   c, copies 3, chunks of 8.0 MiB, round-robin")
+                .contains("cluster   c, copies 3, chunk size 8.0 MiB, round-robin")
                 .contains("leader api-1, term 3, applied 95 of 96")
-                .contains("7 objects, 9 chunks; 4 wait for repair")
+                .contains("7 objects, 9 chunks; 4 awaiting repair")
                 .contains(
                         "3     draining  no      -     1.0     12      3.0 MiB  10 bytes  http://127.0.0.1:9002  full")
-                .contains("heal  busy   1     4     0.5       8 s");
+                .contains("heal    busy   1     4     0.5         8 s");
     }
 
     @Test
@@ -62,11 +62,11 @@ class StatusCommandTest extends FlareCommandFixture {
         assertThat(run("status")).isZero();
         assertThat(out.toString())
                 .contains(
-                        "https     a, *.a, EXPIRED on 2027-01-01T00:00:00Z; the newer one IS NOT SERVED: x.key: damaged");
+                        "https     a, *.a, EXPIRED on 2027-01-01T00:00:00Z; the new certificate IS NOT SERVED: x.key: damaged");
     }
 
     @Test
-    void tellsAScriptOfAProblemByItsExitStatus() {
+    void exitsWith1OnProblem() {
         answer = """
                 {"version":"0.1.0","nodes":[],"workers":[],"problem":"no leader is known"}""";
 
@@ -75,7 +75,7 @@ class StatusCommandTest extends FlareCommandFixture {
     }
 
     @Test
-    void failsWhereNothingCanBeWritten() {
+    void exitsWith1WhenWritesAreImpossible() {
         answer = """
                 {"version":"0.1.0","nodes":[],"workers":[],"problem":null,"obstacles":["2 nodes are needed","no live session"]}""";
 
@@ -84,7 +84,7 @@ class StatusCommandTest extends FlareCommandFixture {
     }
 
     @Test
-    void failsOnAnAlarmOfAWorkerWhoeverLeads() {
+    void exitsWith1OnWorkerAlarmFromLeaderOrFollower() {
         String alarmed = LEADER.replace("\"alarm\":null", "\"alarm\":\"no good copy\"");
         answer = alarmed;
         assertThat(run("status")).isEqualTo(1);
@@ -105,7 +105,7 @@ class StatusCommandTest extends FlareCommandFixture {
         answers.add(follower);
         answers.add(LEADER);
         assertThat(run("status")).isZero();
-        assertThat(out.toString()).contains("heal  busy   1     4");
+        assertThat(out.toString()).contains("heal    busy   1     4");
 
         answers.add(follower);
         answers.add(LEADER);
@@ -114,24 +114,24 @@ class StatusCommandTest extends FlareCommandFixture {
     }
 
     @Test
-    void failsWhereAlarmsAreNotKnown() {
+    void exitsWith3WhenLeaderIsUnreachable() {
         answers.add(LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"http://127.0.0.1:1\""));
         assertThat(run("status")).isEqualTo(3);
         assertThat(out.toString())
-                .contains("its alarms are not known: no server reached at http://127.0.0.1:1")
+                .contains("and alarms: Cannot reach a server at http://127.0.0.1:1")
                 .doesNotContain("heal");
 
         answers.add(LEADER.replace("\"leading\":true", "\"leading\":false"));
         assertThat(run("status", "--json")).isEqualTo(3);
-        assertThat(err.toString()).contains("its alarms are not known: no leader with an admin port is known");
+        assertThat(err.toString()).contains("and alarms: the leader or its admin URL is unknown");
     }
 
     @Test
-    void sendsNoTokenFromHereOverAPlainConnectionToAnotherHost() {
+    void doesNotSendTokenInPlainTextToAnotherHost() {
         answer = LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"http://192.0.2.1:8001\"");
         assertThat(run("status", "--token", "secret")).isEqualTo(3);
         assertThat(out.toString())
-                .contains("its alarms are not known: the token is not sent")
+                .contains("and alarms: the token is not sent")
                 .endsWith("add --admin http://192.0.2.1:8001\n");
 
         assertThat(run("reclaim", "--token", "secret")).isEqualTo(1);
@@ -147,35 +147,36 @@ class StatusCommandTest extends FlareCommandFixture {
     }
 
     @Test
-    void showsWhatIsStoredAndWhatItTakes() {
+    void showsSpaceUsage() {
         answer = space(true);
         assertThat(run("space", "--after", "a b", "--limit", "7")).isZero();
         assertThat(asked.get(0)).startsWith("GET /admin/space?limit=7&after=a+b ");
         assertThat(out.toString())
-                .contains("stored    2.0 KiB in objects, 1.0 KiB in older versions, 5 bytes in open uploads\n")
-                .contains("940 bytes are only held by slices; 7 bytes are of nothing any more\n")
+                .contains(
+                        "stored    2.0 KiB in objects, 1.0 KiB in noncurrent versions, 5 bytes in incomplete uploads\n")
+                .contains("940 bytes of unused ranges in partly referenced blobs; 7 bytes unreferenced\n")
                 .contains("8.0 KiB in copies, 1000 bytes in 2 copies to be deleted, 24 bytes in the trash\n")
-                .contains("5.0 MiB free of 10.0 MiB, 1.0 KiB of them in reserve; 1 nodes told nothing yet\n")
-                .contains("usable    2.0 MiB more fit of 3.0 MiB, with 2 copies\n")
+                .contains("5.0 MiB free of 10.0 MiB, including 1.0 KiB reserved; 1 nodes have not reported yet\n")
+                .contains("usable    2.0 MiB available of 3.0 MiB, with copies=2\n")
                 .containsPattern("\n1 +8.0 KiB +1000 bytes +24 bytes +\\? +\\?\n")
                 .containsPattern("\nphotos +7 +2.0 KiB +2 +1.0 KiB +1 +5 bytes\n")
-                .contains("There are more: --after photos\n")
-                .contains("WAITS     2 copies wait on node 1");
+                .contains("Continue with --after photos\n")
+                .contains("PENDING   2 copies wait on node 1");
     }
 
     @Test
-    void tellsNoBytesThatAreNotCountedYet() {
+    void hidesSizesThatAreNotCountedYet() {
         answer = space(false);
         assertThat(run("space")).isZero();
         assertThat(out.toString())
-                .contains("stored    not counted yet")
+                .contains("stored    still being counted")
                 .containsPattern("\nphotos +7 +\\? +2 +\\? +1 +\\?\n");
         answer = """
                 {"version":"0.1.0","raft":null,"nodes":[],"workers":[],"problem":null,"space":%s}""".formatted(TOTALS.formatted(true));
         assertThat(run("status")).isZero();
         assertThat(out.toString())
-                .contains("role      keeps chunks only")
+                .contains("role      data only")
                 .contains(
-                        "space     3.0 KiB stored, 8.0 KiB on data nodes; 2.0 MiB more fit; 1.0 KiB are being given back");
+                        "space     3.0 KiB stored, 8.0 KiB on data nodes; 2.0 MiB available; 1.0 KiB being reclaimed");
     }
 }

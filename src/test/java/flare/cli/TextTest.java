@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class TextTest {
 
     @Test
-    void saysASpanInItsTwoHighestUnits() {
+    void formatsDurationInTwoLargestUnits() {
         assertThat(Text.span(0)).isEqualTo("0 s");
         assertThat(Text.span(59)).isEqualTo("59 s");
         assertThat(Text.span(61)).isEqualTo("1 min 1 s");

@@ -37,7 +37,7 @@ class UserCommandTest {
     private HttpServer server;
     private int status = 200;
     private String answer = USER;
-    /** Given before {@link #answer}, each once. */
+    /** Responses that are each sent once, before the default response is used. */
     private final Queue<String> answers = new ConcurrentLinkedQueue<>();
 
     @TempDir
@@ -84,11 +84,11 @@ class UserCommandTest {
                         "PUT /admin/users/anna application/json {\"id\":null,\"displayName\":\"Anna\",\"email\":null,"
                                 + "\"accessKey\":null,\"secretKey\":null}",
                         "PUT /admin/users/anna/policies/readwrite");
-        assertThat(out.toString()).contains("access key    AK", "secret key    the-secret", "not shown again");
+        assertThat(out.toString()).contains("access key    AK", "secret key    the-secret", "not be shown again");
     }
 
     @Test
-    void takesAKeyPairWithTheSecretFromAFile() throws IOException {
+    void importsCredentialsWithSecretFromFile() throws IOException {
         answer = ISSUED;
         Path file = Files.writeString(directory.resolve("secret"), "the-secret\n");
         assertThat(run("user", "add", "anna", "--access-key", "AK", "--secret-key-file", file.toString(), "--json"))
@@ -98,15 +98,15 @@ class UserCommandTest {
     }
 
     @Test
-    void refusesHalfAKeyPairBeforeItAsks() {
+    void rejectsIncompleteCredentialsWithoutContactingServer() {
         assertThat(run("user", "add", "anna", "--access-key", "AK")).isEqualTo(2);
-        assertThat(err.toString()).contains("--access-key AK needs its secret: --secret-key-file FILE");
+        assertThat(err.toString()).contains("--access-key AK requires a secret key. Add --secret-key-file FILE");
         assertThat(run("user", "key", "add", "anna", "--secret-key", "the-secret"))
                 .isEqualTo(2);
-        assertThat(err.toString()).contains("--access-key is missing").doesNotContain("the-secret");
+        assertThat(err.toString()).contains("requires --access-key").doesNotContain("the-secret");
         assertThat(run("user", "add", "a", "--access-key", "AK", "--secret-key-file", "/nonesuch"))
                 .isEqualTo(2);
-        assertThat(err.toString()).contains("--secret-key-file /nonesuch can't be read: NoSuchFileException");
+        assertThat(err.toString()).contains("Cannot read --secret-key-file /nonesuch: NoSuchFileException");
         assertThat(asked).isEmpty();
     }
 
@@ -114,14 +114,15 @@ class UserCommandTest {
     void showsUsers() {
         assertThat(run("user", "show", "anna")).isZero();
         assertThat(out.toString())
-                .contains("anna, disabled", "display name  Anna", "policies      readwrite", "AK, made", ", disabled");
+                .contains(
+                        "anna, disabled", "display name  Anna", "policies      readwrite", "AK, created", ", disabled");
         answer = "{\"users\":[" + USER + "],\"next\":null}";
         assertThat(run("user", "list")).isZero();
         assertThat(out.toString()).contains("anna  no       1     readwrite");
     }
 
     @Test
-    void theUsersOfAllPagesAreOneJsonDocument() throws IOException {
+    void printsAllPagesAsOneJsonDocument() throws IOException {
         answers.add("{\"users\":[" + USER + "],\"next\":\"anna\"}");
         answer = "{\"users\":[" + USER.replace("anna", "bob") + "],\"next\":null}";
         assertThat(run("user", "list", "--json")).isZero();
@@ -154,7 +155,7 @@ class UserCommandTest {
     }
 
     @Test
-    void ordersByMethodAndPath() throws IOException {
+    void usesExpectedMethodAndPathForEachCommand() throws IOException {
         Path file = Files.writeString(directory.resolve("policy"), "{}");
         assertThat(run("user", "disable", "anna")).isZero();
         assertThat(run("user", "enable", "anna")).isZero();
@@ -180,7 +181,7 @@ class UserCommandTest {
     }
 
     @Test
-    void passesOnARefusal() {
+    void printsServerError() {
         status = 404;
         answer = "{\"error\":\"there is no user 'anna'\"}";
         assertThat(run("user", "show", "anna")).isEqualTo(1);

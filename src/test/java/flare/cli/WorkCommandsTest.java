@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Background work and checks, shown and ordered. */
+/** Tests the commands for background work and consistency checks. */
 class WorkCommandsTest extends FlareCommandFixture {
 
     @Test
@@ -15,14 +15,14 @@ class WorkCommandsTest extends FlareCommandFixture {
                 {"id":3,"bytes":0,"shareBytes":10485760},{"id":4,"bytes":0,"shareBytes":0}]}""";
         assertThat(run("rebalance", "status")).isZero();
         assertThat(out.toString())
-                .contains("about 10.0 MiB are to be moved")
+                .contains("about 10.0 MiB left to move")
                 .contains("150.0 %")
                 .containsPattern("3 +0 bytes +10.0 MiB +0.0 %")
                 .containsPattern("4 +0 bytes +0 bytes +-");
 
         answer = "{\"state\":\"called_off\",\"nodes\":[]}";
         assertThat(run("rebalance", "cancel")).isZero();
-        assertThat(out.toString()).contains("called off until 'flare rebalance start'");
+        assertThat(out.toString()).contains("canceled until 'flare rebalance start'");
         assertThat(run("rebalance", "start")).isZero();
         assertThat(asked)
                 .containsExactly(
@@ -39,11 +39,11 @@ class WorkCommandsTest extends FlareCommandFixture {
 
         answers.add(LEADER);
         assertThat(run("reclaim")).isEqualTo(1);
-        assertThat(out.toString()).contains("deleted 5 copies").contains("left: node 3 does not answer");
+        assertThat(out.toString()).contains("Deleted 5 copies").contains("Not reclaimed: node 3 does not answer");
     }
 
     @Test
-    void showsAndOrdersRepair() {
+    void showsPausesAndResumesRepair() {
         answer = """
                 {"state":"paused","lacking":7,"pulling":1,"freed":3,"workers":[{"name":"orphan-sweep","state":"idle",\
                 "done":0,"left":0,"perSecond":0.0,"secondsLeft":null,"note":"stopped","alarm":"too many"}]}""";
@@ -52,7 +52,7 @@ class WorkCommandsTest extends FlareCommandFixture {
         assertThat(run("repair", "status")).isZero();
         assertThat(out.toString())
                 .contains("PAUSED until 'flare repair resume'")
-                .contains("7 wait for repair, 1 copies being made, 3 to be deleted")
+                .contains("7 awaiting repair, 1 copies in flight, 3 awaiting deletion")
                 .contains("ALARM: too many");
         assertThat(run("repair", "pause", "--json")).isZero();
         assertThat(run("repair", "resume")).isZero();
@@ -77,10 +77,11 @@ class WorkCommandsTest extends FlareCommandFixture {
 
         assertThat(run("scrub", "status")).isZero();
         assertThat(out.toString())
-                .contains("state     running, by hand")
-                .contains("holds     10 copies, 10.0 MiB; checked at 1.0 MiB a second")
+                .contains("state     running, started manually")
+                .contains("data      10 copies, 10.0 MiB; scrub rate 1.0 MiB/s")
                 .contains(
-                        "since 2026-01-02T00:00:00Z: 5 copies, 5.0 MiB; 1 corrupt, 2 missing, 1 of them kept, 4 not answered")
+                        "since 2026-01-02T00:00:00Z: 5 copies, 5.0 MiB; 1 corrupt, 2 missing, 1 kept for lack of a good copy,"
+                                + " 4 unreachable")
                 .contains(
                         "last      2026-01-01T00:00:00Z to 2026-01-01T01:00:00Z: 9 copies, 9.0 MiB; 0 corrupt, 0 missing");
         assertThat(run("scrub", "start")).isZero();
@@ -98,16 +99,16 @@ class WorkCommandsTest extends FlareCommandFixture {
     }
 
     @Test
-    void showsWhatExpiresAndPausesIt() {
+    void showsAndPausesLifecycleExpiration() {
         answer = """
                 {"state":"expiring","buckets":3,"waiting":["photos","logs"],"midnight":"2026-01-02T00:00:00Z","last":\
                 {"ended":"2026-01-01T00:05:00Z","objects":5,"noncurrent":4,"deleteMarkers":3,"uploads":2}}""";
         assertThat(run("lifecycle", "status")).isZero();
         assertThat(out.toString())
                 .contains("lifecycle expiring")
-                .contains("buckets   3 with rules; still to be done: photos, logs")
-                .contains(
-                        "last      until 2026-01-01T00:05:00Z: 5 objects, 4 older versions, 3 delete markers, 2 uploads");
+                .contains("buckets   3 with rules; pending: photos, logs")
+                .contains("last run  ended 2026-01-01T00:05:00Z, expired 5 objects, 4 noncurrent versions,"
+                        + " 3 delete markers, 2 uploads");
         answer = answer.replace("expiring", "paused").replaceFirst(",\"last\".*", "}");
         assertThat(run("lifecycle", "pause")).isZero();
         assertThat(out.toString()).contains("PAUSED until 'flare lifecycle resume'");
@@ -120,7 +121,7 @@ class WorkCommandsTest extends FlareCommandFixture {
     }
 
     @Test
-    void waitsForWhatItOrdered() {
+    void waitsForRebalanceAndScrub() {
         String rebalance = "{\"state\":\"%s\",\"nodes\":[]}";
         answers.add(rebalance.formatted("moving"));
         answers.add(rebalance.formatted("moving"));
@@ -152,7 +153,7 @@ class WorkCommandsTest extends FlareCommandFixture {
         answers.addAll(List.of(NODE, "[" + NODE + "]", "[" + empty + "]"));
         answer = empty;
         assertThat(run("node", "drain", "3", "--wait")).isZero();
-        assertThat(out.toString()).contains("node 3 is draining and holds 0 copies");
+        assertThat(out.toString()).contains("Node 3 is draining and holds 0 copies");
         answers.add(NODE);
         answer = "[" + NODE.replace("\"copies\":12", "\"copies\":12,\"stuck\":\"too few nodes\"") + "]";
         assertThat(run("node", "drain", "3", "--wait")).isEqualTo(1);
@@ -160,28 +161,27 @@ class WorkCommandsTest extends FlareCommandFixture {
     }
 
     @Test
-    void showsWhatTheCheckOfTheMetadataFound() {
+    void showsFsckResult() {
         answer = "{\"index\":9,\"rows\":70,\"problems\":0,\"first\":[]}";
         assertThat(run("fsck")).isZero();
         assertThat(asked).singleElement().asString().startsWith("POST /admin/fsck ");
-        assertThat(out.toString()).isEqualTo("70 rows of the metadata up to log entry 9 were checked: no problem\n");
+        assertThat(out.toString()).isEqualTo("Checked 70 metadata rows up to log entry 9: no problems\n");
         answer = "{\"index\":9,\"rows\":70,\"problems\":2,\"first\":[\"blobs: recorded are 3\"]}";
         assertThat(run("fsck")).isEqualTo(1);
         assertThat(out.toString())
-                .endsWith(
-                        "blobs: recorded are 3\n70 rows of the metadata up to log entry 9 were checked: 2 problems, of"
-                                + " which these are the first 1\n");
+                .endsWith("blobs: recorded are 3\nChecked 70 metadata rows up to log entry 9: 2 problems"
+                        + " (the first 1 are shown)\n");
     }
 
     @Test
-    void aRefusalThatCameLateIsOne() {
+    void reportsErrorThatFollowsStatus200() {
         answer = "\n\n{\"error\":\"the metadata can't be checked: row 7\"}";
         assertThat(run("fsck")).isEqualTo(1);
         assertThat(err.toString()).contains("the metadata can't be checked: row 7");
     }
 
     @Test
-    void showsWhatTheComparisonWithTheDisksFound() {
+    void showsDiskComparison() {
         String line = """
                 {"finished":%s,"error":%s,"chunks":8,"ofChunks":9,"copies":16,"onDisks":15,"inFlight":0,"missing":%d,"lost":0,\
                 "doubtful":0,"orphans":2,"unlocated":0,"foreign":0,"notAsked":[%s],"first":["chunk 1/0: node 2 lacks its copy"],\
@@ -192,16 +192,16 @@ class WorkCommandsTest extends FlareCommandFixture {
         assertThat(run("fsck", "--disks")).isEqualTo(1);
         assertThat(asked).singleElement().asString().startsWith("POST /admin/fsck/disks ");
         assertThat(out.toString())
-                .startsWith(
-                        "chunk 1/0: node 2 lacks its copy\ndamaged: photos/cat (version null)\n8 chunks with 16 copies")
-                .contains("missing: 1 copies; chunks lost: 0\n")
-                .contains("2 that nothing refers to")
+                .startsWith("chunk 1/0: node 2 lacks its copy\ndamaged: photos/cat (version null)\n"
+                        + "Compared 8 chunks with 16 recorded copies")
+                .contains("Missing copies: 1, lost chunks: 0\n")
+                .contains("2 orphans")
                 .contains("flare fsck --disks --repair");
 
         answer = begun + line.formatted("true", "null", 1, "").replace("\"lost\"", "\"repaired\":1,\"lost\"");
         assertThat(run("fsck", "--disks", "--repair")).isZero();
         assertThat(asked).last().asString().startsWith("POST /admin/fsck/disks/repair ");
-        assertThat(out.toString()).contains("healing makes them again").endsWith("copies\n");
+        assertThat(out.toString()).endsWith("Queued for healing: 1 copies. See 'flare repair status'.\n");
         assertThat(run("fsck", "--repair")).isEqualTo(2);
         assertThat(err.toString()).contains("flare metadata import --repair");
 
@@ -217,18 +217,18 @@ class WorkCommandsTest extends FlareCommandFixture {
 
         answer = begun + line.formatted("false", "\"no leader\"", 0, "");
         assertThat(run("fsck", "--disks")).isEqualTo(1);
-        assertThat(err.toString()).contains("ended after 8 chunks: no leader");
+        assertThat(err.toString()).contains("failed after 8 chunks: no leader");
         assertThat(out.toString())
                 .as("found before")
                 .endsWith("\nchunk 1/0: node 2 lacks its copy\ndamaged: photos/cat (version null)\n");
 
         answer = begun;
         assertThat(run("fsck", "--disks")).isEqualTo(1);
-        assertThat(err.toString()).contains("ended its answer early");
+        assertThat(err.toString()).contains("ended its response early");
     }
 
     @Test
-    void showsWhatTheDoctorFindsAndFailsWhereSomethingHas() {
+    void showsDoctorFindingsAndExitsWith1OnFailure() {
         answer = """
                 {"worst":"FAIL","findings":[\
                 {"check":"fsync","subject":"metadata in /x","severity":"OK","value":"1.00 ms","wayOut":null},\
@@ -238,7 +238,7 @@ class WorkCommandsTest extends FlareCommandFixture {
         assertThat(out.toString()).isEqualTo("""
                         FAIL  data node, 3 at u: does not answer
                               -> start it
-                        2 things looked at, 1 are as they should be
+                        2 checks, 1 passed
                         """);
         assertThat(run("doctor", "--all")).isEqualTo(1);
         assertThat(out.toString()).contains("OK    fsync, metadata in /x: 1.00 ms\n");

@@ -60,14 +60,14 @@ class MetadataExportTest {
             ended.set(true);
             assertThat(writer.get()).isPositive();
 
-            assertThat(out.toString()).contains("backup.tar is whole: ").contains("epoch 0, feature level ");
+            assertThat(out.toString()).contains("backup.tar is valid: ").contains("epoch 0, feature level ");
             assertThat(Files.getPosixFilePermissions(file)).hasSize(2);
             assertThat(directory.resolve("data/meta/export")).doesNotExist();
             assertThat(run("metadata", "verify", file.toString(), "--json")).isZero();
             assertThat(out.toString()).contains("\"index\"").contains("\"cluster\"");
             assertThat(run("metadata", "export", file.toString(), "--admin", admin))
                     .isEqualTo(1);
-            assertThat(err.toString()).contains("backup.tar exists: name another file, or remove it");
+            assertThat(err.toString()).contains("backup.tar already exists. Choose another name");
             refusesDamage(file);
             oneAtATime(flare.admin());
             assertThat(Admin.post(flare.admin(), "/admin/fsck").path("problems").asLong())

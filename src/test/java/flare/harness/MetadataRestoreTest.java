@@ -65,7 +65,7 @@ class MetadataRestoreTest {
             bytes[bytes.length / 2] ^= 4;
             Files.write(damaged, bytes);
             assertThat(flare.importing(damaged)).isEqualTo(1);
-            assertThat(said.toString()).contains("nothing was imported: ");
+            assertThat(said.toString()).contains("Nothing was imported: ");
             Set<Path> chunks = chunks();
             flare.restore(backup);
 

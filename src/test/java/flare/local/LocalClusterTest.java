@@ -105,7 +105,7 @@ class LocalClusterTest {
 
         assertThat(run("up", "--api", "3", "--data", "1", "--tls")).isEqualTo(1);
         assertThat(err.toString())
-                .startsWith("flare: there is another cluster in " + directory
+                .startsWith("flare: A different cluster already exists in " + directory
                         + ": it has --api 1, not 3; --tls false, not true. Resume it with");
         assertThat(run("kill", "data-1")).isEqualTo(1);
         assertThat(err.toString()).contains("data-1 is not running");
@@ -249,7 +249,7 @@ class LocalClusterTest {
         assertThat(run("start", "api-1", "data-1")).as("%s", err).isZero();
         assertThat(get(base)).isEqualTo(body);
         assertThat(run("down")).as("%s", err).isZero();
-        assertThat(out.toString()).contains("stopped 6 nodes");
+        assertThat(out.toString()).contains("Stopped 6 nodes");
         List<ProcessHandle> left = new ArrayList<>();
         nodes.forEach(node -> ProcessHandle.of(node.path("pid").asLong())
                 .filter(ProcessHandle::isAlive)
