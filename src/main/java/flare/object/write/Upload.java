@@ -13,7 +13,6 @@ import flare.model.BlobId;
 import flare.model.Checksum;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
-import flare.model.CiphertextSize;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
@@ -59,8 +58,7 @@ final class Upload {
     private final AttemptedCopies trace = new AttemptedCopies();
     private final OutstandingBytes outstanding;
     private final AvoidedNodes avoided;
-    /** Null: bytes are stored as they are. */
-    private final @Nullable UploadEncryption sealing;
+    private final UploadEncryption encryption;
 
     private volatile @Nullable BlobId blob;
     private volatile ByteString inline = ByteString.emptyByteString();
@@ -69,7 +67,7 @@ final class Upload {
 
     Upload(ObjectEnvironment environment, ObjectMetrics metrics, OutstandingBytes outstanding, UploadSpec request) {
         this.outstanding = outstanding;
-        this.sealing = request.key().map(UploadEncryption::begin).orElse(null);
+        this.encryption = UploadEncryption.begin(request);
         this.avoided = new AvoidedNodes(environment.settings().copyLagTime(), environment.nanos());
         this.environment = environment;
         this.metrics = metrics;
@@ -81,7 +79,13 @@ final class Upload {
     }
 
     /** Stores the bytes. Until {@link #commit} nothing refers to them. */
-    CompletionStage<Stored> store(Source<ByteString, ?> body) {
+    CompletionStage<Stored> store(Body body) {
+        return body instanceof Body.Buffered buffered
+                ? storeBuffered(buffered.bytes())
+                : storeStreamed(((Body.Streamed) body).consume());
+    }
+
+    private CompletionStage<Stored> storeStreamed(Source<ByteString, ?> body) {
         Digests digests = new Digests(
                 wantsMd5(), request.length(), settings.maxObjectSize().bytes());
         Source<ByteString, CompletionStage<Digests.Summary>> read =
@@ -122,11 +126,10 @@ final class Upload {
     }
 
     private int plainChunkBytes() {
-        return sealing == null ? cluster.chunkBytes() : UploadEncryption.plainBytes(cluster.chunkBytes());
+        return encryption.plainChunkBytes(cluster.chunkBytes());
     }
 
-    /** The same with a small body that is here already. */
-    CompletionStage<Stored> store(ByteString body) {
+    private CompletionStage<Stored> storeBuffered(ByteString body) {
         checks.update(body);
         Optional<byte[]> md5 =
                 wantsMd5() ? Optional.of(Digests.newMd5().digest(body.toArrayUnsafe())) : Optional.empty();
@@ -136,19 +139,15 @@ final class Upload {
     /** A small body: a part of the command if it is short enough for that, else a chunk. */
     private CompletionStage<Stored> keepWhole(ByteString body, Digests.Summary summary) {
         if (body.size() <= settings.inlineLimit().bytes()) {
-            inline = stored(body);
+            inline = encryption.apply(body);
             return CompletableFuture.completedFuture(new Stored(List.of(), summary));
         }
-        ByteString bytes = stored(body);
+        ByteString bytes = encryption.apply(body);
         return storeChunk(
                         0,
                         bytes.size(),
                         order -> BufferedFanOut.store(environment, metrics, order, trace, outstanding, bytes))
                 .thenApply(chunk -> new Stored(List.of(chunk), summary));
-    }
-
-    private ByteString stored(ByteString whole) {
-        return sealing == null ? whole : sealing.whole(whole);
     }
 
     private boolean wantsMd5() {
@@ -162,7 +161,7 @@ final class Upload {
     /** Makes one chunk durable, or keeps it for the command if it is all of a small object. */
     private CompletionStage<Optional<ChunkRecord>> keep(Chunk chunk) {
         if (chunk.ordinal() == 0 && chunk.endsBody() && isInline(chunk.whole())) {
-            inline = stored(chunk.whole().orElseThrow());
+            inline = encryption.apply(chunk.whole().orElseThrow());
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return storeChunk(chunk.ordinal(), lengthOf(chunk), order -> fanOut(chunk, order))
@@ -185,8 +184,7 @@ final class Upload {
 
     private CompletionStage<StoredCopies> fanOut(Chunk chunk, ChunkWritePlan order) {
         ChunkFanOut fan = new ChunkFanOut(environment, metrics, order, trace, outstanding);
-        return (sealing == null ? chunk.bytes() : sealing.chunk(chunk.ordinal(), cluster.chunkBytes(), chunk.bytes()))
-                .runWith(fan, environment.materializer());
+        return encryption.apply(chunk, cluster.chunkBytes()).runWith(fan, environment.materializer());
     }
 
     private boolean isInline(Optional<ByteString> whole) {
@@ -205,17 +203,13 @@ final class Upload {
 
     private long lengthOf(Chunk chunk) {
         if (chunk.whole().isPresent()) {
-            return storedBytes(chunk.whole().get().size());
+            return encryption.storedLength(chunk.whole().get().size());
         }
         int chunkBytes = plainChunkBytes();
         long before = (long) chunk.ordinal() * chunkBytes;
         return request.length()
-                .map(length -> storedBytes(Math.min(chunkBytes, length - before)))
+                .map(length -> encryption.storedLength(Math.min(chunkBytes, length - before)))
                 .orElse(-1L);
-    }
-
-    private long storedBytes(long plain) {
-        return sealing == null ? plain : CiphertextSize.of(plain);
     }
 
     private CompletionStage<List<NodeId>> nodesFor(ChunkId id) {
@@ -236,7 +230,7 @@ final class Upload {
 
     private Stored checked(Stored stored) {
         long length = stored.chunks().stream().mapToLong(ChunkRecord::length).sum() + inline.size();
-        if (length != storedBytes(stored.body().length())) {
+        if (length != encryption.storedLength(stored.body().length())) {
             throw new IllegalStateException(
                     "chunks hold " + length + " of " + stored.body().length() + " bytes");
         }
@@ -327,15 +321,11 @@ final class Upload {
                 stored.body().length(),
                 etag(stored, content),
                 checks.kept(),
-                sealed(
+                encryption.describe(
                         leased == null
                                 ? new NewContent.Inline(content)
                                 : new NewContent.Blob(leased, cluster.wantedCopies(), stored.chunks()),
                         stored.body().length()));
-    }
-
-    private NewContent sealed(NewContent content, long plainBytes) {
-        return sealing == null || plainBytes == 0 ? content : new NewContent.Encrypted(content, sealing.salt());
     }
 
     /** The command was answered, or could not be submitted: says what becomes of the blob. */

@@ -1,5 +1,7 @@
 package flare.object.write;
 
+import flare.chunk.Chunk;
+import flare.metadata.Command.NewContent;
 import flare.model.CiphertextSize;
 import flare.model.Salt;
 import flare.object.crypto.CipherFlows;
@@ -10,29 +12,95 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/**
- * How one attempt to store bytes encrypts them. The salt is drawn here and nowhere else, one for each attempt: that is why no nonce
- * is used twice with one key ({@link FrameCipher}).
- */
-record UploadEncryption(FrameCipher cipher, Salt salt) {
+/** The encryption step of one upload attempt. Without a key it is the identity, and adds no stream stage or copy. */
+sealed interface UploadEncryption {
 
-    private static final SecureRandom RANDOM = new SecureRandom();
-
-    static UploadEncryption begin(SecretKey256 key) {
-        Salt salt = Salt.random(RANDOM);
-        return new UploadEncryption(key.pieces(salt), salt);
+    static UploadEncryption begin(UploadSpec spec) {
+        return spec.key().<UploadEncryption>map(Enabled::new).orElse(Disabled.INSTANCE);
     }
 
-    /** Plain bytes of each chunk but the last, so that chunks are as long as any: borders of pieces are borders of chunks. */
-    static int plainBytes(int chunkBytes) {
-        return chunkBytes / CiphertextSize.FRAME_BYTES * CiphertextSize.PLAIN_FRAME_BYTES;
+    /** Returns the number of plaintext bytes that fill one stored chunk. */
+    int plainChunkBytes(int chunkBytes);
+
+    long storedLength(long plainBytes);
+
+    Source<ByteString, NotUsed> apply(Chunk chunk, int chunkBytes);
+
+    ByteString apply(ByteString wholeBody);
+
+    /** Adds the metadata that readers need to decrypt the content. */
+    NewContent describe(NewContent content, long plainBytes);
+
+    enum Disabled implements UploadEncryption {
+        INSTANCE;
+
+        @Override
+        public int plainChunkBytes(int chunkBytes) {
+            return chunkBytes;
+        }
+
+        @Override
+        public long storedLength(long plainBytes) {
+            return plainBytes;
+        }
+
+        @Override
+        public Source<ByteString, NotUsed> apply(Chunk chunk, int chunkBytes) {
+            return chunk.bytes();
+        }
+
+        @Override
+        public ByteString apply(ByteString wholeBody) {
+            return wholeBody;
+        }
+
+        @Override
+        public NewContent describe(NewContent content, long plainBytes) {
+            return content;
+        }
     }
 
-    Source<ByteString, NotUsed> chunk(int ordinal, int chunkBytes, Source<ByteString, NotUsed> plain) {
-        return plain.via(CipherFlows.sealing(cipher, (long) ordinal * (chunkBytes / CiphertextSize.FRAME_BYTES)));
-    }
+    /** Generates a new salt for every attempt, so that no nonce is used twice with one key ({@link FrameCipher}). */
+    final class Enabled implements UploadEncryption {
 
-    ByteString whole(ByteString plain) {
-        return CipherFlows.seal(cipher, plain);
+        private static final SecureRandom RANDOM = new SecureRandom();
+
+        private final Salt salt = Salt.random(RANDOM);
+        private final FrameCipher cipher;
+
+        private Enabled(SecretKey256 key) {
+            this.cipher = key.pieces(salt);
+        }
+
+        /** Returns the plaintext size of a chunk of whole frames. A frame never spans two chunks. */
+        static int plainBytes(int chunkBytes) {
+            return chunkBytes / CiphertextSize.FRAME_BYTES * CiphertextSize.PLAIN_FRAME_BYTES;
+        }
+
+        @Override
+        public int plainChunkBytes(int chunkBytes) {
+            return plainBytes(chunkBytes);
+        }
+
+        @Override
+        public long storedLength(long plainBytes) {
+            return CiphertextSize.of(plainBytes);
+        }
+
+        @Override
+        public Source<ByteString, NotUsed> apply(Chunk chunk, int chunkBytes) {
+            long firstFrame = (long) chunk.ordinal() * (chunkBytes / CiphertextSize.FRAME_BYTES);
+            return chunk.bytes().via(CipherFlows.sealing(cipher, firstFrame));
+        }
+
+        @Override
+        public ByteString apply(ByteString wholeBody) {
+            return CipherFlows.seal(cipher, wholeBody);
+        }
+
+        @Override
+        public NewContent describe(NewContent content, long plainBytes) {
+            return plainBytes == 0 ? content : new NewContent.Encrypted(content, salt);
+        }
     }
 }

@@ -25,12 +25,12 @@ import flare.object.common.ObjectEnvironment;
 import flare.object.common.ObjectMetrics;
 import flare.object.common.TransferAdmission;
 import flare.object.crypto.SecretKey256;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import org.apache.pekko.stream.javadsl.Sink;
+import java.util.function.Supplier;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -63,67 +63,58 @@ public final class WritePath {
         this.copyBuffers = new MemoryBudget(environment.settings().roomForUploads());
     }
 
-    /**
-     * The bucket is the one that had the name when the upload was admitted, to the end: deleted and made anew while the
-     * body comes, it is another (I5). So the name is looked up now, whatever is remembered.
-     */
     public CompletionStage<ObjectInfo> put(PutRequest request, Source<ByteString, ?> body) {
-        return put(
-                request,
-                store -> buckets.current(request.bucket()).thenCompose(store),
-                upload -> upload.store(body),
-                () -> discard(body));
+        return put(request, new Body.Streamed(body, environment.materializer()));
     }
 
-    /** A small body that is here already is stored without a stream, and can be stored a second time. */
+    /** Stores a body for which {@link #isSmall} returns true, without a stream. */
     public CompletionStage<ObjectInfo> put(PutRequest request, ByteString body) {
-        return put(
-                request, store -> buckets.withTarget(request.bucket(), store), upload -> upload.store(body), () -> {});
+        return put(request, new Body.Buffered(body));
     }
 
     public boolean isSmall(PutRequest request, ByteString body) {
         return body.size()
                         <= Math.min(
                                 Upload.SMALL_BYTES,
-                                UploadEncryption.plainBytes(
+                                UploadEncryption.Enabled.plainBytes(
                                         environment.cluster().get().chunkBytes()))
                 && body.size() <= environment.settings().maxObjectSize().bytes()
                 && request.length().orElse((long) body.size()) == body.size();
     }
 
-    private CompletionStage<ObjectInfo> put(
-            PutRequest request,
-            Function<Function<Query.WriteTarget, CompletionStage<ObjectInfo>>, CompletionStage<ObjectInfo>> inBucket,
-            Function<Upload, CompletionStage<Upload.Stored>> store,
-            Runnable discard) {
-        UploadSpec body = new UploadSpec(request.length(), request.contentMd5(), request.checks());
-        return bounded(
+    /**
+     * Resolves the bucket and stores the object in it. An upload stays bound to the bucket id that it started with, because a bucket that
+     * is deleted and recreated in the meantime is a different bucket (I5). A buffered body can be retried if a cached id is stale. A stream cannot, so it bypasses the cache.
+     */
+    private CompletionStage<ObjectInfo> put(PutRequest request, Body body) {
+        UploadSpec spec = new UploadSpec(request.length(), request.contentMd5(), request.checks());
+        return withAdmission(
+                spec,
                 body,
-                discard,
-                taken -> inBucket.apply(bucket -> admitted(bucket.id(), request).thenCompose(admitted -> {
-                    if (bucket.encrypts() || request.encryption().isPresent()) {
-                        return encrypted(admitted, request, store, taken);
-                    }
-                    taken.run();
-                    return upload(body, store, bytes -> command(admitted, request, bytes));
-                })));
+                () -> body instanceof Body.Buffered
+                        ? buckets.withTarget(request.bucket(), target -> putInto(target, request, spec, body))
+                        : buckets.current(request.bucket())
+                                .thenCompose(target -> putInto(target, request, spec, body)));
     }
 
-    /** With a key that was never used before. */
-    private CompletionStage<ObjectInfo> encrypted(
-            BucketId bucket,
-            PutRequest request,
-            Function<Upload, CompletionStage<Upload.Stored>> store,
-            Runnable taken) {
+    private CompletionStage<ObjectInfo> putInto(
+            Query.WriteTarget target, PutRequest request, UploadSpec spec, Body body) {
+        return admitted(target.id(), request)
+                .thenCompose(bucket -> target.encrypts() || request.encryption().isPresent()
+                        ? putEncrypted(bucket, request, body)
+                        : upload(spec, body, bytes -> command(bucket, request, bytes)));
+    }
+
+    /** Stores the object with a newly generated data key. */
+    private CompletionStage<ObjectInfo> putEncrypted(BucketId bucket, PutRequest request, Body body) {
         return keys.newKey(request.encryption().orElse(Encryption.BY_CLUSTER)).thenCompose(key -> {
-            taken.run();
-            // Chunks' checksums are of other bytes than the client's, so one of those is computed beside.
-            UploadSpec body = new UploadSpec(
+            // The chunk checksums cover the ciphertext, so the object's checksum must be computed separately.
+            UploadSpec spec = new UploadSpec(
                             request.length(),
                             request.contentMd5(),
                             request.checks().orKeeping(ChecksumAlgorithm.CRC32C))
                     .encrypted(key.key(), key.wrapped().mode());
-            return upload(body, store, bytes -> command(bucket, request.with(key.wrapped()), bytes));
+            return upload(spec, body, bytes -> command(bucket, request.with(key.wrapped()), bytes));
         });
     }
 
@@ -142,11 +133,12 @@ public final class WritePath {
 
     /** One part of an upload that is open. */
     public CompletionStage<PartInfo> putPart(MultipartService.PartRequest request, Source<ByteString, ?> source) {
-        UploadSpec body = new UploadSpec(request.length(), request.contentMd5(), request.checks());
-        return bounded(
+        UploadSpec spec = new UploadSpec(request.length(), request.contentMd5(), request.checks());
+        Body body = new Body.Streamed(source, environment.materializer());
+        return withAdmission(
+                spec,
                 body,
-                () -> discard(source),
-                taken -> environment
+                () -> environment
                         .metadata()
                         .read(new Query.StatUpload(request.upload()))
                         .thenCompose(state -> {
@@ -155,80 +147,58 @@ public final class WritePath {
                                         Fault.NO_SUCH_UPLOAD,
                                         "upload " + request.upload().id() + " is finished");
                             }
-                            Optional<WrappedKey> key =
-                                    state.open().get().extras().encryption();
-                            if (key.isPresent() || request.customerKey().isPresent()) {
-                                return opened(key, request.customerKey()).thenCompose(opened -> {
-                                    taken.run();
-                                    return part(
-                                            body.encrypted(
-                                                    opened, key.orElseThrow().mode()),
-                                            request,
-                                            source);
-                                });
-                            }
-                            taken.run();
-                            return part(body, request, source);
-                        }));
+                            return withUploadKey(
+                                    spec, state.open().get().extras().encryption(), request.customerKey());
+                        })
+                        .thenCompose(partSpec -> upload(
+                                partSpec,
+                                body,
+                                bytes -> new Command.PutPart(
+                                        request.upload(),
+                                        request.number(),
+                                        bytes.size(),
+                                        bytes.etag(),
+                                        bytes.checksum(),
+                                        bytes.content()))));
     }
 
-    private CompletionStage<PartInfo> part(
-            UploadSpec body, MultipartService.PartRequest request, Source<ByteString, ?> source) {
-        return upload(
-                body,
-                upload -> upload.store(source),
-                bytes -> new Command.PutPart(
-                        request.upload(),
-                        request.number(),
-                        bytes.size(),
-                        bytes.etag(),
-                        bytes.checksum(),
-                        bytes.content()));
-    }
-
-    /** The key that an upload was begun with. */
-    private CompletionStage<SecretKey256> opened(Optional<WrappedKey> key, Optional<CustomerKey> given) {
-        CustomerKey.requireForPart(key, given);
-        return keys.opening(key.stream().toList(), given).thenApply(opening -> {
-            SecretKey256 opened = opening.open(key.orElseThrow());
-            keys.requireDurable(key.orElseThrow());
-            return opened;
+    /** Adds the data key that the multipart upload was created with, if it is encrypted. */
+    private CompletionStage<UploadSpec> withUploadKey(
+            UploadSpec spec, Optional<WrappedKey> key, Optional<CustomerKey> customerKey) {
+        if (key.isEmpty() && customerKey.isEmpty()) {
+            return CompletableFuture.completedFuture(spec);
+        }
+        CustomerKey.requireForPart(key, customerKey);
+        WrappedKey wrapped = key.orElseThrow();
+        return keys.opening(List.of(wrapped), customerKey).thenApply(opening -> {
+            SecretKey256 dataKey = opening.open(wrapped);
+            keys.requireDurable(wrapped);
+            return spec.encrypted(dataKey, wrapped.mode());
         });
     }
 
-    /**
-     * Runs one of a bounded number of uploads.
-     *
-     * @param act told to call what it is given once it takes the body, which is discarded otherwise
-     */
-    private <T> CompletionStage<T> bounded(
-            UploadSpec body, Runnable discard, Function<Runnable, CompletionStage<T>> act) {
+    /** Runs the upload if the limits allow it. Whatever the outcome, releases its memory and discards an unread body. */
+    private <T> CompletionStage<T> withAdmission(UploadSpec spec, Body body, Supplier<CompletionStage<T>> upload) {
         Reservation memory;
         try {
-            Optional<FlareException> invalid = refusal(body);
-            if (invalid.isPresent()) {
-                throw invalid.get();
-            }
-            memory = admit(body);
+            validate(spec);
+            memory = admit(spec);
         } catch (FlareException e) {
-            discard.run();
+            body.discard();
             return CompletableFuture.failedFuture(e);
         }
-        AtomicBoolean taken = new AtomicBoolean();
-        return act.apply(() -> taken.set(true))
-                .whenComplete((info, failure) -> {
-                    if (!taken.get()) {
-                        discard.run();
-                    }
-                })
-                .whenComplete((info, failure) -> {
+        // Starting inside a stage turns an exception from the supplier into a failure, so that the cleanup still runs.
+        return CompletableFuture.completedFuture(upload)
+                .thenCompose(Supplier::get)
+                .whenComplete((result, failure) -> body.discard())
+                .whenComplete((result, failure) -> {
                     metrics.uploads.decrementAndGet();
                     memory.close();
                 })
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Failures.named(failure)));
     }
 
-    /** Counts one more upload, unless it answers why not. */
+    /** Counts the upload as in flight and reserves its memory, or throws SLOW_DOWN. */
     private Reservation admit(UploadSpec spec) {
         int maxUploads = environment.settings().maxUploads();
         try {
@@ -253,22 +223,21 @@ public final class WritePath {
                         > CROWDED_SHARE * environment.settings().maxUploads();
     }
 
-    private Optional<FlareException> refusal(UploadSpec request) {
+    private void validate(UploadSpec request) {
         long maxBytes = environment.settings().maxObjectSize().bytes();
         if (request.length().orElse(0L) > maxBytes) {
-            return Optional.of(new FlareException(
+            throw new FlareException(
                             Fault.ENTITY_TOO_LARGE,
                             request.length().get() + " bytes were announced, at most " + maxBytes + " are allowed")
                     .with("ProposedSize", request.length().get())
-                    .with("MaxSizeAllowed", maxBytes));
+                    .with("MaxSizeAllowed", maxBytes);
         }
         if (request.contentMd5().isPresent() && request.contentMd5().get().length != MD5_BYTES) {
-            return Optional.of(new FlareException(
+            throw new FlareException(
                     Fault.INVALID_DIGEST,
                     "an MD5 has " + MD5_BYTES + " bytes, not "
-                            + request.contentMd5().get().length));
+                            + request.contentMd5().get().length);
         }
-        return Optional.empty();
     }
 
     /** An early look at the condition spares a body that would be refused. */
@@ -298,20 +267,13 @@ public final class WritePath {
         });
     }
 
-    private <T> CompletionStage<T> upload(
-            UploadSpec body,
-            Function<Upload, CompletionStage<Upload.Stored>> store,
-            Function<Upload.Bytes, Command<T>> command) {
-        Upload upload = new Upload(environment, metrics, new OutstandingBytes(copyBuffers), body);
-        return store.apply(upload)
+    private <T> CompletionStage<T> upload(UploadSpec spec, Body body, Function<Upload.Bytes, Command<T>> command) {
+        Upload upload = new Upload(environment, metrics, new OutstandingBytes(copyBuffers), spec);
+        return upload.store(body)
                 .thenCompose(stored -> upload.commit(stored, command).whenComplete((info, failure) -> {
                     if (failure == null) {
                         metrics.uploaded(stored.body().length());
                     }
                 }));
-    }
-
-    private void discard(Source<ByteString, ?> body) {
-        body.runWith(Sink.cancelled(), environment.materializer());
     }
 }
