@@ -1,10 +1,10 @@
 package flare.metadata;
 
 /**
- * Cluster-wide choices, replicated: HOCON seeds them once.
+ * Replicated cluster-wide settings. The configuration file only provides their initial values.
  *
- * @param wantedCopies copies per chunk
- * @param chunkBytes size of all chunks of an object but its last
+ * @param wantedCopies the number of copies per chunk
+ * @param chunkBytes the size of every chunk of an object except the last
  * @param placementStrategy {@code round-robin} or {@code consistent-hash}
  */
 public record ClusterSettings(int wantedCopies, int chunkBytes, String placementStrategy) {}

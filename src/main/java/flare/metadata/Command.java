@@ -48,55 +48,55 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * An order to the state machine, with the type of its result. Time, operation id and session are added on the way; apply
- * is deterministic and answers a refusal instead of throwing (I4).
+ * A change to the replicated state, with result type {@code R}. The time, operation id and session are added on
+ * submission. Applying a command is deterministic, and a failure is returned as a result instead of being thrown (I4).
+ * Upper-case names in the comments below are the {@link flare.model.Fault}s that a command can fail with.
  *
- * <p>A command of the coordinator carries the Raft term it acts in and is refused (CONFLICT) when applied in another.
+ * <p>The coordinator's commands carry its Raft term, and fail with CONFLICT if they are applied in a different term.
  */
 public sealed interface Command<R> {
 
-    /** Nothing to say but that it took effect. */
+    /** The result of a command that returns no value. */
     record Done() {}
 
     // ---- cluster ----------------------------------------------------------------------------------------------------
 
-    /**
-     * Creates the cluster's identity, settings and the bucket {@code object}, once; later ones change nothing. Answers the
-     * cluster's state either way.
-     */
+    /** Creates the cluster and the bucket {@code object} unless the cluster exists. Returns the cluster's state. */
     record InitCluster(UUID clusterId, ClusterSettings settings) implements Command<ClusterState> {}
 
-    /** Adds the node, or answers the entry that has this UUID. A REMOVED UUID is refused with CONFLICT. */
+    /** Adds a node, or returns the id that its UUID already has. Fails with CONFLICT if that node was removed. */
     record AddNode(UUID uuid, URI url, String zone, double weight) implements Command<NodeId> {}
 
-    /** Records what a node said of itself. An incarnation not above the recorded one marks a restored disk: CONFLICT. */
+    /** Records a node's URL and incarnation. Fails with CONFLICT if the incarnation indicates a restored disk. */
     record UpdateNode(NodeId node, URI url, long incarnation) implements Command<Done> {}
 
-    /** Moves a node between states; REMOVED is refused with CONFLICT while a copy, PENDING or FREED row names it. */
+    /** Sets a node's state. Setting REMOVED fails with CONFLICT while the node has located, PENDING or FREED copies. */
     record SetNodeState(NodeId node, NodeState state) implements Command<Done> {}
 
-    /** By the coordinator: an ACTIVE node becomes DRAINING. In any other state it is an operator's to move: CONFLICT. */
+    /** Starts draining a node on behalf of the coordinator. Fails with CONFLICT unless the node is ACTIVE. */
     record DrainNode(NodeId node, long term) implements Command<Done> {}
 
-    /** Gives a node another zone, weight, or both; CONFLICT once it was REMOVED. */
+    /** Changes a node's zone, weight or both. Fails with CONFLICT if the node was removed. */
     record PlaceNode(NodeId node, Optional<String> zone, Optional<Double> weight) implements Command<Done> {}
 
     /**
-     * Counts a node's copies as gone. CONFLICT if it was removed, or more than a third of the members would be LOST: that is
-     * rather a mistake, or the network. {@link SetNodeState} has no such limit.
+     * Marks a node LOST, so that its copies no longer count. Fails with CONFLICT if the node was removed, or if more
+     * than a third of the nodes would be LOST, which suggests a mistake or a network failure. {@link SetNodeState} has
+     * no such limit.
      *
-     * @param term the coordinator's, who marks only what is ACTIVE and else is refused with CONFLICT; empty: an operator's, whose word no
-     *     {@link ReturnNode} takes back
+     * @param term the term of the coordinator, which may only mark ACTIVE nodes. Empty if an operator marks the node,
+     *     in which case {@link ReturnNode} cannot undo it.
      */
     record MarkLost(NodeId node, OptionalLong term) implements Command<Done> {}
 
     /**
-     * Makes a LOST node that answers again ACTIVE: copies whose locations still name it count again. CONFLICT if it is not
-     * LOST or an operator marked it so, or the incarnation is below the recorded one, which marks a restored disk.
+     * Makes a LOST node that is reachable again ACTIVE, so that its remaining copies count again. Fails with CONFLICT
+     * if the node is not LOST, if an operator marked it, or if its incarnation went down, which indicates a restored
+     * disk.
      */
     record ReturnNode(NodeId node, long incarnation, long term) implements Command<Done> {}
 
-    /** Raises the feature level by one step; CONFLICT unless every live session's process supports it. */
+    /** Raises the feature level by one. Fails with CONFLICT unless every live session supports the new level. */
     record RaiseFeatureLevel(int level) implements Command<Done> {}
 
     /**
@@ -108,24 +108,24 @@ public sealed interface Command<R> {
      */
     record ResetTime(Instant clock) implements Command<Done> {
 
-        /** A log that is ahead by no more than this needs no reset: the clocks catch up with it. */
+        /** The lead of the log time that needs no reset, because the clocks soon catch up. */
         public static final Duration TOLERANCE = Duration.ofMinutes(1);
     }
 
     /**
-     * Changes what is chosen for the whole cluster; empty stays as it is. CONFLICT for more copies than nodes are ACTIVE.
-     * What is stored already follows: a worker aligns it to the copies, another moves it to where the strategy says.
+     * Changes the given cluster settings. Workers then adjust the number and placement of existing copies. Fails with
+     * CONFLICT if more copies are requested than there are ACTIVE nodes.
      */
     record SetClusterSettings(Optional<Integer> copies, Optional<String> strategy) implements Command<ClusterState> {}
 
     // ---- buckets and objects ----------------------------------------------------------------------------------------
 
     /**
-     * BUCKET_ALREADY_OWNED if the owner has one of that name, BUCKET_ALREADY_EXISTS if another has.
+     * Creates a bucket. If the name is taken, fails with BUCKET_ALREADY_OWNED or BUCKET_ALREADY_EXISTS.
      *
-     * @param owner empty: nobody in particular
-     * @param documents of its configuration, which it has from the first moment on
-     * @param objectLock whether it keeps versions that can be locked, for good
+     * @param owner the owner's canonical id, or empty if the bucket has no specific owner
+     * @param documents the bucket's initial configuration documents
+     * @param objectLock true to enable versioning and object lock permanently
      */
     record CreateBucket(BucketName name, String owner, Map<DocumentKind, Document> documents, boolean objectLock)
             implements Command<BucketId> {
@@ -149,48 +149,44 @@ public sealed interface Command<R> {
         }
     }
 
-    /** BUCKET_NOT_EMPTY while it has a version or a delete marker. */
+    /** Deletes a bucket. Fails with BUCKET_NOT_EMPTY if it contains a version or a delete marker. */
     record DeleteBucket(BucketId bucket) implements Command<Done> {}
 
-    /**
-     * Enables versioning, or suspends it; it never goes back to what it was before either. INVALID_BUCKET_STATE for suspending
-     * it where versions can be locked.
-     */
+    /** Enables or suspends versioning. Suspending fails with INVALID_BUCKET_STATE if the bucket has object lock. */
     record SetVersioning(BucketId bucket, boolean enabled) implements Command<Done> {}
 
     /**
-     * Lets versions be locked, for good, and says how long they are by default. INVALID_BUCKET_STATE where the bucket does not
-     * keep versions.
+     * Enables object lock permanently and sets the default retention. Fails with INVALID_BUCKET_STATE unless versioning
+     * is enabled.
      */
     record SetObjectLock(BucketId bucket, BucketLock lock) implements Command<Done> {}
 
     /**
-     * The most that the bucket may hold from now on; what it holds already stays. UNAVAILABLE while what is stored is still being
-     * counted.
+     * Sets the quota for future writes. Fails with UNAVAILABLE until {@link CountSpace} has counted all existing data.
      */
     record SetQuota(BucketId bucket, Quota quota) implements Command<Done> {}
 
     /**
-     * Puts lifecycle rules in the place of those that the bucket has, or removes them. From then on the ages of its versions are
-     * kept; those of older ones are entered by {@link IndexAges}.
+     * Replaces or removes a bucket's lifecycle rules. While a bucket has rules, new versions are added to the age
+     * index. {@link IndexAges} adds the versions that existed before.
      */
     record SetLifecycle(BucketId bucket, Optional<LifecycleRules> rules) implements Command<Done> {}
 
     /**
-     * Enters the ages of some versions that were there before the bucket had lifecycle rules; or, where it has none any more, removes
-     * some ages. Answers whether more are left.
+     * Adds a batch of existing versions to the bucket's age index, or removes a batch of index rows if the bucket no
+     * longer has lifecycle rules. Returns true if more work remains.
      */
     record IndexAges(BucketId bucket, int limit, long term) implements Command<Boolean> {}
 
     /**
-     * Has versions go that are due by the bucket's lifecycle rules. Each is judged again here and stays where anything that speaks for
-     * its going is no longer so, or where it is locked. CONFLICT once the bucket has other rules; UNAVAILABLE before the midnight has
-     * come for certain.
+     * Expires versions that are due under the bucket's lifecycle rules. A version is skipped if it is locked or if any
+     * condition of its {@link Expiry} no longer holds. Fails with CONFLICT if the rules have changed, and with
+     * UNAVAILABLE if the midnight has not certainly passed.
      *
-     * @param rules the number of the rules that the versions were judged by
-     * @param midnight at which they are due
-     * @param rechecks that have been taken
-     * @param last whether nothing else is due at that midnight
+     * @param rules the number of the rule set that selected the versions
+     * @param midnight the midnight at which the versions are due
+     * @param rechecks the rechecks that have been done and can be removed
+     * @param last true if nothing else is due at that midnight
      */
     record ExpireVersions(
             BucketId bucket,
@@ -208,23 +204,23 @@ public sealed interface Command<R> {
         }
     }
 
-    /** Notes of buckets that nothing was due there at a midnight. Those that have other rules by now are passed over. */
+    /** Records that nothing was due in these buckets at a midnight. Skips buckets whose rules have changed. */
     record PassMidnight(List<BucketRules> buckets, Instant midnight, long term) implements Command<Done> {
         public PassMidnight {
             buckets = List.copyOf(buckets);
         }
     }
 
-    /** @param rules the number of its lifecycle rules */
+    /** A bucket and the number of its current lifecycle rule set. */
     record BucketRules(BucketId bucket, long rules) {}
 
     /**
-     * A version or delete marker that is due, with all that makes it so.
+     * A version or delete marker that is due to expire, with the conditions that must still hold.
      *
-     * @param successor the next newer version of the key, since when this one is noncurrent; 0: it is the newest, and as a delete
-     *     marker the only one
-     * @param newerKept of a noncurrent one: so many versions that are no delete markers must be between it and the newest
-     * @param tags that it must have
+     * @param successor the next newer version, which made this version noncurrent. 0 if this version must be the newest
+     *     and, if it is a delete marker, the only one.
+     * @param newerKept the minimum number of newer noncurrent versions, not counting delete markers
+     * @param tags the tags that the version must have
      */
     record Expiry(ObjectKey key, long version, long successor, int newerKept, Map<String, String> tags) {
         public Expiry {
@@ -233,27 +229,28 @@ public sealed interface Command<R> {
     }
 
     /**
-     * A version was to be looked at, whatever its age.
+     * A request to evaluate the lifecycle rules for a version again, regardless of its age.
      *
-     * @param millis from when on
-     * @param requestedAt when that was asked for: one asked for since then stays
+     * @param millis the time from which the recheck is due
+     * @param requestedAt identifies the request, so that a later request for the same version is not removed with it
      */
     record Recheck(ObjectKey key, long millis, long version, long requestedAt) {}
 
-    /** @param indexes of those expiries that took effect */
+    /** The positions in {@link ExpireVersions#expiries} of the expiries that took effect. */
     record Expired(List<Integer> indexes) {
         public Expired {
             indexes = List.copyOf(indexes);
         }
     }
 
-    /** Puts a document of the bucket's configuration, or removes it. */
+    /** Sets or removes one of a bucket's configuration documents. */
     record SetDocument(BucketId bucket, DocumentKind kind, Optional<Document> document) implements Command<Done> {}
 
     /**
-     * Makes {@code key} name new content, in one step. PRECONDITION_FAILED by the condition, NO_SUCH_KEY by an If-Match
-     * where there is no object, as all commands that have a condition; NO_SUCH_BUCKET by the id,
-     * UNAVAILABLE if a blob's session is not live or its counter is below that session's write mark (I7).
+     * Atomically stores a new version of {@code key}. Like every conditional command, it fails with PRECONDITION_FAILED
+     * if the condition does not hold, or with NO_SUCH_KEY if If-Match finds no object. It also fails with
+     * NO_SUCH_BUCKET, and with UNAVAILABLE if the blob's session has ended or its counter is below the session's write
+     * mark (I7).
      */
     record PutObject(
             BucketId bucket,
@@ -279,13 +276,9 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Makes {@code key} name the bytes of a version that is there, without moving them (I2): apply finds its extents.
-     * NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION; CONFLICT if the source is another version than was seen.
-     *
-     * @param attributes empty: the source's
-     * @param tags empty: the source's
-     * @param checksum empty: the source's
-     * @param keys empty: the source's, which whoever has the source's key can open
+     * Stores a new version that shares the extents of an existing version, so that no data is moved (I2). Fails with
+     * NO_SUCH_BUCKET, NO_SUCH_KEY or NO_SUCH_VERSION, and with CONFLICT if the source is not the expected version. The
+     * attributes, tags, checksum and keys are taken from the source if they are empty.
      */
     record CopyObject(
             CopySource source,
@@ -305,7 +298,7 @@ public sealed interface Command<R> {
             tags = tags.map(TreeMap::new);
         }
 
-        /** With a lock only where the bucket gives one. */
+        /** Creates a copy that has no lock except for the bucket's default retention. */
         public CopyObject(
                 CopySource source,
                 BucketId bucket,
@@ -332,10 +325,10 @@ public sealed interface Command<R> {
     }
 
     /**
-     * The same keys as a content has, wrapped anew.
+     * The data keys of the source, wrapped again for the copy.
      *
-     * @param own what the copy says of itself; empty: it is not said to be encrypted
-     * @param content in place of each of the content's
+     * @param own the key that marks the copy as encrypted, or empty if the copy is not reported as encrypted
+     * @param content one replacement for each key of the source's content, in order
      */
     record NewKeys(Optional<WrappedKey> own, List<WrappedKey> content) {
         public NewKeys {
@@ -344,18 +337,16 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Bytes to be shared.
+     * The source of a server-side copy.
      *
-     * @param version empty: the key's newest
-     * @param expectedVersion the internal version that was authorised and whose conditions were judged
+     * @param version the version id, or empty for the newest version
+     * @param expectedVersion the internal version number for which permissions and conditions were checked
      */
     record CopySource(BucketId bucket, ObjectKey key, Optional<VersionId> version, long expectedVersion) {}
 
     /**
-     * Changes what may be changed of a version that is there: all its tags, its canned ACL. NO_SUCH_BUCKET, NO_SUCH_KEY,
-     * NO_SUCH_VERSION; METHOD_NOT_ALLOWED for a delete marker.
-     *
-     * @param version empty: the key's newest
+     * Replaces the tags, the ACL or both of a version, by default the newest. Fails with NO_SUCH_BUCKET, NO_SUCH_KEY or
+     * NO_SUCH_VERSION, and with METHOD_NOT_ALLOWED for a delete marker.
      */
     record AmendVersion(
             BucketId bucket,
@@ -371,26 +362,25 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Puts a retention in the place of the one that the version has; empty: removes it. ACCESS_DENIED if that gives up what still
-     * holds. INVALID_REQUEST where the bucket has no object lock; refused as AmendVersion else.
+     * Replaces or removes the retention of a version, by default the newest. Fails like {@link AmendVersion}, with
+     * ACCESS_DENIED if it would weaken an active retention, and with INVALID_REQUEST if the bucket has no object lock.
      *
-     * @param version empty: the key's newest
-     * @param bypass whether who asks has, and uses, the right to lift governance
+     * @param bypass true if the caller is permitted to bypass governance retention and asked to do so
      */
     record SetRetention(
             BucketId bucket, ObjectKey key, Optional<VersionId> version, Optional<Retention> retention, boolean bypass)
             implements Command<ObjectInfo> {}
 
-    /** Puts a legal hold on the version, or takes it off. Refused as SetRetention. */
+    /** Turns a version's legal hold on or off. Fails like {@link SetRetention}. */
     record SetLegalHold(BucketId bucket, ObjectKey key, Optional<VersionId> version, boolean on)
             implements Command<ObjectInfo> {}
 
     /**
-     * Without a version: removes the key, or hides it by a delete marker where the bucket has versions. With one: removes
-     * exactly that version or marker. PRECONDITION_FAILED by the condition on what is named, if that is there; ACCESS_DENIED
-     * while it is locked.
+     * Deletes the given version or delete marker. Without a version, deletes the object, or adds a delete marker if the
+     * bucket is versioned. Fails with PRECONDITION_FAILED if the condition does not hold, and with ACCESS_DENIED if the
+     * version is locked.
      *
-     * @param bypass whether who asks has, and uses, the right to lift governance
+     * @param bypass true if the caller is permitted to bypass governance retention and asked to do so
      */
     record DeleteObject(
             BucketId bucket, ObjectKey key, Optional<VersionId> version, WriteCondition condition, boolean bypass)
@@ -408,9 +398,9 @@ public sealed interface Command<R> {
     // ---- multipart uploads ------------------------------------------------------------------------------------------
 
     /**
-     * Begins an upload in parts. SLOW_DOWN past the number of open uploads that a bucket may have.
+     * Starts a multipart upload. Fails with SLOW_DOWN if the bucket has too many open uploads.
      *
-     * @param algorithm of the object's checksum, if there is to be one
+     * @param algorithm the algorithm of the object's checksum, if it will have one
      */
     record CreateUpload(
             BucketId bucket,
@@ -421,17 +411,17 @@ public sealed interface Command<R> {
             Checksum.Type checksumType)
             implements Command<UploadId> {}
 
-    /** A part, in place of one of the same number. NO_SUCH_UPLOAD; UNAVAILABLE as {@link PutObject}. */
+    /** Stores or replaces a part. Fails with NO_SUCH_UPLOAD, and with UNAVAILABLE like {@link PutObject}. */
     record PutPart(
             UploadRef upload, int number, long size, String etag, Optional<Checksum> checksum, NewContent content)
             implements Command<PartInfo> {}
 
     /**
-     * A part that shares bytes of an object (I2). Refuses as {@link CopyObject}; NO_SUCH_UPLOAD; RANGE_NOT_SATISFIABLE for a
-     * range that goes over the source's end.
+     * Stores a part that shares bytes with an existing object (I2). Fails like {@link CopyObject}, with NO_SUCH_UPLOAD,
+     * and with RANGE_NOT_SATISFIABLE if the range extends past the end of the source.
      *
-     * @param etag empty: the source's, if that is the MD5 of just these bytes, or one of its own
-     * @param keys in place of each of the source's; none: as they are
+     * @param etag if empty, the source's ETag is used if it is the MD5 of exactly these bytes, or else one is generated
+     * @param keys one replacement for each of the source's keys, or empty to keep those keys
      */
     record CopyPart(
             UploadRef upload,
@@ -459,9 +449,9 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Makes the parts the object and forgets the others. The parts were judged before: here it is only seen that they are
-     * still the same, INVALID_PART otherwise. Said again of a finished upload it answers as the first time, for a while.
-     * NO_SUCH_UPLOAD, PRECONDITION_FAILED.
+     * Assembles the listed parts into the object and discards the other parts. The caller has validated the parts, so
+     * this command only checks that they are unchanged (INVALID_PART). For a limited time, repeating it returns the
+     * original result. It also fails with NO_SUCH_UPLOAD or PRECONDITION_FAILED.
      */
     record CompleteUpload(
             UploadRef upload, List<PartRef> parts, String etag, Optional<Checksum> checksum, WriteCondition condition)
@@ -471,17 +461,17 @@ public sealed interface Command<R> {
         }
     }
 
-    /** A part by its number, and the internal version of it that was judged. */
+    /** A part number and the internal version of the part that the caller validated. */
     record PartRef(int number, long version) {}
 
-    /** Gives up an open upload and its parts. NO_SUCH_UPLOAD. */
+    /** Aborts an open upload and discards its parts. Fails with NO_SUCH_UPLOAD. */
     record AbortUpload(UploadRef upload) implements Command<Done> {}
 
     /**
-     * Aborts those that were begun before a time, and forgets how those ended that ended long ago.
+     * Aborts those of the uploads that started before the given time, and drops the expired results of completed ones.
      *
-     * @param rules the number of the lifecycle rules that they were judged by; 0: their bucket had none. Where it has others by now
-     *     they stay
+     * @param rules the number of the lifecycle rule set that selected the uploads, or 0 if their bucket had no rules.
+     *     An upload is skipped if its bucket's rules have changed.
      */
     record ExpireUploads(List<UploadId> uploads, long createdBeforeMillis, long term, long rules)
             implements Command<Done> {
@@ -489,19 +479,19 @@ public sealed interface Command<R> {
             uploads = List.copyOf(uploads);
         }
 
-        /** In buckets without lifecycle rules. */
+        /** Creates the command for uploads in buckets without lifecycle rules. */
         public ExpireUploads(List<UploadId> uploads, long createdBeforeMillis, long term) {
             this(uploads, createdBeforeMillis, term, 0);
         }
     }
 
-    /** Bytes of a new version. Commands never carry an extent of an existing blob (I2). */
+    /** The content of a new version or part. Commands never carry an extent of an existing blob (I2). */
     sealed interface NewContent {
 
-        /** The object itself, in the log and the store. */
+        /** Content that is stored directly in the Raft log and the metadata. */
         record Inline(byte[] bytes) implements NewContent {}
 
-        /** A blob just written, its chunks in order, each durable on its nodes. */
+        /** A newly written blob with its chunks in order. Each chunk is already durable on its nodes. */
         record Blob(BlobId id, int wantedCopies, List<ChunkRecord> chunks) implements NewContent {
             public Blob {
                 chunks = List.copyOf(chunks);
@@ -509,14 +499,15 @@ public sealed interface Command<R> {
         }
 
         /**
-         * One of the others, encrypted with the key that the version, or the part's upload, has. Sizes beside it count plain bytes.
+         * Inline or blob content that is encrypted with the key of the version or upload. The size in the command
+         * counts plaintext bytes.
          *
-         * @param salt of these bytes alone
+         * @param salt a value that is unique to this content
          */
         record Encrypted(NewContent stored, Salt salt) implements NewContent {
             public Encrypted {
                 if (stored instanceof Encrypted) {
-                    throw new IllegalArgumentException("bytes are encrypted once");
+                    throw new IllegalArgumentException("Content cannot be encrypted twice");
                 }
             }
         }
@@ -525,10 +516,10 @@ public sealed interface Command<R> {
     // ---- master keys ------------------------------------------------------------------------------------------------
 
     /**
-     * Puts all master keys in place of those that are there; the last one wraps new keys. CONFLICT if others are there than were
-     * seen; INVALID_REQUEST for leaving one out, since objects may need it.
+     * Replaces the list of master keys. The last key wraps new data keys. Fails with CONFLICT if the list has changed,
+     * and with INVALID_REQUEST if an existing key is left out, because objects may still need it.
      *
-     * @param expectedRevision {@link Query.MasterKeys#revision}
+     * @param expectedRevision the {@link Query.MasterKeys#revision} that the caller read
      */
     record SetMasterKeys(List<MasterKey> keys, long expectedRevision) implements Command<Done> {
         public SetMasterKeys {
@@ -539,42 +530,43 @@ public sealed interface Command<R> {
     // ---- users ------------------------------------------------------------------------------------------------------
 
     /**
-     * USER_ALREADY_EXISTS if another has the id or the name, ACCESS_KEY_ALREADY_EXISTS if another has the key,
-     * LIMIT_EXCEEDED past the number of users there may be.
+     * Creates a user. Fails with USER_ALREADY_EXISTS if the id or name is taken, with ACCESS_KEY_ALREADY_EXISTS if the
+     * access key is taken, and with LIMIT_EXCEEDED if there are too many users.
      */
     record CreateUser(UserProfile profile, Optional<AccessCredentials> key) implements Command<Done> {}
 
-    /** With keys and policies. What is the user's stays and goes on carrying the id. NO_SUCH_USER. */
+    /** Removes a user with all keys and policies, but not the user's buckets and objects. Fails with NO_SUCH_USER. */
     record RemoveUser(CanonicalId user) implements Command<Done> {}
 
-    /** NO_SUCH_USER. */
+    /** Enables or disables a user. Fails with NO_SUCH_USER. */
     record EnableUser(CanonicalId user, boolean enabled) implements Command<Done> {}
 
-    /** NO_SUCH_USER, ACCESS_KEY_ALREADY_EXISTS; LIMIT_EXCEEDED past {@link flare.model.user.UserInfo#MAX_KEYS}. */
+    /** Adds an access key. Fails with NO_SUCH_USER, ACCESS_KEY_ALREADY_EXISTS or LIMIT_EXCEEDED. */
     record AddUserKey(CanonicalId user, AccessCredentials key) implements Command<Done> {}
 
-    /** NO_SUCH_USER, NO_SUCH_ACCESS_KEY. */
+    /** Removes an access key. Fails with NO_SUCH_USER or NO_SUCH_ACCESS_KEY. */
     record RemoveUserKey(CanonicalId user, String accessKey) implements Command<Done> {}
 
-    /** NO_SUCH_USER, NO_SUCH_ACCESS_KEY. */
+    /** Enables or disables an access key. Fails with NO_SUCH_USER or NO_SUCH_ACCESS_KEY. */
     record EnableUserKey(CanonicalId user, String accessKey, boolean enabled) implements Command<Done> {}
 
-    /** Puts a policy in place of one of that name, or removes it. NO_SUCH_USER, NO_SUCH_USER_POLICY; LIMIT_EXCEEDED. */
+    /** Sets or removes a user's policy. Fails with NO_SUCH_USER, NO_SUCH_USER_POLICY or LIMIT_EXCEEDED. */
     record SetUserPolicy(CanonicalId user, PolicyName name, Optional<Document> document) implements Command<Done> {}
 
     // ---- copies: reclaim and repair (I12)
     // -----------------------------------------------------------------------------
 
-    /** Turns up to {@code limit} chunks of a blob at count 0 into FREED copies; answers whether any are left to do. */
+    /** Marks the copies of up to {@code limit} chunks of an unreferenced blob FREED. Returns true if chunks remain. */
     record FreeBlob(BlobId blob, int limit, long term) implements Command<Boolean> {}
 
-    /** Turns copies into FREED rows; those with a location or a PENDING row are left alone. Answers the rows made. */
+    /** Marks those of the copies that are orphans FREED, and returns the new FREED rows. */
     record FreeOrphans(NodeId node, List<ChunkId> chunks, long term) implements Command<List<FreedCopy>> {}
 
     /**
-     * Records copies that a node has and the records of their chunks do not name: what was moved after a backup, written
-     * past the quorum, or kept by a node that was LOST. Passed over: chunks that nobody counts on, copies of which anything is
-     * recorded, nodes that are neither ACTIVE nor DRAINING. Answers how many locations that made.
+     * Adds the node to the locations of chunks that it stores but is not recorded for. This happens when a copy was
+     * moved after a backup, was written after the quorum, or survived on a LOST node. Skips unreferenced chunks, copies
+     * that already have a record, and nodes that are neither ACTIVE nor DRAINING. Returns the number of locations
+     * added.
      */
     record AdoptCopies(NodeId node, List<ChunkId> chunks, long term) implements Command<Long> {
         public AdoptCopies {
@@ -582,36 +574,36 @@ public sealed interface Command<R> {
         }
     }
 
-    /** The node durably has no such copy of a smaller generation: clears the rows that still have that index. */
+    /** Removes the FREED rows of copies that were durably deleted, unless a row's index has changed in the meantime. */
     record ClearFreed(List<FreedCopy> copies) implements Command<Done> {}
 
     /**
-     * Announces a copy about to be pulled. Answers its PENDING index, the copy's generation. CONFLICT where the chunk is
-     * gone, the node has it already, or a PENDING or FREED row stands.
+     * Creates a PENDING row for a copy that the target is about to pull, and returns its index, which is the copy's
+     * generation. Fails with CONFLICT if the chunk is gone or the copy is already located, PENDING or FREED.
      */
     record PlanCopy(ChunkId chunk, NodeId target, long term) implements Command<Long> {}
 
-    /** The pulled copy is durable and verified: its PENDING row becomes a location. */
+    /** Turns a PENDING row into a location after the pulled copy is durable and verified. */
     record CommitCopy(ChunkId chunk, NodeId target, long pendingIndex) implements Command<Done> {}
 
-    /** The pull failed or was given up: its PENDING row becomes FREED. */
+    /** Turns a PENDING row into a FREED row after the pull failed or was canceled. */
     record AbandonCopy(ChunkId chunk, NodeId target, long pendingIndex) implements Command<Done> {}
 
     /**
-     * A copy turned out missing or corrupt, or is to be moved away: its location becomes FREED and the chunk is queued
-     * for repair if it now lacks copies. A chunk's last location is kept and CONFLICT answered.
+     * Turns the location of a missing, corrupt or moved copy into a FREED row, and queues the chunk for repair if it
+     * now has too few copies. Fails with CONFLICT if this is the chunk's last location.
      *
-     * @param checkedAt a log index that was applied before the copy was looked at: CONFLICT if the chunk was given a copy
-     *     since, which may be this one, made anew. Since feature level 2
+     * @param checkedAt a log index that was applied before the copy was checked (feature level 2). The command fails
+     *     with CONFLICT if the chunk has gained a copy since then, because that may be a rebuilt version of this copy.
      */
     record DropCopy(ChunkId chunk, NodeId node, OptionalLong checkedAt) implements Command<Done> {}
 
     /**
-     * The same by the coordinator for a good copy, since others stand for it (I15). Only in its term, for the next one may
-     * count on this copy and drop one of those.
+     * Drops a good copy that other copies make redundant (I15). It is valid only in the coordinator's term, because the
+     * next coordinator may rely on this copy and drop one of the others.
      *
-     * @param others where these are: CONFLICT once one is gone, as after an earlier command whose outcome was waited for in
-     *     vain
+     * @param others the nodes with the other copies. The command fails with CONFLICT if one of these copies is gone,
+     *     for example because an earlier command timed out but still took effect.
      */
     record RetireCopy(ChunkId chunk, NodeId node, List<NodeId> others, long term) implements Command<Done> {
         public RetireCopy {
@@ -621,24 +613,24 @@ public sealed interface Command<R> {
 
     // ---- background workers -----------------------------------------------------------------------------------------
 
-    /** Keeps how far a worker came, in place of what it kept before. */
+    /** Saves a worker's progress, replacing its previous cursor. */
     record SaveCursor(String worker, WorkerCursor cursor, long term) implements Command<Done> {}
 
-    /** What an operator wants of a worker, of whatever process leads. */
+    /** Starts, pauses or resumes a worker, regardless of the process in which it runs. */
     record ControlWorker(String worker, WorkerAction action) implements Command<Done> {}
 
-    /** What can be wanted of a worker; what it makes of a start is its business. */
+    /** An operator's action on a worker. Each worker defines what a start means for it. */
     enum WorkerAction {
-        /** Begins anew, and ends a pause. */
+        /** Restarts the worker from the beginning and ends a pause. */
         START,
-        /** Rests until a start or a resumption, at the place it is at. */
+        /** Stops the worker at its current position until it is started or resumed. */
         PAUSE,
         RESUME
     }
 
     /**
-     * Has the blobs of chunks want as many copies as the cluster's settings say: chunks with fewer or more are queued for
-     * repair. Answers of how many chunks that changed. Dead blobs are passed over.
+     * Sets the wanted copies of these chunks' blobs to the cluster's setting, and queues chunks with too few or too
+     * many copies for repair. Skips dead blobs. Returns the number of chunks affected.
      */
     record AlignChunks(List<ChunkId> chunks, long term) implements Command<Long> {
         public AlignChunks {
@@ -647,19 +639,19 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Counts bytes of rows that were written before bytes were kept count of, some of them. Answers whether more are left:
-     * then the next one goes on behind them. What is written meanwhile is counted as it is written.
+     * Adds a batch of rows that predate space accounting to the byte totals, continuing after the previous batch.
+     * Concurrent writes are counted as they happen. Returns true if rows remain.
      */
     record CountSpace(int limit, long term) implements Command<Boolean> {}
 
     // ---- sessions ---------------------------------------------------------------------------------------------------
 
     /**
-     * Registers an API process; the result is the session's id.
+     * Registers an API process and returns the new session id.
      *
-     * @param process {@link #processOf} its peer; older versions took a random one at each start
-     * @param url of its admin port
-     * @param featureLevel the highest the process supports: the cluster's is raised only when all live sessions do
+     * @param process the result of {@link #processOf}; older releases used a random value for each start
+     * @param url the URL of the process's admin API
+     * @param featureLevel the highest feature level that the process supports
      */
     record OpenSession(UUID process, Optional<URI> url, int featureLevel) implements Command<Long> {
 
@@ -667,16 +659,16 @@ public sealed interface Command<R> {
             this(process, url, FeatureLevel.SUPPORTED);
         }
 
-        /** @param peer its id in the Raft group */
+        /** Returns the process id for a Raft peer id. */
         public static UUID processOf(String peer) {
             return UUID.nameUUIDFromBytes(peer.getBytes(StandardCharsets.UTF_8));
         }
     }
 
     /**
-     * Renews the live session with its marks and reports blobs that will never be committed, and copies that committed
-     * ones went without: they become FREED where no location or PENDING row stands. UNAVAILABLE if the session is not
-     * live.
+     * Renews a session and updates its marks. Also reports blobs that will never be committed, and unused copies of
+     * committed blobs. These copies become FREED unless they are located or PENDING. Fails with UNAVAILABLE if the
+     * session has ended.
      */
     record RenewSession(long session, long writeMark, long readMark, List<NewContent.Blob> abandoned)
             implements Command<Done> {
@@ -685,14 +677,14 @@ public sealed interface Command<R> {
         }
     }
 
-    /** Ends a session by its own will. */
+    /** Ends a session at the request of its own process. */
     record CloseSession(long session) implements Command<Done> {}
 
-    /** Ends a session the coordinator has not seen renewed for too long. */
+    /** Ends a session that has not been renewed in time. */
     record ExpireSession(long session, long term) implements Command<Done> {}
 
     // ---- records ----------------------------------------------------------------------------------------------------
 
-    /** A copy to be deleted: its node must remove only a generation smaller than {@code index} (I12). */
+    /** A copy to delete. The node may only delete it if its generation is less than {@code index} (I12). */
     record FreedCopy(NodeId node, ChunkId chunk, long index) {}
 }

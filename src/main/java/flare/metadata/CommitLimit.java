@@ -9,10 +9,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** How long one client waits for the metadata log, whatever else its commands have to wait for first. */
+/** A deadline for one client request, shared by all the metadata commands that the request submits. */
 public final class CommitLimit {
 
-    /** Of an operator who waits for an answer: less than the command line does. */
+    /** Shorter than the timeout of the command line, so that the operator sees this error. */
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(20);
 
     private final Metadata metadata;
@@ -24,28 +24,32 @@ public final class CommitLimit {
         this.limit = limit;
     }
 
-    /** Counts from now on. */
+    /** Starts the deadline now. */
     public static CommitLimit begin(Metadata metadata, Duration limit) {
         return new CommitLimit(metadata, limit);
     }
 
-    /** An operator's order, which nobody expects to take effect once it was refused. */
+    /**
+     * Submits an operator's command with a deadline, so that it cannot take effect long after it was reported failed.
+     */
     public static <T> CompletionStage<T> submitAdmin(Metadata metadata, Command<T> command) {
         return submit(metadata, ADMIN_TIMEOUT, command);
     }
 
-    /** One command that has nothing to wait for. */
+    /** Submits a single command with its own deadline. */
     public static <T> CompletionStage<T> submit(Metadata metadata, Duration limit, Command<T> command) {
         CommitLimit begun = begin(metadata, limit);
         return begun.withTimeout(begun.submit(command));
     }
 
-    /** Takes effect within the limit or never; the stage may say later which it was. */
+    /** Submits a command that takes effect before the deadline or never. The stage may complete after the deadline. */
     public <T> CompletionStage<T> submit(Command<T> command) {
         return metadata.submit(command, remaining());
     }
 
-    /** The same answer, or UNAVAILABLE at the limit: that is no outcome, and what was submitted goes its way. */
+    /**
+     * Fails the stage with UNAVAILABLE at the deadline. The command is not canceled, so its outcome is then unknown.
+     */
     public <T> CompletionStage<T> withTimeout(CompletionStage<T> submitted) {
         CompletableFuture<T> outcome = submitted.toCompletableFuture();
         if (outcome.isDone()) {
@@ -58,8 +62,8 @@ public final class CommitLimit {
                     if (cause instanceof TimeoutException) {
                         throw new FlareException(
                                 Fault.UNAVAILABLE,
-                                "no word from the metadata log within " + Durations.format(limit)
-                                        + ": the outcome is unknown",
+                                "The metadata log did not respond within " + Durations.format(limit)
+                                        + ", so the outcome is unknown",
                                 failure);
                     }
                     throw cause instanceof FlareException known

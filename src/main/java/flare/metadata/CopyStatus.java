@@ -1,19 +1,19 @@
 package flare.metadata;
 
-/** Why a copy on a node exists, or that nothing says it may. */
+/** The status in the metadata of a copy that was found on a data node. */
 public enum CopyStatus {
-    /** A location names it. */
+    /** The chunk's record lists the node as a location. */
     LOCATED,
-    /** A pull of it is under way. */
+    /** The node is pulling the copy. */
     PENDING,
-    /** On its way out already. */
+    /** The copy is scheduled for deletion. */
     FREED,
-    /** Its blob's outcome is unknown: an upload may be under way. */
+    /** The blob is not committed, but its upload may still be in flight. */
     IN_FLIGHT,
-    /** Its chunk is counted on, and its record does not name the node: it may be one that is missed elsewhere. */
+    /** The chunk is in use, but its record does not list the node. The copy may be needed to replace a lost one. */
     UNLOCATED,
-    /** Nothing names it and nothing can any more. */
+    /** No record refers to the copy, and none can in the future. */
     ORPHAN,
-    /** Its session was never issued: a foreign disk or lost metadata. Stop and alarm. */
+    /** The blob's session never existed, which indicates a foreign disk or lost metadata and must raise an alarm. */
     UNKNOWN_SESSION
 }

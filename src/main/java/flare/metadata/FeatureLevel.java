@@ -6,26 +6,26 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The step of the format that a cluster writes. Every command, field and value newer than level 1 is used only once the
- * cluster's level allows it; a node that meets a higher level than it knows stops. Commands name their level in their specs, and
- * so do {@link flare.model.BucketInfo.DocumentKind} and {@link flare.model.Fault}. What is first of a level raises {@link #SUPPORTED}.
+ * The version of the metadata format that a cluster writes. A command, field or value may be used only after the
+ * cluster has reached its level, and a node stops if it reads a level that it does not support. Commands declare their
+ * level in their specs, as do {@link flare.model.BucketInfo.DocumentKind} and {@link flare.model.Fault}. The first
+ * feature of a new level raises {@link #SUPPORTED}.
  *
- * <p>Level 1 is what version 0.1.0 knows. Level 2 brings {@link Command.DrainNode}, {@link Command.RetireCopy}, when chunks
- * were given copies, for {@link Command.DropCopy#checkedAt}, and which sessions a restore ended.
- * Level 3 brings object lock and quotas, level 4 encryption and lifecycle rules; with it data nodes keep
- * small chunks in packs. Level 5 brings blocked SSE-C, lifecycle rules as they were written, and
- * {@link Command.ResetTime}.
+ * <p>Level 1 is the format of release 0.1.0. Level 2 adds {@link Command.DrainNode}, {@link Command.RetireCopy},
+ * {@link Command.DropCopy#checkedAt} and the record of sessions ended by a restore. Level 3 adds object lock and
+ * quotas. Level 4 adds encryption, lifecycle rules and packs. Level 5 adds blocking of SSE-C, lifecycle rules that are
+ * stored without normalization, and {@link Command.ResetTime}.
  */
 public final class FeatureLevel {
 
-    /** What this version reads and writes at most. */
+    /** The highest level that this release can read and write. */
     public static final int SUPPORTED = 5;
 
     private FeatureLevel() {}
 
     /**
-     * Voters of which no live session says that they support the level: one that is stopped for its upgrade has none, and may
-     * come back as it was.
+     * Returns the voters that have no live session supporting the level. This includes stopped voters, because they may
+     * restart with their old release.
      */
     public static List<String> votersWithout(int level, Set<String> voters, List<Query.SessionInfo> live) {
         Set<String> supporting = live.stream()
@@ -41,8 +41,9 @@ public final class FeatureLevel {
 
     public static void check(String where, int level) throws IOException {
         if (level > SUPPORTED) {
-            throw new IOException(where + " is of feature level " + level + ", this version of Flare reads up to "
-                    + SUPPORTED + ": start a newer version on this node");
+            throw new IOException(
+                    where + " has feature level " + level + ", but this version of Flare supports only up to "
+                            + SUPPORTED + ". Start a newer version on this node.");
         }
     }
 }

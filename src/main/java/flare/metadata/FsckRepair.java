@@ -1,14 +1,14 @@
 package flare.metadata;
 
-/** What a check of the metadata changes. */
+/** The changes that a metadata check (fsck) may make. */
 public enum FsckRepair {
-    /** It reports. */
+    /** Only reports problems. */
     NONE,
     /**
-     * What is recorded twice becomes what the rows it stands for say, but no count of references is lowered: too high a one keeps
-     * space, and may be right where the row that refers is lost.
+     * Recomputes derived values from their source rows, but never lowers a reference count. A count that is too high
+     * only wastes space, and it may be correct if the referring row was lost.
      */
     KEEP_REFERENCES,
-    /** Also counts that are too high, unless contents are missing: what nothing refers to is deleted in time. */
+    /** Also lowers reference counts, unless content rows are missing. Blobs without references are then deleted. */
     ALL
 }

@@ -3,13 +3,13 @@ package flare.metadata;
 import java.util.List;
 
 /**
- * What a check of the metadata's rows against each other found.
+ * The result of a metadata consistency check (fsck).
  *
- * @param term of the entry that the rows are the state after
- * @param index of that entry
- * @param rows looked at
- * @param problems found
- * @param first of them, a sentence each
+ * @param term the term of the last log entry applied to the checked state
+ * @param index the index of that entry
+ * @param rows the number of rows checked
+ * @param problems the number of problems found
+ * @param first the descriptions of the first problems
  */
 public record FsckReport(long term, long index, long rows, long problems, List<String> first) {
 

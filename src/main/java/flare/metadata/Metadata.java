@@ -9,42 +9,41 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The replicated state machine as the rest of the process sees it: orders go in, confirmed answers come out. The door to
- * the metadata actor; an in-memory twin serves as the fake.
+ * The API of the replicated state machine: submits commands and runs linearizable queries. The production
+ * implementation forwards to the metadata actor, and tests use an in-memory implementation.
  */
 public interface Metadata {
 
-    /** Of a caller that waits for the outcome, whenever that comes. */
+    /** The limit for a caller that waits indefinitely for the outcome. */
     Duration NO_LIMIT = Duration.ofDays(36_500);
 
     /**
-     * Submits a command under the next operation id of the live session, and tries again under the same id across leader
-     * changes until the outcome is known.
+     * Submits a command under the session's next operation id, and retries with the same id across leader changes until
+     * the outcome is known.
      *
-     * <p>Completes with the result once the command is committed and applied. Fails with {@link
-     * flare.model.FlareException}: the state machine's refusal; SLOW_DOWN when the bound on pending commands is reached
-     * (nothing was submitted); UNAVAILABLE when the session ended first (whether it took effect is then moot: a later
-     * apply is refused). A caller that can't wait that long says so, below, and must not take its limit for an
-     * outcome.
+     * <p>The stage completes when the command is committed and applied. It fails with a
+     * {@link flare.model.FlareException} if the state machine rejects the command, with SLOW_DOWN if too many commands
+     * are pending (nothing was submitted), and with UNAVAILABLE if the session ends first (the command cannot take
+     * effect after that). A caller that cannot wait indefinitely must pass a limit, and must not treat its own timeout
+     * as an outcome.
      */
     default <R> CompletionStage<R> submit(Command<R> command) {
         return submit(command, NO_LIMIT);
     }
 
     /**
-     * The same for a caller that waits no longer than {@code limit}: a command that has not taken effect by then never does,
-     * so that it can't undo what came after it was given up. The stage still says, later, which it was: SLOW_DOWN if it had no
-     * effect.
+     * Submits a command that takes effect within {@code limit} or never, so that an abandoned command cannot overwrite
+     * a later change. The stage may complete after the limit, and fails with SLOW_DOWN if the command had no effect.
      */
     <R> CompletionStage<R> submit(Command<R> command, Duration limit);
 
     /**
-     * Answers a query from a state that holds everything committed before the call (linearizable). Fails with UNAVAILABLE
-     * when the leader can't be confirmed in time (I11), or with the query's own refusals.
+     * Runs a query on a state that includes everything committed before the call (a linearizable read). Fails with the
+     * query's own errors, or with UNAVAILABLE if the leader cannot be confirmed in time (I11).
      */
     <R> CompletionStage<R> read(Query<R> query);
 
-    /** This process's registration; blob ids and read pins come from it. */
+    /** Returns this process's session, which issues blob ids and read pins. */
     Session session();
 
     /** Returns the loss of metadata files that has made this process read-only, with its remedy; empty if there is none. */
@@ -52,41 +51,39 @@ public interface Metadata {
         return Optional.empty();
     }
 
-    /** Why nothing new can be recorded here now, though deletes and reads go on; empty while it can. */
+    /** Returns the reason why new data is currently rejected, if it is. Reads and deletes still work in that case. */
     default Optional<String> shortage() {
         return Optional.empty();
     }
 
-    /** What this process knows of the Raft group, for health, metrics and the coordinator. Local, may be stale. */
+    /** Returns this process's view of the Raft group, which may be stale. */
     RaftStatus status();
 
     /**
-     * Checks the rows of this process's state against each other, as of now, and changes nothing. Fails with SLOW_DOWN while
-     * an earlier check goes on, with INTERNAL where rows can't be read.
+     * Checks the consistency of this process's current state without changing it. Fails with SLOW_DOWN if another check
+     * is running, and with INTERNAL if rows cannot be read.
      */
     default CompletionStage<FsckReport> fsck() {
-        throw new UnsupportedOperationException("no rows are behind this");
+        throw new UnsupportedOperationException("This implementation has no stored rows");
     }
 
     /**
-     * What has bytes in any of the chunks, at most {@code limit} of them. Walks over all contents of this process's state. Fails
-     * as {@link #fsck}.
+     * Scans the local state for up to {@code limit} versions and parts that use the chunks. Fails like {@link #fsck}.
      */
     default CompletionStage<List<Referent>> referents(Set<ChunkId> chunks, int limit) {
-        throw new UnsupportedOperationException("no rows are behind this");
+        throw new UnsupportedOperationException("This implementation has no stored rows");
     }
 
     /**
-     * A backup of this process's state, with everything committed before the call, ready to be read; the caller closes it.
-     * Fails with SLOW_DOWN while another one is read, with UNAVAILABLE as {@link #read}, with INTERNAL where rows can't be
-     * read.
+     * Opens a backup that includes everything committed before the call. The caller must close it. Fails with SLOW_DOWN
+     * if another backup is open, with UNAVAILABLE like {@link #read}, and with INTERNAL if rows cannot be read.
      */
     default CompletionStage<BackupSource> export() {
-        throw new UnsupportedOperationException("no rows are behind this");
+        throw new UnsupportedOperationException("This implementation has no stored rows");
     }
 
-    /** The members of the Raft group, for an operator. */
+    /** Returns the API for listing and changing the members of the Raft group. */
     default RaftPeers peers() {
-        throw new UnsupportedOperationException("no Raft group is behind this");
+        throw new UnsupportedOperationException("This implementation has no Raft group");
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
-/** Measures what waits for the metadata and for how long, refused or not. */
+/** Records the latency and the pending number of commands and queries, including those that fail. */
 public final class MeteredMetadata implements Metadata {
 
     private final Metadata delegate;
@@ -27,10 +27,10 @@ public final class MeteredMetadata implements Metadata {
     public MeteredMetadata(Metadata delegate, MeterRegistry registry, LongSupplier nanoClock) {
         this.delegate = delegate;
         this.nanoClock = nanoClock;
-        commits = timer(registry, "flare.metadata.commit", "From a command's submission to its outcome");
-        reads = timer(registry, "flare.metadata.read", "From a query to its confirmed answer");
-        gauge(registry, "flare.metadata.commands.pending", "Commands whose outcome is awaited", commands);
-        gauge(registry, "flare.metadata.queries.pending", "Queries whose answer is awaited", queries);
+        commits = timer(registry, "flare.metadata.commit", "Time from submitting a command to its outcome");
+        reads = timer(registry, "flare.metadata.read", "Time to run a linearizable query");
+        gauge(registry, "flare.metadata.commands.pending", "Commands in flight", commands);
+        gauge(registry, "flare.metadata.queries.pending", "Queries in flight", queries);
     }
 
     @Override

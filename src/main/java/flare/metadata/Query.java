@@ -33,90 +33,83 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A question to the state machine, with the type of its answer; answered from one snapshot. */
+/**
+ * A read of the replicated state, with result type {@code R}. Each query runs on a single snapshot.
+ *
+ * <p>Paged queries return results that follow {@code after}, and start at the beginning if it is empty. The
+ * {@code next} value of a page is the {@code after} value for the following page, and is empty on the last page.
+ */
 public sealed interface Query<R> {
 
     // ---- cluster ----------------------------------------------------------------------------------------------------
 
-    /** Empty before the cluster is initialised. */
+    /** Returns the cluster's state, or empty before the cluster is initialized. */
     record GetCluster() implements Query<Optional<ClusterState>> {}
 
-    /** The log's time, which dates new objects. See {@link Command.ResetTime}. */
+    /** Returns the log time, which is used to date new objects. See {@link Command.ResetTime}. */
     record GetTime() implements Query<Instant> {}
 
-    /** All nodes, also REMOVED ones, with what they hold. */
+    /** Lists all nodes with their usage, including REMOVED nodes. */
     record ListNodes() implements Query<List<NodeUsage>> {}
 
-    /** Live sessions, and the lowest read mark among them: copies freed below it may be deleted (I13). */
+    /** Lists the live sessions and their lowest read mark. Copies freed before that mark may be deleted (I13). */
     record ListSessions() implements Query<Sessions> {}
 
-    /** Those that wrap keys of objects; each opens only with a key that is not in the metadata. */
+    /** Returns the master keys, which wrap the data keys. They are themselves wrapped by a key outside the metadata. */
     record GetMasterKeys() implements Query<MasterKeys> {}
 
-    /** Row counts for metrics and reports; estimates where a count would cost a scan. */
+    /** Returns row counts for metrics and reports, without scanning. */
     record GetCounts() implements Query<Counts> {}
 
-    /** What a background worker kept, and what is wanted of it. */
+    /** Returns a worker's saved cursor and its start and pause state. */
     record GetWorker(String worker) implements Query<WorkerState> {}
 
-    /** Bytes that are stored for users and why more may be occupied; what it costs does not depend on how much there is. */
+    /** Returns the cluster's byte totals. The cost does not depend on the amount of stored data. */
     record GetSpace() implements Query<Space> {}
 
-    /**
-     * What each bucket takes, in the order of their names.
-     *
-     * @param after exclusive; may be empty
-     */
+    /** Lists the space used by each bucket, in name order. */
     record ListBucketSpace(String after, int limit) implements Query<BucketSpacePage> {}
 
     // ---- buckets and objects
     // ------------------------------------------------------------------------------------------
 
-    /** Empty if there is none. */
+    /** Returns the id of the bucket, or empty if it does not exist. */
     record FindBucket(BucketName name) implements Query<Optional<BucketId>> {}
 
     /**
-     * Refuses an object that the bucket's quota surely has no room for: with QUOTA_EXCEEDED, before its bytes are sent. True for
-     * others, of which the command decides.
+     * Fails with QUOTA_EXCEEDED if an object certainly exceeds the quota, so that it can be rejected before its body is
+     * sent. Otherwise returns true, and the command that stores the object makes the final check.
      */
     record CheckQuota(BucketId bucket, ObjectKey key, long bytes) implements Query<Boolean> {}
 
-    /** What whoever writes to a bucket must know of it; empty if there is none. */
+    /** Returns the bucket properties that a write needs, or empty if the bucket does not exist. */
     record FindWriteTarget(BucketName name) implements Query<Optional<WriteTarget>> {}
 
-    /** The bucket with its configuration; empty if there is none. */
+    /** Returns the bucket with its configuration, or empty if it does not exist. */
     record GetBucket(BucketName name) implements Query<Optional<BucketInfo>> {}
 
-    /** The bucket's lifecycle rules; empty if it has none. NO_SUCH_BUCKET. */
+    /** Returns the bucket's lifecycle rules, if it has any. Fails with NO_SUCH_BUCKET. */
     record GetLifecycle(BucketId bucket) implements Query<Optional<NumberedRules>> {}
 
-    /**
-     * Buckets whose ages are kept, in the order of their ids.
-     *
-     * @param after exclusive
-     */
+    /** Lists the buckets that have an age index for lifecycle rules, in id order. */
     record ListLifecycleBuckets(Optional<BucketId> after, int limit) implements Query<LifecycleBuckets> {}
 
     /**
-     * Versions of a bucket that became due by its lifecycle rules since they were last acted on, up to a midnight; in the order of
-     * their age.
+     * Lists the versions that became due between the last processed midnight and the given one, oldest first.
      *
-     * @param after what the page before answered
-     * @param limit ages read
+     * @param limit the maximum number of age index rows to read
      */
     record ListDueVersions(BucketId bucket, Instant midnight, LifecycleDays days, Optional<byte[]> after, int limit)
             implements Query<DueVersions> {}
 
-    /** Open uploads of a bucket that are due by its lifecycle rules at a midnight. */
+    /** Lists the open uploads that the bucket's lifecycle rules abort at the given midnight. */
     record ListDueUploads(BucketId bucket, Instant midnight, LifecycleDays days, int limit)
             implements Query<List<DueUpload>> {}
 
     /**
-     * Buckets in the order of their names, without their documents.
+     * Lists buckets in name order, without their configuration documents.
      *
-     * @param owners whose; "" stands for those that are nobody's in particular; no owners: everybody's
-     * @param prefix may be empty
-     * @param after exclusive; may be empty
+     * @param owners the owners to include, or empty for all. The empty string matches buckets without a specific owner.
      */
     record ListBuckets(Set<String> owners, String prefix, String after, int limit) implements Query<BucketPage> {
         public ListBuckets {
@@ -125,10 +118,9 @@ public sealed interface Query<R> {
     }
 
     /**
-     * NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION; METHOD_NOT_ALLOWED for a delete marker named by its id. Where a marker
-     * is what stands there, the refusal names it ({@link flare.model.FlareException#deleteMarker}).
-     *
-     * @param version empty: the key's newest
+     * Returns a version's metadata, by default that of the newest. Fails with NO_SUCH_BUCKET, NO_SUCH_KEY or
+     * NO_SUCH_VERSION, and with METHOD_NOT_ALLOWED if the version is a delete marker. If a delete marker causes the
+     * failure, {@link flare.model.FlareException#deleteMarker} returns its id.
      */
     record StatObject(BucketId bucket, ObjectKey key, Optional<VersionId> version) implements Query<ObjectInfo> {
 
@@ -138,9 +130,9 @@ public sealed interface Query<R> {
     }
 
     /**
-     * For a read under a pin: refuses as {@link StatObject}; UNAVAILABLE if the pin's session is not live.
+     * Opens a version for a pinned read. Fails like {@link StatObject}, and with UNAVAILABLE if the session has ended.
      *
-     * @param part the number of a part to be found; most reads ask for none, and there can be ten thousand
+     * @param part the number of a part to look up. Other parts are not returned, because there can be 10,000.
      */
     record OpenObject(BucketId bucket, ObjectKey key, Optional<VersionId> version, Optional<Integer> part, long session)
             implements Query<OpenedObject> {
@@ -150,129 +142,124 @@ public sealed interface Query<R> {
         }
     }
 
-    /** The keys that a version's bytes are encrypted with; refuses as {@link StatObject}. */
+    /** Returns the wrapped keys that a version's content is encrypted with. Fails like {@link StatObject}. */
     record ListContentKeys(BucketId bucket, ObjectKey key, Optional<VersionId> version) implements Query<ContentKeys> {}
 
-    /** What an object was made of; refuses as {@link StatObject}. Parts behind a number, in order. */
+    /** Lists the parts of a completed multipart object in order. Fails like {@link StatObject}. */
     record ListObjectParts(BucketId bucket, ObjectKey key, Optional<VersionId> version, int after, int limit)
             implements Query<ObjectParts> {}
 
     /**
-     * One page of a bucket's versions and delete markers: keys in byte order, newest first within a key. NO_SUCH_BUCKET.
-     *
-     * @param prefix may be empty
-     * @param delimiter may be empty: none
-     * @param after to go on behind
-     * @param limit results, at least 1; a common prefix counts as one
+     * Lists versions and delete markers, with keys in byte order and the newest version of each key first. The prefix,
+     * delimiter and limit work as in {@link ListObjects}. Fails with NO_SUCH_BUCKET.
      */
     record ListVersions(BucketId bucket, byte[] prefix, byte[] delimiter, VersionsMarker after, int limit)
             implements Query<VersionPage> {}
 
-    /** An upload while it is open, and for a while what it became. NO_SUCH_UPLOAD. */
+    /** Returns an open upload, or the result of a recently completed one. Fails with NO_SUCH_UPLOAD. */
     record StatUpload(UploadRef upload) implements Query<UploadState> {}
 
-    /** Parts of an open upload behind a number, in order. NO_SUCH_UPLOAD. */
+    /** Lists the parts of an open upload in order. Fails with NO_SUCH_UPLOAD. */
     record ListParts(UploadRef upload, int after, int limit) implements Query<PartPage> {}
 
-    /** One page of a bucket's open uploads: keys in byte order, of a key the oldest first. NO_SUCH_BUCKET. */
+    /**
+     * Lists open uploads, with keys in byte order and the oldest upload of each key first. Fails with NO_SUCH_BUCKET.
+     */
     record ListUploads(BucketId bucket, byte[] prefix, byte[] delimiter, UploadsMarker after, int limit)
             implements Query<UploadPage> {}
 
     /**
-     * Uploads that are due for {@link Command.ExpireUploads}, oldest first; without those that a lifecycle rule of their bucket is
-     * about.
+     * Lists the uploads that are due for {@link Command.ExpireUploads}, oldest first, except those covered by a
+     * lifecycle rule.
      *
-     * @param limit uploads looked at
+     * @param limit the maximum number of uploads to examine
      */
     record ListOldUploads(Optional<UploadId> after, Duration maxAge, int limit) implements Query<OldUploads> {}
 
     /**
-     * Chunks of a blob in order, from an ordinal on; those of a dead blob with the nodes their FREED copies are on, which a
-     * read under a pin may go on to use (I13).
+     * Lists a blob's chunks in order. For a dead blob, the chunks list the nodes of their FREED copies, which a pinned
+     * read may still use (I13).
      */
     record ListChunks(BlobId blob, int fromOrdinal, int limit) implements Query<List<ChunkRecord>> {}
 
     /**
-     * One page of a bucket's keys in byte order. {@code after} is exclusive; with a delimiter, keys that share the text
-     * from the prefix up to the delimiter are rolled up to one common prefix, which counts as one result. NO_SUCH_BUCKET.
+     * Lists a bucket's objects in the byte order of their keys. Fails with NO_SUCH_BUCKET.
      *
-     * @param prefix may be empty
-     * @param delimiter may be empty: none
-     * @param after a key or a common prefix to go on behind; empty: from the start
-     * @param limit results, at least 1
+     * @param delimiter if not empty, keys that are equal up to the first delimiter after the prefix form one common
+     *     prefix
+     * @param after the key or common prefix to continue after
+     * @param limit the maximum number of results, at least 1. A common prefix counts as one result.
      */
     record ListObjects(BucketId bucket, byte[] prefix, byte[] delimiter, byte[] after, int limit)
             implements Query<ObjectPage> {}
 
     // ---- users ------------------------------------------------------------------------------------------------------
 
-    /** Whose access key this is, with that very key among the user's; empty if it is nobody's. */
+    /** Returns the user who owns the access key, or empty if the key is unknown. */
     record FindAccessKey(String accessKey) implements Query<Optional<UserInfo>> {}
 
     record GetUser(CanonicalId id) implements Query<Optional<UserInfo>> {}
 
     record FindUser(UserName name) implements Query<Optional<UserInfo>> {}
 
-    /** What others see of these users; those that are not there are left out. */
+    /** Returns the display names of those users that exist. */
     record GetDisplayNames(Set<CanonicalId> ids) implements Query<Map<CanonicalId, String>> {
         public GetDisplayNames {
             ids = Set.copyOf(ids);
         }
     }
 
-    /** Which of these names are users'. */
+    /** Returns the subset of the names that belong to existing users. */
     record FindUserNames(Set<UserName> names) implements Query<Set<UserName>> {
         public FindUserNames {
             names = Set.copyOf(names);
         }
     }
 
-    /**
-     * Users in the order of their names.
-     *
-     * @param after exclusive; may be empty
-     */
+    /** Lists users in name order. */
     record ListUsers(String after, int limit) implements Query<UserPage> {}
 
     // ---- copies -----------------------------------------------------------------------------------------------------
 
-    /** Blobs at count 0 whose chunks still have locations. */
+    /** Lists the blobs that have no references but whose chunks still have locations. */
     record ListDeadBlobs(int limit) implements Query<List<BlobId>> {}
 
-    /** FREED rows of a node in chunk order, behind {@code after}. */
+    /** Lists a node's FREED rows in chunk order. */
     record ListFreed(NodeId node, Optional<ChunkId> after, int limit) implements Query<List<Command.FreedCopy>> {}
 
-    /** The FREED row of one copy; empty if it has none. */
+    /** Returns the FREED row of a copy, if it has one. */
     record FindFreed(NodeId node, ChunkId chunk) implements Query<Optional<Command.FreedCopy>> {}
 
-    /** PENDING rows of {@code from} and the nodes behind it, in (node, chunk) order; what a coordinator that died left behind. */
+    /**
+     * Lists PENDING rows by node and chunk, starting at node {@code from}, to find those left by a failed coordinator.
+     */
     record ListPending(NodeId from, int limit) implements Query<List<PendingCopy>> {
 
-        /** From the first node on. */
+        /** Starts at the first node. */
         public ListPending(int limit) {
             this(new NodeId(1), limit);
         }
     }
 
     /**
-     * Chunks that lack copies or have more than wanted, fewest copies first, behind where {@code after} stood when it was read. Those
-     * of dead blobs are among them until these are freed, with no copy wanted: there may be millions to be passed over.
+     * Lists chunks that have too few or too many copies, those with the fewest first. Chunks of dead blobs are included
+     * with zero wanted copies until they are freed, because skipping millions of them would make the query unbounded.
      */
     record ListRepairs(Optional<RepairItem> after, int limit) implements Query<List<RepairItem>> {}
 
-    /** What the state machine says of copies found on a node, in the order asked (I14). */
+    /** Returns the status of each of the given copies on a node, in the same order (I14). */
     record ExplainCopies(NodeId node, List<ChunkId> chunks) implements Query<List<CopyStatus>> {}
 
-    /** Chunk records from {@code after} on in id order, for scrub and fsck. */
+    /** Lists all chunk records in id order, for scrub and fsck. */
     record ScanChunks(Optional<ChunkId> after, int limit) implements Query<List<ChunkRecord>> {}
 
-    // ---- answers ----------------------------------------------------------------------------------------------------
+    // ---- results ----------------------------------------------------------------------------------------------------
 
     /**
-     * An object and where its bytes are.
+     * An object with the location of its content.
      *
-     * @param part that was asked for; empty where the object was not made of such a one
-     * @param appliedIndex of the snapshot it was read from
+     * @param part the requested part, or empty if the object has no such part
+     * @param appliedIndex the log index of the snapshot that the object was read from
      */
     record OpenedObject(ObjectInfo info, Content content, Optional<ObjectPart> part, long appliedIndex) {}
 
@@ -281,24 +268,24 @@ public sealed interface Query<R> {
         record Inline(byte[] bytes) implements Content {}
 
         /**
-         * Extents in order; {@code firstChunks} are the leading chunks of the first one's blob, to save a query for
-         * small objects; the rest is read in pages with {@link ListChunks}.
+         * Content that consists of extents. To save a query for small objects, {@code firstChunks} holds the leading
+         * chunks of the first extent's blob. Further chunks are read with {@link ListChunks}.
          */
         record Extents(List<? extends Extent> extents, List<ChunkRecord> firstChunks) implements Content {}
     }
 
-    /** A run of bytes; an object's are laid end to end. */
+    /** A contiguous range of bytes. An object's content is the concatenation of its extents. */
     sealed interface Extent {
         long length();
     }
 
-    /** @param encrypts whether its objects are to be encrypted */
+    /** A bucket's id, and whether the bucket encrypts new objects by default. */
     record WriteTarget(BucketId id, boolean encrypts) {}
 
-    /** A run of a blob's bytes. */
+    /** A byte range of a blob. */
     record Slice(BlobId blob, long offset, long length) implements Extent {}
 
-    /** A run of bytes that are here. */
+    /** Bytes that are stored in the metadata. */
     record InlineBytes(byte[] bytes) implements Extent {
         @Override
         public long length() {
@@ -307,16 +294,16 @@ public sealed interface Query<R> {
     }
 
     /**
-     * A run of plain bytes, of what was encrypted together.
+     * A plaintext range within content that was encrypted as one unit.
      *
-     * @param stored all of that: a blob from its first byte on, or bytes that are here
-     * @param size plain bytes of all of that
-     * @param offset in plain bytes, as the length is
+     * @param stored the ciphertext of the whole unit, either an entire blob or inline bytes
+     * @param size the plaintext size of the whole unit
+     * @param offset the start of the range in the plaintext
      */
     record EncryptedSlice(Extent stored, WrappedKey key, Salt salt, long size, long offset, long length)
             implements Extent {}
 
-    /** @param version the internal one that has them */
+    /** The wrapped keys of a version's content, and the internal number of that version. */
     record ContentKeys(long version, List<WrappedKey> keys) {
         public ContentKeys {
             keys = List.copyOf(keys);
@@ -324,8 +311,9 @@ public sealed interface Query<R> {
     }
 
     /**
-     * @param keys the last one wraps new keys
-     * @param revision for {@link Command.SetMasterKeys}; 0: there never was one
+     * The cluster's master keys. The last key wraps new data keys.
+     *
+     * @param revision the value to pass to {@link Command.SetMasterKeys}, or 0 if no key was ever set
      */
     record MasterKeys(List<MasterKey> keys, long revision) {
         public MasterKeys {
@@ -333,84 +321,72 @@ public sealed interface Query<R> {
         }
     }
 
-    /**
-     * Keys and common prefixes, each in order.
-     *
-     * @param next what to pass as {@code after} for the next page; empty on the last page
-     */
     record ObjectPage(List<ObjectInfo> objects, List<byte[]> commonPrefixes, Optional<byte[]> next) {}
 
-    /** @param next what to pass as {@code after} for the next page; empty on the last page */
     record BucketPage(List<BucketInfo> buckets, Optional<String> next) {}
 
-    /** @param next what to pass as {@code after} for the next page; empty on the last page */
     record UserPage(List<UserInfo> users, Optional<String> next) {}
 
     /**
-     * A place in a listing of versions.
+     * A position in a listing of versions.
      *
-     * @param key a key or a common prefix; empty: the start
-     * @param version empty: behind all versions of the key
+     * @param key a key or a common prefix, or empty for the start of the listing
+     * @param version the version to continue after, or empty to continue after all versions of the key
      */
     record VersionsMarker(byte[] key, Optional<VersionId> version) {
 
         public static final VersionsMarker START = new VersionsMarker(new byte[0], Optional.empty());
     }
 
-    /** @param next what to pass as {@code after} for the next page; empty on the last page */
     record VersionPage(List<ObjectInfo> versions, List<byte[]> commonPrefixes, Optional<VersionsMarker> next) {}
 
-    /** @param truncated whether there are parts behind these */
     record ObjectParts(ObjectInfo info, List<ObjectPart> parts, boolean truncated) {}
 
-    /** Exactly one of the two. */
+    /** An open upload or the object that it produced. Exactly one of the two is present. */
     record UploadState(Optional<UploadInfo> open, Optional<ObjectInfo> completed) {}
 
-    /** @param truncated whether there are parts behind these */
     record PartPage(UploadInfo upload, List<PartInfo> parts, boolean truncated) {}
 
     /**
-     * A place in a listing of uploads.
+     * A position in a listing of uploads.
      *
-     * @param key a key or a common prefix; empty: the start
-     * @param upload empty: behind all uploads of the key
+     * @param key a key or a common prefix, or empty for the start of the listing
+     * @param upload the upload to continue after, or empty to continue after all uploads of the key
      */
     record UploadsMarker(byte[] key, Optional<UploadId> upload) {
 
         public static final UploadsMarker START = new UploadsMarker(new byte[0], Optional.empty());
     }
 
-    /** @param next what to pass as {@code after} for the next page; empty on the last page */
     record UploadPage(List<UploadInfo> uploads, List<byte[]> commonPrefixes, Optional<UploadsMarker> next) {}
 
-    /**
-     * @param createdBeforeMillis what {@link Command.ExpireUploads} is to say, in the log's time
-     * @param next what to pass as {@code after}; empty at the end
-     */
+    /** A page of old uploads, with the cutoff (in log time) to pass to {@link Command.ExpireUploads}. */
     record OldUploads(List<OldUpload> due, long createdBeforeMillis, Optional<UploadId> next) {}
 
-    /** @param rules the number of its bucket's lifecycle rules; 0: it has none */
+    /** An old upload and the number of its bucket's lifecycle rule set, which is 0 if the bucket has no rules. */
     record OldUpload(UploadId id, long rules) {}
 
-    /** @param number unique to this change of the rules, and higher than those of all before */
+    /** A lifecycle rule set and its number, which increases every time the rules are set. */
     record NumberedRules(long number, LifecycleRules rules) {}
 
-    /** @param next what to pass as {@code after}; empty at the end */
     record LifecycleBuckets(List<LifecycleBucket> buckets, Instant now, Optional<BucketId> next) {}
 
     /**
-     * @param rules the number of its lifecycle rules; 0: it has none any more, and its ages are to be removed
-     * @param complete whether the ages of all its versions are entered
-     * @param processedUntil the midnight up to which its rules have been acted on; empty: never
+     * The lifecycle progress of a bucket.
+     *
+     * @param rules the number of the rule set, or 0 if the rules were removed and the age index must be cleared
+     * @param complete true if all of the bucket's versions are in the age index
+     * @param processedUntil the last midnight for which the rules were applied, if any
      */
     record LifecycleBucket(
             BucketId id, BucketName name, long rules, boolean complete, Optional<Instant> processedUntil) {}
 
     /**
-     * @param rules the number of those by which this was judged; 0: the bucket has none
-     * @param rowsRead ages
-     * @param abortsUploads whether the rules are about uploads, too
-     * @param next what to pass as {@code after}; empty at the end
+     * A page of versions that are due to expire.
+     *
+     * @param rules the number of the rule set that selected the versions, or 0 if the bucket has no rules
+     * @param rowsRead the number of age index rows that were read
+     * @param abortsUploads true if the rules also abort incomplete uploads
      */
     record DueVersions(
             long rules,
@@ -420,21 +396,25 @@ public sealed interface Query<R> {
             boolean abortsUploads,
             Optional<byte[]> next) {}
 
-    /** @param rule by whose word */
+    /** A version that is due to expire, and the id of the rule that expires it. */
     record DueVersion(Command.Expiry expiry, VersionId id, boolean deleteMarker, String rule) {}
 
-    /** @param createdBeforeMillis what {@link Command.ExpireUploads} is to say */
+    /** An upload that is due to be aborted, with the values to pass to {@link Command.ExpireUploads}. */
     record DueUpload(UploadId id, ObjectKey key, long createdBeforeMillis, long rules, String rule) {}
 
     /**
-     * @param copies chunks with a location on the node
-     * @param leftBehind at most so many that were freed while it was LOST may still lie there
+     * A node and the copies that are located on it.
+     *
+     * @param leftBehind an upper bound on the copies that were freed while the node was LOST and may still be on its
+     *     disk
      */
     record NodeUsage(NodeInfo node, long copies, long bytes, long leftBehind) {}
 
     /**
-     * @param url of the process's admin port, if it told one
-     * @param featureLevel the highest one that the process supports
+     * A live session.
+     *
+     * @param url the URL of the process's admin API, if it reported one
+     * @param featureLevel the highest feature level that the process supports
      */
     record SessionInfo(
             long id,
@@ -446,35 +426,37 @@ public sealed interface Query<R> {
             Instant lastRenewed) {}
 
     /**
-     * @param lowestReadMark just past the last applied entry when no session is live: one opened since may read what is
-     *     freed after that
+     * The live sessions and their lowest read mark. Without live sessions, the mark is the index after the last applied
+     * entry, because a session opened later may need copies that are freed from there on.
      */
     record Sessions(List<SessionInfo> live, long lowestReadMark) {}
 
     /**
-     * @param cursor {@link WorkerCursor#NONE} where it kept nothing yet
-     * @param started unique to the last start that was ordered, and higher than those before; 0: none was
+     * The replicated state of a worker.
+     *
+     * @param cursor the saved progress, or {@link WorkerCursor#NONE}
+     * @param started a number that increases with every requested start, or 0 if none was requested
      */
     record WorkerState(WorkerCursor cursor, long started, boolean paused) {}
 
     record PendingCopy(NodeId node, ChunkId chunk, long index) {}
 
-    /** @param wanted copies the chunk should have; 0: nobody needs it any more */
+    /** A chunk in the repair queue and its wanted number of copies, which is 0 if the chunk is no longer in use. */
     record RepairItem(ChunkRecord chunk, int wanted) {}
 
     record Counts(long objects, long blobs, long chunks, long deadBlobs, long freed, long pending, long repairs) {}
 
     /**
-     * Logical bytes: each as often as users stored it, not as often as it is copied.
+     * The cluster's byte totals. They are logical sizes, so they are not multiplied by the number of copies.
      *
-     * @param counted whether all rows have been counted; until then the other bytes but those of freed copies are 0
-     * @param bytes of objects as readers see them: the newest versions
-     * @param olderBytes of versions that are not their key's newest
-     * @param uploadBytes of parts of open uploads
-     * @param blobBytes of blobs that something refers to
-     * @param deadBytes of blobs that nothing refers to any more, and copies of which are still there
-     * @param heldBytes of blobs of which slices are in use: at least so many are in no slice
-     * @param freed nodes that still have copies to delete
+     * @param counted true if all rows have been counted. Until then, all totals except {@code freed} are 0.
+     * @param bytes the size of the current versions
+     * @param olderBytes the size of the noncurrent versions
+     * @param uploadBytes the size of the parts of open uploads
+     * @param blobBytes the size of the referenced blobs
+     * @param deadBytes the size of the unreferenced blobs that still have copies
+     * @param heldBytes a lower bound on the unused bytes in blobs that are only partly referenced
+     * @param freed the nodes that still have copies to delete
      */
     record Space(
             boolean counted,
@@ -490,18 +472,15 @@ public sealed interface Query<R> {
         }
     }
 
-    /** @param bytes of those copies whose length is known: of leftovers of failed writes it is not */
+    /** The copies that a node has yet to delete. {@code bytes} excludes failed writes, whose length is unknown. */
     record FreedSpace(NodeId node, long copies, long bytes) {}
 
-    /**
-     * @param counted as in {@link Space}
-     * @param next what to pass as {@code after} for the next page; empty on the last page
-     */
+    /** A page of bucket totals. {@code counted} has the same meaning as in {@link Space}. */
     record BucketSpacePage(boolean counted, List<BucketSpace> buckets, Optional<String> next) {}
 
     /**
-     * @param olderVersions and delete markers
-     * @param uploads open ones
+     * The space used by a bucket. {@code olderVersions} includes delete markers, and {@code uploads} counts open
+     * uploads.
      */
     record BucketSpace(
             BucketName name,
@@ -514,7 +493,7 @@ public sealed interface Query<R> {
             long uploadBytes,
             Quota quota) {
 
-        /** Without a quota. */
+        /** Creates the totals of a bucket that has no quota. */
         public BucketSpace(
                 BucketName name,
                 String owner,

@@ -6,14 +6,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** An operator's order to the Raft group. Peers are named by their ids, or by an id without its random end. */
+/** An operator's change to the Raft group. A peer is identified by its id, with or without the random suffix. */
 public sealed interface RaftChange {
 
     /**
-     * Makes listeners voters.
+     * Promotes listeners to voters.
      *
-     * @param replaced the voter whose place the first of them takes, in the same step
-     * @param even whether an even number of voters is meant
+     * @param replaced a voter that the first peer replaces in the same step
+     * @param even true to allow an even number of voters
      */
     record Add(List<String> peers, Optional<String> replaced, boolean even) implements RaftChange {
         public Add {
@@ -21,19 +21,19 @@ public sealed interface RaftChange {
         }
     }
 
-    /** Takes members out of the group, voters or listeners. Their ids never come back. */
+    /** Removes voters or listeners from the group. Their ids cannot be used again. */
     record Remove(List<String> peers, boolean even) implements RaftChange {
         public Remove {
             peers = requireDistinct(peers);
         }
     }
 
-    /** @param to empty: the voter that is furthest */
+    /** Transfers leadership to the given voter, by default to the one with the most up-to-date log. */
     record Transfer(Optional<String> to) implements RaftChange {}
 
     private static List<String> requireDistinct(List<String> peers) {
         if (peers.isEmpty() || new HashSet<>(peers).size() < peers.size()) {
-            throw new FlareException(Fault.INVALID_ARGUMENT, "at least one peer is to be named, and each once");
+            throw new FlareException(Fault.INVALID_ARGUMENT, "Specify at least one peer, and each peer only once");
         }
         return List.copyOf(peers);
     }

@@ -1,13 +1,12 @@
 package flare.metadata;
 
 /**
- * A member of the Raft group.
+ * A member of the Raft group. The term and both indexes are -1 if the member is unreachable.
  *
- * @param role what it says it is: {@code leader}, {@code follower}, {@code candidate} or {@code listener}; {@code unreachable}
- *     when it does not answer
- * @param voter whether it counts for the majority; the others only follow
- * @param term of its last log entry, as the two indexes -1 when it does not answer
- * @param lag entries that the leader has committed and it has not applied; -1 where that is not known
+ * @param role {@code leader}, {@code follower}, {@code candidate}, {@code listener} or {@code unreachable}
+ * @param voter true if the member counts toward the majority
+ * @param term the term of the member's last log entry
+ * @param lag the number of committed entries that the member has not applied, or -1 if unknown
  */
 public record RaftPeerView(
         String id,

@@ -3,15 +3,15 @@ package flare.metadata;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The Raft group's members, for an operator to look at and change. Stages fail with {@link flare.model.FlareException}. */
+/** Lists and changes the members of the Raft group. Stages fail with {@link flare.model.FlareException}. */
 public interface RaftPeers {
 
-    /** All members, each asked now; one that does not answer is shown so. */
+    /** Asks every member for its status. A member that does not respond is reported as unreachable. */
     CompletionStage<List<RaftPeerView>> list();
 
     /**
-     * Completes when the change is committed. Fails with CONFLICT if the group would be worse off: without a majority that
-     * answers, or, unless that is asked for, with an even number of voters.
+     * Applies a change and completes when it is committed. Fails with CONFLICT if the group would have no reachable
+     * majority, or an even number of voters that the change does not explicitly allow.
      */
     CompletionStage<Void> change(RaftChange change);
 }

@@ -5,16 +5,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * A local view of the Raft group.
+ * This process's view of the Raft group.
  *
  * @param peer this process's peer id
- * @param leader the leader's peer id, empty when none is known
- * @param term current term
- * @param leadingTerm the term this process leads and is ready in, if it does: what coordinator commands are fenced by
- * @param appliedIndex last index applied here
- * @param committedIndex last index known committed here
- * @param sessionLive whether this process's session is live
- * @param voters peer ids of the members whose majority decides, as this process knows; none where it knows none
+ * @param leader the leader's peer id, or empty if no leader is known
+ * @param leadingTerm the current term if this process is the leader and ready. Coordinator commands carry this term.
+ * @param appliedIndex the last index applied by this process
+ * @param committedIndex the last index that this process knows to be committed
+ * @param sessionLive true if this process's session is live
+ * @param voters the peer ids of the voters, or empty if they are unknown
  */
 public record RaftStatus(
         String peer,

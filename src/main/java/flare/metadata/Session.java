@@ -5,44 +5,43 @@ import flare.model.ChunkRecord;
 import java.util.List;
 
 /**
- * An API process's registration in the state machine. Renewed through the log every few seconds with two marks: the
- * <em>write mark</em>, the lowest blob counter whose outcome is unknown, and the <em>read mark</em>, the lowest log index
- * that a read under way may still depend on. When a session ends, a new one is opened under a new id.
+ * An API process's registration in the state machine. The process renews it every few seconds with two marks. The
+ * <em>write mark</em> is the lowest blob counter whose outcome is unknown. The <em>read mark</em> is the lowest log
+ * index that a read in flight may depend on. When a session ends, the process opens a new one with a new id.
  *
  * <p>Thread-safe. Every method fails with UNAVAILABLE while no session is live.
  */
 public interface Session {
 
-    /** The live session's id: cluster epoch and the log index of its opening. */
+    /** Returns the session id, which combines the cluster epoch with the log index at which the session was opened. */
     long id();
 
-    /** A fresh blob id, in flight until {@link #settle} or {@link #abandon} is called for it. */
+    /** Returns a new blob id, which is in flight until it is passed to {@link #settle} or {@link #abandon}. */
     BlobId newBlob();
 
-    /** The blob's outcome is known and needs nothing more: committed, or nothing of it was ever sent to a node. */
+    /** Marks a blob as finished, because it was committed or none of its data was sent to a node. */
     void settle(BlobId blob);
 
     /**
-     * The blob will never be committed. {@code chunks} name the copies that may exist; the next renewal reports them and
-     * they become FREED; the counter leaves the in-flight set once that renewal has applied. What isn't named is found
-     * by the orphan sweep.
+     * Reports that a blob will never be committed. The next renewal marks the copies in {@code chunks} FREED, and the
+     * blob stays in flight until that renewal is applied. The orphan sweep finds any copies that are not listed.
      */
     void abandon(BlobId blob, List<ChunkRecord> chunks);
 
     /**
-     * The blob was committed without these copies, which may exist all the same. The next renewal reports them, and they
-     * become FREED unless repair has made use of them by then. Call it when what became of them is known: one that
-     * appears later is found by the sweep.
+     * Reports copies that may exist although the blob was committed without them. The next renewal marks them FREED
+     * unless repair has started to use them. Call this after their writes have ended, because only the orphan sweep
+     * finds a copy that appears later.
      */
     void reportUnusedCopies(BlobId blob, List<ChunkRecord> chunks);
 
-    /** Registers a read before it asks: nothing freed at or after the pinned index is deleted until it is closed (I13). */
+    /** Registers a read before its first query. Copies freed from now on are kept until the pin is closed (I13). */
     Pin pin();
 
-    /** A registered read. Closing twice is harmless. */
+    /** A registered read. Closing it more than once has no effect. */
     interface Pin extends AutoCloseable {
 
-        /** The session that holds the pin; the query checks in its own snapshot that it is live. */
+        /** Returns the session that holds the pin. The query checks in its own snapshot that this session is live. */
         long session();
 
         @Override

@@ -3,7 +3,7 @@ package flare.metadata;
 import flare.model.Fault;
 import flare.model.FlareException;
 
-/** The metadata can't say, now. */
+/** Creates the exception for metadata that is temporarily unavailable. */
 public final class Unavailable {
 
     private Unavailable() {}

@@ -5,27 +5,27 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a background worker keeps over restarts and changes of the leader. What stands in it is the worker's business.
+ * The progress that a worker saves across restarts and leader changes. Each worker defines the meaning of the values.
  *
- * @param position where to go on behind; empty: at the start
- * @param numbers by name: times, counts, what a pass was begun for
+ * @param position the position to continue after, or empty at the start
+ * @param numbers named values, such as times and counts
  */
 public record WorkerCursor(String position, Map<String, Long> numbers) {
 
-    /** The name of the worker that a change of the node map starts anew. */
+    /** The worker that is restarted when the node map changes. */
     public static final String REBALANCE = "rebalance";
 
-    /** The name of the worker that a change of the wanted copies starts anew. */
+    /** The worker that is restarted when the wanted number of copies changes. */
     public static final String POLICY = "policy";
 
-    /** Whose order the pause is that a restore leaves: nothing is deleted from disks. */
+    /** The worker that a restore pauses, so that nothing is deleted from disks. */
     public static final String RECLAIM = "reclaim";
 
-    /** What that pause is, for operators. */
+    /** The explanation of that pause for operators, which is appended to other messages. */
     public static final String RESTORED =
-            "nothing is deleted from disks since the metadata was restored from a backup: see"
-                    + " that objects are whole, then 'flare repair resume --orphans'. That deletes what was written since the backup,"
-                    + " locked or not";
+            "nothing is deleted from disks because the metadata was restored from a backup. Verify that "
+                    + "your objects are intact, then run 'flare repair resume --orphans'. This deletes all data "
+                    + "written after the backup, including locked versions";
 
     public static final WorkerCursor NONE = new WorkerCursor("", Map.of());
 
@@ -33,7 +33,7 @@ public record WorkerCursor(String position, Map<String, Long> numbers) {
         numbers = Collections.unmodifiableMap(new TreeMap<>(numbers));
     }
 
-    /** 0 where there is none of that name. */
+    /** Returns the named value, or 0 if it is not set. */
     public long number(String name) {
         return numbers.getOrDefault(name, 0L);
     }

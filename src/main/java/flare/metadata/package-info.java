@@ -1,7 +1,4 @@
-/**
- * The contract of the metadata: commands, queries and their answers. Other packages know no more of it, but for who
- * starts a peer.
- */
+/** The metadata API: commands, queries and their results. Only startup code uses the packages below this one. */
 @NullMarked
 package flare.metadata;
 

@@ -137,7 +137,7 @@ public final class EntryCodec {
         } catch (InvalidProtocolBufferException e) {
             throw new MalformedEntryException("a log entry is not a message: " + e.getMessage(), e);
         }
-        FeatureLevel.check("a log entry", entry.getLevel());
+        FeatureLevel.check("A log entry", entry.getLevel());
         Field.require(entry.getLevel() >= 1, "level");
         Field.require(entry.getOperationsCount() <= MAX_COMMANDS, "operations");
         List<Envelope> commands = new ArrayList<>(entry.getOperationsCount());

@@ -174,7 +174,7 @@ public final class MetadataImport {
         return new BackupReader.Target() {
             @Override
             public void header(BackupHeader header) throws IOException {
-                FeatureLevel.check("the backup", header.featureLevel());
+                FeatureLevel.check("The backup", header.featureLevel());
                 // Better refused now than after the whole backup was read.
                 goesOnAt(header, now);
                 refuseOtherClusters(header);

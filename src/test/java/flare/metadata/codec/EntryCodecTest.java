@@ -160,7 +160,7 @@ final class EntryCodecTest {
         assertThatThrownBy(() -> EntryCodec.decode(newer))
                 .isInstanceOf(IOException.class)
                 .hasMessage(
-                        "a log entry is of feature level %d, this version of Flare reads up to %d: start a newer"
+                        "A log entry has feature level %d, but this version of Flare supports only up to %d. Start a newer"
                                 + " version on this node",
                         FeatureLevel.SUPPORTED + 1, FeatureLevel.SUPPORTED);
     }

@@ -168,7 +168,7 @@ class MembershipPlanTest {
     @Test
     void namesEachPeerOnce() {
         refused(() -> remove(), "at least one peer");
-        refused(() -> add("a", "a"), "each once");
+        refused(() -> add("a", "a"), "each peer only once");
     }
 
     private static void refused(org.assertj.core.api.ThrowableAssert.ThrowingCallable call, String sentence) {
