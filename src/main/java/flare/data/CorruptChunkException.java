@@ -1,6 +1,6 @@
 package flare.data;
 
-/** What is there is not the copy it should be, or not wholly; the message says in what. */
+/** Thrown if a stored copy is damaged, incomplete or belongs to a different chunk. */
 public final class CorruptChunkException extends Exception {
 
     public CorruptChunkException(String message) {

@@ -18,79 +18,73 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * One data node as those see it who direct it: over HTTP, or in this process without it. Both ways carry the same checks.
+ * The operations of one data node, called over HTTP or directly in the same process. Both perform the same checks.
  *
- * <p>Stages fail with {@link DataNodeException}, whose kind says what the caller may do about it.
+ * <p>Operations fail with {@link DataNodeException}, whose kind determines how the caller can react.
  */
 public interface DataNode {
 
-    /** The identity the caller expects; a node that turns out to be another answers with IDENTITY. */
+    /** Returns the expected identity of the node. Calls fail with REFUSED if a different node responds. */
     UUID uuid();
 
     /**
-     * Stores one copy of an upload (generation 0). The stage completes once it is durable on the node: bytes, name and
-     * directory. A failed or cancelled stream leaves no copy under the chunk's name.
+     * Stores one uploaded copy (generation 0), and completes once its data and directory entry are durable. A failed or
+     * canceled stream leaves no copy behind.
      *
-     * @param length bytes, or -1 if only the stream's end tells
+     * @param length the length in bytes, or -1 if it is unknown
      */
     Sink<ByteString, CompletionStage<CopyReceipt>> put(ChunkId chunk, long length);
 
-    /** The same with a chunk that is all here; a node that needs no stream for that runs none. */
+    /** Stores a copy that is already in memory. Implementations may avoid running a stream for it. */
     default CompletionStage<CopyReceipt> put(ChunkId chunk, ByteString whole, Materializer materializer) {
         return Source.single(whole).runWith(put(chunk, whole.size()), materializer);
     }
 
-    /**
-     * Reads whole blocks.
-     *
-     * @param firstBlock the block to begin with
-     * @param blocks how many; those past the chunk's end are left out
-     */
+    /** Reads up to {@code blocks} whole blocks, starting at {@code firstBlock} and stopping at the end of the chunk. */
     CompletionStage<CopyContent> get(ChunkId chunk, int firstBlock, int blocks);
 
-    /** Reads and checks every byte of the copy on the node itself. */
+    /** Verifies every byte of the copy on the node, without transferring the data. */
     CompletionStage<CopyReceipt> verify(ChunkId chunk);
 
     /**
-     * Has the node durably lack a copy of a generation below {@code freedIndex}: once the stage completes, with either
-     * answer, the FREED row may be cleared. True if no copy is left, also if there was none; false if one of that
-     * generation or a newer one stands, and was kept.
+     * Durably deletes the copy if its generation is below {@code freedIndex}. Returns true if no copy remains, even if
+     * there was none, and false if a newer copy was kept. In both cases the caller may then clear the FREED row.
      */
     CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex);
 
-    /** Has the node fetch a copy from another node, verify it against the record, and keep it as {@code generation}. */
+    /** Makes the node fetch a copy from another node, verify it and store it with the requested generation. */
     CompletionStage<CopyReceipt> pull(ChunkId chunk, PullOrder order);
 
-    /** Chunk ids held, in id order, behind {@code after}; a page shorter than {@code limit} is the last. */
+    /** Lists the stored chunk ids after {@code after}, in id order. A page shorter than {@code limit} is the last. */
     CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit);
 
-    /** Frees now what the node's trash holds, instead of when its time is up. */
+    /** Empties the node's trash immediately, without waiting for its contents to expire. */
     CompletionStage<Done> emptyTrash();
 
     CompletionStage<NodeHealth> health();
 
-    /** Has the node measure how fast its disk syncs, for about half a second. REFUSED by one that can't. */
+    /** Measures the disk's fsync latency for about half a second. Fails with REFUSED if this is unsupported. */
     default CompletionStage<SyncTimes> measureSyncs() {
-        return CompletableFuture.failedFuture(
-                new DataNodeException(DataNodeException.Kind.REFUSED, "node " + uuid() + " measures no syncs"));
+        return CompletableFuture.failedFuture(new DataNodeException(
+                DataNodeException.Kind.REFUSED, "Data node " + uuid() + " does not support fsync measurements"));
     }
 
-    /** What the node computed of the bytes it holds. */
+    /** The length and checksum that the node computed from the stored bytes. */
     record CopyReceipt(long length, int crc32c) {
 
-        /** Whether these are the recorded bytes. */
+        /** Returns true if the length and checksum match the chunk's metadata record. */
         public boolean isOf(ChunkRecord chunk) {
             return length == chunk.length() && crc32c == chunk.crc32c();
         }
     }
 
     /**
-     * An open copy.
+     * The result of reading a copy.
      *
-     * @param chunkLength of the whole chunk, as the copy's footer says
-     * @param crcs of the whole chunk's blocks, as the copy says: to be folded and compared with the record before use
-     * @param bytes the blocks asked for; must be run or cancelled
-     * @param atHand the same bytes where they are in memory already: {@code bytes} then holds nothing and need not be run
+     * @param chunkLength the length of the whole chunk, as stored with the copy
+     * @param crcs the stored checksums of all blocks; the caller must verify them against the chunk's record
+     * @param bytes the requested blocks; the caller must run or cancel this source
+     * @param atHand the same bytes if they are already in memory, in which case {@code bytes} need not be run
      */
     record CopyContent(
             long chunkLength, BlockCrcs crcs, Source<ByteString, NotUsed> bytes, Optional<ByteString> atHand) {
@@ -105,21 +99,22 @@ public interface DataNode {
         }
     }
 
-    /** @param generation the copy's PENDING index */
+    /** A request to fetch a copy from another node. The generation is the log index of the copy's PENDING row. */
     record PullOrder(UUID sourceUuid, URI sourceUrl, long length, int crc32c, long generation) {}
 
     /**
-     * What a node says of itself.
+     * The health report of a data node.
      *
-     * @param clusterId empty on a fresh node
-     * @param incarnation raised at each start
-     * @param process drawn at each start: one process under two addresses has one, two on copies of a disk have two
-     * @param clockMillis the node's wall clock; tokens expire by a steady one
-     * @param setAside corrupt copies kept for an operator to look at
-     * @param reserveBytes of the free ones, no new copy may take; -1 from a node that does not tell
-     * @param trashBytes of deleted copies that are still there, -1 from a node that does not tell
-     * @param volume what its space is on: nodes that name the same one share it; empty where that is not known
-     * @param packsReady false while the pack index is being rebuilt or cannot be opened; not meaningful on a failed disk
+     * @param clusterId empty if the node has not joined a cluster yet
+     * @param incarnation a counter that increases at each start
+     * @param process a random id per start, which distinguishes one node with two addresses from a cloned disk
+     * @param clockMillis the node's wall clock; token expiry uses a separate monotonic clock
+     * @param setAside the number of quarantined copies
+     * @param reserveBytes the part of the free space that new copies may not use, or -1 if not reported
+     * @param trashBytes the size of deleted copies that still use space, or -1 if not reported
+     * @param volume an id of the file system, equal for nodes that share their space; empty if unknown
+     * @param packsReady false while the pack index is being rebuilt or cannot be opened; not meaningful on a failed
+     *     disk
      */
     record NodeHealth(
             UUID uuid,
@@ -136,7 +131,7 @@ public interface DataNode {
             String volume,
             boolean packsReady) {
 
-        /** The health of a node whose packs are ready, or that has none. */
+        /** Creates the report of a node whose packs are ready or that has no packs. */
         public NodeHealth(
                 UUID uuid,
                 Optional<UUID> clusterId,
@@ -169,9 +164,9 @@ public interface DataNode {
 
     enum DiskState {
         OK,
-        /** The reserve is reached: no new copies, everything else goes on. */
+        /** Only reserved space is left. The node rejects new copies but serves all other requests. */
         FULL,
-        /** An fsync or write failed, or too many reads: nothing is accepted until an operator acts (I8). Reads go on. */
+        /** A write, an fsync or too many reads failed. The node is read-only until an operator acts (I8). */
         FAILED
     }
 }

@@ -3,26 +3,26 @@ package flare.data;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A data node refused or failed; the message names node, chunk and values. */
+/** Thrown if a data node rejects or fails a request. */
 public final class DataNodeException extends RuntimeException {
 
-    /** What happened, as far as the caller's next step depends on it. */
+    /** The category of the failure, which determines what the caller does next. */
     public enum Kind {
         /** The node has no such copy. */
         NOT_FOUND,
-        /** The copy is not what it should be; the node has set it aside. */
+        /** The copy is corrupt, and the node has quarantined it. */
         CORRUPT,
-        /** Another copy with other bytes stands under that id. */
+        /** A copy with different content already exists under that id. */
         CONFLICT,
-        /** No space left but the reserve. */
+        /** Only reserved space is left. */
         FULL,
-        /** The disk failed, or the node is another than expected, or refuses the caller. */
+        /** The disk has failed, the node has an unexpected identity, or it rejects the caller. */
         REFUSED,
-        /** A bound is reached, on the node or towards it: later it may go. */
+        /** A concurrency limit of the node or of the client is reached. A retry may succeed. */
         BUSY,
-        /** Bytes differ from the checksum or length that was declared. */
+        /** The data does not match the declared checksum or length. */
         CHECKSUM_MISMATCH,
-        /** Not reached, or it stopped answering: the outcome is unknown. */
+        /** The node is unreachable or stopped responding, so the outcome is unknown. */
         UNREACHABLE
     }
 

@@ -3,17 +3,17 @@ package flare.data;
 import flare.model.NodeId;
 import java.util.Optional;
 
-/** The data nodes of the node map, ready to be called. */
+/** Provides a {@link DataNode} for each node in the node map. */
 public interface DataNodes {
 
-    /** Empty for a node that is unknown here, LOST or REMOVED. */
+    /** Returns the node, or empty if it is unknown, LOST or REMOVED. */
     Optional<DataNode> find(NodeId node);
 
-    /** Whether it still belongs to the cluster: so does a LOST one, whose copies count. */
+    /** Returns true if the node belongs to the cluster. This includes LOST nodes, whose copies are still recorded. */
     default boolean isMember(NodeId node) {
         return find(node).isPresent();
     }
 
-    /** Whether the node is in this process: reading from it crosses no network. */
+    /** Returns true if the node runs in this process, so that reading from it needs no network. */
     boolean isLocal(NodeId node);
 }

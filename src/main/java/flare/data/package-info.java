@@ -1,4 +1,4 @@
-/** Data nodes, as everybody else sees them. */
+/** The interface through which other packages use data nodes. */
 @NullMarked
 package flare.data;
 

@@ -73,7 +73,7 @@ class LostDiskTest {
                 await().atMost(LIMIT)
                         .untilAsserted(
                                 () -> assertThat(byId(api, old).path("reason").asText())
-                                        .contains("expected data node "
+                                        .contains("Expected data node "
                                                 + byId(api, old).path("uuid").asText())
                                         .contains("found " + now.path("uuid").asText()));
                 JsonNode lost = byId(api, old);

@@ -20,14 +20,14 @@ import java.util.zip.CRC32C;
  * footer   length:8  crc32c of the data:4  of the table:4  of the header:4  of the footer so far:4  "FLAREEND"
  * </pre>
  *
- * <p>No bit is outside a checksum or a comparison, and the file's size follows from the length. The identity is inside, so
- * that a file under a wrong name, or from another cluster, is as wrong as one with flipped bits.
+ * <p>Every bit is verified, and the data length determines the file size. The header holds the chunk and cluster ids,
+ * so a misnamed file or a file from another cluster is detected as corrupt.
  */
 public final class ChunkFile {
 
     public static final int HEADER_BYTES = 64;
     public static final int FOOTER_BYTES = 32;
-    /** The longest chunk: the bound of the setting {@code chunk-size}. */
+    /** The maximum chunk length, which is the upper limit of the setting {@code chunk-size}. */
     static final int MAX_LENGTH = 64 * 1024 * 1024;
 
     static final int MAX_TABLE_BYTES = BlockCrcs.blocks(MAX_LENGTH) * Integer.BYTES;
@@ -40,7 +40,7 @@ public final class ChunkFile {
 
     private ChunkFile() {}
 
-    /** Bytes of the file that holds a chunk of {@code length} bytes. */
+    /** Returns the size of the file for a chunk of the given length. */
     static long fileBytes(long length) {
         return HEADER_BYTES + length + tableBytes(length) + FOOTER_BYTES;
     }
@@ -57,16 +57,16 @@ public final class ChunkFile {
         return table.flip();
     }
 
-    /** Checks the table against the footer, and that it folds to the footer's whole checksum. */
+    /** Decodes the block checksums and verifies them against both the table and data checksums in the footer. */
     static BlockCrcs decodeTable(ByteBuffer bytes, Footer footer) throws CorruptChunkException {
         if (crc32c(bytes) != footer.tableCrc) {
-            throw new CorruptChunkException("the checksum table does not match its own checksum");
+            throw new CorruptChunkException("checksum mismatch in the block checksum table");
         }
         int[] crcs = new int[bytes.remaining() / Integer.BYTES];
         bytes.asIntBuffer().get(crcs);
         BlockCrcs table = new BlockCrcs(crcs);
         if (table.fold(footer.length) != footer.crc32c) {
-            throw new CorruptChunkException("the checksum table does not fold to the chunk's checksum");
+            throw new CorruptChunkException("the block checksums do not match the chunk checksum");
         }
         return table;
     }
@@ -81,11 +81,11 @@ public final class ChunkFile {
         byte[] found = new byte[magic.length];
         bytes.get(found);
         if (!Arrays.equals(found, magic)) {
-            throw new CorruptChunkException("no chunk file: its " + where + " has another magic");
+            throw new CorruptChunkException("not a chunk file: invalid magic number in the " + where);
         }
     }
 
-    /** Which copy of which chunk the file holds. */
+    /** The file header, which identifies the chunk and the generation of the copy. */
     public record Header(UUID cluster, ChunkId chunk, long generation) {
 
         ByteBuffer encode() {
@@ -100,7 +100,7 @@ public final class ChunkFile {
 
         static Header decode(ByteBuffer bytes) throws CorruptChunkException {
             if (bytes.remaining() != HEADER_BYTES) {
-                throw new CorruptChunkException("a header of " + bytes.remaining() + " bytes");
+                throw new CorruptChunkException("invalid header length: " + bytes.remaining() + " bytes");
             }
             int computed = crc32c(bytes.slice(bytes.position(), HEADER_CRC_AT));
             expectMagic(bytes, MAGIC, "header");
@@ -112,15 +112,15 @@ public final class ChunkFile {
             long generation = bytes.getLong();
             int reserved = bytes.getInt();
             if (bytes.getInt() != computed) {
-                throw new CorruptChunkException("the header does not match its checksum");
+                throw new CorruptChunkException("header checksum mismatch");
             }
             if (version != VERSION || reserved != 0) {
-                throw new CorruptChunkException("chunk file of version " + version + ", not " + VERSION);
+                throw new CorruptChunkException("unsupported chunk file version " + version + "; expected " + VERSION);
             }
             try {
                 return new Header(cluster, new ChunkId(new BlobId(session, counter), ordinal), generation);
             } catch (IllegalArgumentException e) {
-                throw new CorruptChunkException("a header that names no chunk: " + e.getMessage(), e);
+                throw new CorruptChunkException("invalid chunk id in the header: " + e.getMessage(), e);
             }
         }
 
@@ -129,7 +129,7 @@ public final class ChunkFile {
         }
     }
 
-    /** How much the file holds, and the checksums over it. */
+    /** The file footer, which holds the data length and the checksums. */
     public record Footer(long length, int crc32c, int tableCrc, int headerCrc) {
 
         ByteBuffer encode() {
@@ -145,10 +145,10 @@ public final class ChunkFile {
             int stored = bytes.getInt();
             expectMagic(bytes, END_MAGIC, "footer");
             if (stored != computed) {
-                throw new CorruptChunkException("the footer does not match its checksum");
+                throw new CorruptChunkException("footer checksum mismatch");
             }
             if (footer.length < 0 || footer.length > MAX_LENGTH) {
-                throw new CorruptChunkException("a chunk of " + footer.length + " bytes");
+                throw new CorruptChunkException("invalid chunk length: " + footer.length + " bytes");
             }
             return footer;
         }

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The chunk files that have their names: placed, deleted, set aside. Whoever changes one has the chunk's claim, and the change
- * is durable before anyone is told. Blocks the calling thread.
+ * Installs, deletes and quarantines chunk files. Callers must hold the chunk's lock to change a file. All methods
+ * block, and each change is durable when the method returns.
  */
 final class ChunkFiles {
 
@@ -47,7 +47,10 @@ final class ChunkFiles {
         return disk.exists(layout.file(chunk));
     }
 
-    /** Whoever found the copy corrupt had no claim: by now a good one may stand in its place. */
+    /**
+     * Verifies the file again first, because the reader that found it corrupt held no lock and it may have been
+     * replaced.
+     */
     void setAsideIfStillCorrupt(ChunkId chunk) {
         try (ChunkReader reader = open(chunk)) {
             reader.verify();
@@ -55,19 +58,19 @@ final class ChunkFiles {
             try {
                 setAside(chunk, e);
             } catch (DataNodeException failed) {
-                LOG.warn("corrupt copy of {} stays in place: {}", chunk, failed.getMessage());
+                LOG.warn("Cannot quarantine the corrupt copy of chunk {}: {}", chunk, failed.getMessage());
             }
         } catch (IOException e) {
-            LOG.warn("corrupt copy of {} not looked at again: {}", chunk, e.getMessage());
+            LOG.warn("Cannot recheck the corrupt copy of chunk {}: {}", chunk, e.getMessage());
         }
     }
 
-    /** Removes a file that gets no name. */
+    /** Deletes a temporary file that is not needed. */
     void discard(Path temporary) {
         disk.delete(temporary);
     }
 
-    /** Gives the synced file its name, durably, unless the same copy stands there already. */
+    /** Durably renames the synced temporary file to its final name, unless the same copy already exists. */
     void place(Path temporary, IncomingCopy arrival) {
         ChunkId chunk = arrival.chunk();
         if (exists(chunk) && standsAlready(arrival)) {
@@ -81,8 +84,8 @@ final class ChunkFiles {
     }
 
     /**
-     * Whether the file that stands there will do, and is durable; if not, it may be replaced, or is out of the way, or CONFLICT
-     * is thrown.
+     * Returns true if the existing file is the same copy, and makes sure that it is durable. Returns false if the file
+     * may be replaced or has been quarantined. Throws CONFLICT if it differs and is not older.
      */
     boolean standsAlready(IncomingCopy arrival) {
         ChunkId chunk = arrival.chunk();
@@ -96,7 +99,7 @@ final class ChunkFiles {
                 }
                 case DIFFERS -> setAside(chunk, arrival.difference());
                 case REPLACED -> {
-                    // The caller puts the new copy in its place.
+                    // The caller replaces the file.
                 }
             }
             return false;
@@ -108,7 +111,7 @@ final class ChunkFiles {
         }
     }
 
-    /** Moves a copy of a smaller generation to the trash; false if a newer one stands. */
+    /** Moves the file to the trash if its generation is below {@code freedIndex}. Returns false if it is kept. */
     boolean delete(ChunkId chunk, long freedIndex, Trash trash) {
         Path file = layout.file(chunk);
         if (!disk.exists(file)) {
@@ -130,13 +133,13 @@ final class ChunkFiles {
         return true;
     }
 
-    /** Moves what stands there to the trash. */
+    /** Moves the chunk's file to the trash. */
     void discard(ChunkId chunk, Trash trash) {
         trash.take(layout.file(chunk));
         disk.syncDirectory(fanOut(chunk));
     }
 
-    /** Kept for an operator, never deleted here: it might be the last that is left of the chunk. */
+    /** Quarantines the file instead of deleting it, because it may be all that remains of the chunk. */
     private void setAside(ChunkId chunk, Exception reason) {
         Path aside = aside(chunk, reason);
         disk.rename(layout.file(chunk), aside);
@@ -145,9 +148,9 @@ final class ChunkFiles {
     }
 
     /**
-     * Keeps what is left of a copy that stood elsewhere, as a file like those that {@link #setAside} keeps.
+     * Saves the remains of a packed copy as a quarantined chunk file.
      *
-     * @param content data, and the checksums of its blocks
+     * @param content the data, followed by its block checksums
      */
     void keepAside(ChunkFile.Header header, int length, ByteBuffer content, Exception reason) throws IOException {
         ChunkId chunk = header.chunk();
@@ -170,11 +173,11 @@ final class ChunkFiles {
 
     private Path aside(ChunkId chunk, Exception reason) {
         Path aside = layout.aside(chunk, uniqueNames.get());
-        LOG.warn("copy of {} in {} is set aside as {}: {}", chunk, layout.root(), aside, reason.getMessage());
+        LOG.warn("Quarantining the copy of chunk {} in {} as {}: {}", chunk, layout.root(), aside, reason.getMessage());
         return aside;
     }
 
-    /** Files set aside and not yet taken away by an operator: those seen when the directories were last listed, and more. */
+    /** Returns the number of quarantined files: those found by the last directory scan plus those added since. */
     long setAside() {
         return setAside.get();
     }

@@ -19,12 +19,12 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * A chunk file that is open for reading, its header, footer and table checked; each block is checked before it is given
- * out. Blocks the calling thread; used by one thread at a time.
+ * Reads a chunk file. The header, footer and checksum table are verified on open, and each block is verified before it
+ * is returned. All methods block, and an instance is used by one thread at a time.
  */
 final class ChunkReader implements Closeable {
 
-    /** Blocks read at once: large enough that the hand-over between threads costs little. */
+    /** The number of blocks per read, large enough to amortize the handoff between threads. */
     static final int PIECE_BLOCKS = 4;
 
     private final Disk.DiskFile file;
@@ -40,9 +40,8 @@ final class ChunkReader implements Closeable {
     }
 
     /**
-     * Opens the copy of {@code chunk} that {@code path} should be. A file that exists and can't be read is as corrupt as
-     * one with wrong bytes; {@link java.nio.file.NoSuchFileException} if there is none; any other {@link IOException} says
-     * nothing about the copy.
+     * Opens the chunk's file. An existing but unreadable file is reported as corrupt, and a missing file causes
+     * {@link java.nio.file.NoSuchFileException}. Other {@link IOException}s do not mean that the copy is bad.
      */
     static ChunkReader open(Disk disk, Path path, UUID cluster, ChunkId chunk)
             throws IOException, CorruptChunkException {
@@ -53,12 +52,13 @@ final class ChunkReader implements Closeable {
             int tailBytes = (int)
                     Math.min(size - ChunkFile.HEADER_BYTES, ChunkFile.FOOTER_BYTES + (long) ChunkFile.MAX_TABLE_BYTES);
             if (tailBytes < ChunkFile.FOOTER_BYTES) {
-                throw new CorruptChunkException("a file of " + size + " bytes has no room for a footer");
+                throw new CorruptChunkException("the file is too short for a footer: " + size + " bytes");
             }
             ByteBuffer tail = read(file, size - tailBytes, tailBytes);
             Footer footer = Footer.decode(tail.slice(tailBytes - ChunkFile.FOOTER_BYTES, ChunkFile.FOOTER_BYTES));
             if (size != ChunkFile.fileBytes(footer.length()) || footer.headerCrc() != header.crc()) {
-                throw new CorruptChunkException("a file of " + size + " bytes with the footer of another");
+                throw new CorruptChunkException(
+                        "the footer does not match the header or the file size of " + size + " bytes");
             }
             int tableBytes = ChunkFile.tableBytes(footer.length());
             ByteBuffer table = tail.slice(tailBytes - ChunkFile.FOOTER_BYTES - tableBytes, tableBytes);
@@ -69,7 +69,7 @@ final class ChunkReader implements Closeable {
         }
     }
 
-    /** The header alone, for who needs no more. */
+    /** Reads and verifies only the header. */
     static Header header(Disk disk, Path path, UUID cluster, ChunkId chunk) throws IOException, CorruptChunkException {
         try (Disk.DiskFile file = openFile(disk, path)) {
             return readHeader(file, cluster, chunk);
@@ -80,10 +80,10 @@ final class ChunkReader implements Closeable {
         try {
             return disk.open(path);
         } catch (Disk.IrregularFileException | AccessDeniedException e) {
-            throw new CorruptChunkException("it can't be opened: " + e.getMessage(), e);
+            throw new CorruptChunkException("cannot open the file: " + e.getMessage(), e);
         } catch (FileSystemException e) {
             if (SystemErrors.ofThisProcess().isDamage(e)) {
-                throw new CorruptChunkException("it can't be opened: " + e.getMessage(), e);
+                throw new CorruptChunkException("cannot open the file: " + e.getMessage(), e);
             }
             throw e;
         }
@@ -93,10 +93,10 @@ final class ChunkReader implements Closeable {
             throws IOException, CorruptChunkException {
         Header header = Header.decode(read(file, 0, ChunkFile.HEADER_BYTES));
         if (!header.cluster().equals(cluster)) {
-            throw new CorruptChunkException("it belongs to cluster " + header.cluster());
+            throw new CorruptChunkException("the file belongs to cluster " + header.cluster());
         }
         if (!header.chunk().equals(chunk)) {
-            throw new CorruptChunkException("it holds chunk " + header.chunk());
+            throw new CorruptChunkException("the file holds chunk " + header.chunk());
         }
         return header;
     }
@@ -107,13 +107,13 @@ final class ChunkReader implements Closeable {
         try {
             while (bytes.hasRemaining()) {
                 if (file.read(bytes, position + bytes.position()) < 0) {
-                    throw new CorruptChunkException("it ends " + bytes.remaining() + " bytes early");
+                    throw new CorruptChunkException("the file is truncated by " + bytes.remaining() + " bytes");
                 }
             }
         } catch (ClosedChannelException e) {
             throw e;
         } catch (IOException e) {
-            throw new CorruptChunkException("it can't be read: " + e.getMessage(), e);
+            throw new CorruptChunkException("cannot read the file: " + e.getMessage(), e);
         }
         return bytes.flip();
     }
@@ -130,7 +130,7 @@ final class ChunkReader implements Closeable {
         return new DataNode.CopyReceipt(footer.length(), footer.crc32c());
     }
 
-    /** Bytes of so many blocks, each checked; as many as there are. */
+    /** Reads and verifies the given blocks, stopping at the end of the chunk. */
     byte[] read(int firstBlock, int blocks) throws IOException, CorruptChunkException {
         long from = (long) firstBlock * BlockCrcs.BLOCK_BYTES;
         int length = (int) Math.min((long) blocks * BlockCrcs.BLOCK_BYTES, footer.length() - from);
@@ -140,20 +140,20 @@ final class ChunkReader implements Closeable {
             crc.reset();
             crc.update(bytes, offset, Math.min(BlockCrcs.BLOCK_BYTES, length - offset));
             if ((int) crc.getValue() != crcs.crc(block)) {
-                throw new CorruptChunkException("block " + block + " does not match its checksum");
+                throw new CorruptChunkException("checksum mismatch in block " + block);
             }
         }
         return bytes;
     }
 
-    /** Reads and checks every block. */
+    /** Reads and verifies every block. */
     void verify() throws IOException, CorruptChunkException {
         for (int block = 0; block < crcs.size(); block += PIECE_BLOCKS) {
             read(block, PIECE_BLOCKS);
         }
     }
 
-    /** Makes what was verified durable, in case whoever wrote it died before its sync. */
+    /** Syncs the file, in case its writer crashed before the fsync. */
     void sync() throws IOException {
         file.sync();
     }

@@ -22,18 +22,18 @@ import org.jspecify.annotations.Nullable;
 import scala.Tuple2;
 
 /**
- * Drives a {@link ChunkWriter} from a stream. A stage of its own, since no composition of stages removes the temporary
- * file on every way a stream can end, nor keeps the fsync off the stream's dispatcher:
+ * The disk sink: writes a stream of bytes as one chunk, using a {@link ChunkWriter}. It replaces Pekko's FileIO,
+ * which does not fsync, compute checksums or delete the file of an aborted write (see decision 0004).
  *
  * <pre>
- *   stream's thread:  push ─► gather ─► push ─► gather ─► … ─► finish
+ *   stream thread:    push ─► buffer ─► push ─► buffer ─► … ─► finish
  *                                 │ more than 256 KiB             │ the rest
- *   disk's threads:               └─► copy, checksum, write       └─► write, sync, rename, sync directory ─► receipt
+ *   disk threads:                 └─► copy, checksum, write       └─► write, sync, rename, sync directory ─► receipt
  * </pre>
  *
- * <p>What never got that long is small enough for a pack, and no file is begun for it.
+ * <p>A chunk that ends before the first write fits into a pack, so no file is created for it.
  *
- * <p>At most one piece of work is with the disk while the next gathers, so a transfer holds a bounded number of bytes.
+ * <p>At most one batch is being written while the next is buffered, which bounds the memory of a transfer.
  */
 final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteString>, CompletionStage<CopyReceipt>> {
 
@@ -42,7 +42,7 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
     private final Supplier<ChunkWriter> begin;
     private final Executor disk;
 
-    /** @param begin checks, without waiting, whether the write may be; called once for each run */
+    /** @param begin admits the write without blocking, or throws; called once per materialization */
     ChunkSink(Supplier<ChunkWriter> begin, Executor disk) {
         this.begin = begin;
         this.disk = disk;
@@ -134,7 +134,7 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
         private <T> void onDisk(DiskWork<T> work, Consumer<T> then) {
             ChunkWriter target = writer;
             if (target == null) {
-                throw new IllegalStateException("no writer");
+                throw new IllegalStateException("The write has not started");
             }
             diskBusy = true;
             AsyncCallback<T> done = createAsyncCallback(value -> {
@@ -144,7 +144,7 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
             AsyncCallback<Throwable> failed = createAsyncCallback(this::fail);
             disk.execute(() -> {
                 try {
-                    // Others may make it durable, and tell on their thread: none waits for that.
+                    // A pack write completes on the pack writer's thread, so do not block on the result.
                     work.on(target).whenComplete((value, failure) -> {
                         if (failure == null) {
                             done.invoke(value);
@@ -174,7 +174,7 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
             giveUp(new AbruptStageTerminationException(this));
         }
 
-        /** The result fails only after the temporary file is gone: who sees the failure sees no trace of the write. */
+        /** Aborts the write. The result fails only after the temporary file has been deleted. */
         private void giveUp(Throwable cause) {
             if (ended) {
                 return;

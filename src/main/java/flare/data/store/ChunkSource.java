@@ -17,17 +17,17 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pieces of an open copy, read on the disk's threads, a few at a time and ahead of the demand: the hand-over between
- * threads costs as much as reading a piece from the page cache. A stage of its own, since FileIO
- * copies each byte once more and knows no blocks:
+ * Streams the verified blocks of a chunk file. It reads ahead in batches on the disk threads, because a handoff
+ * between threads costs as much as a read from the page cache. It replaces Pekko's FileIO, which makes an extra
+ * copy of each byte and cannot verify block checksums (see decision 0004).
  *
  * <pre>
- *   stream's thread:      pull ◄─ push          pull ◄─ push
+ *   stream thread:        pull ◄─ push          pull ◄─ push
  *                          │        ▲             │        ▲
- *   disk's threads:     read, check some       read, check some more …
+ *   disk threads:       read and verify        read and verify …
  * </pre>
  *
- * <p>The file is opened by the first read and closed however the stream ends; a source that is never run holds nothing.
+ * <p>The first read opens the file, and any termination closes it. A source that is never run holds no resources.
  */
 final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
 
@@ -40,7 +40,7 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
     private final int toBlock;
     private final Executor disk;
 
-    /** @param toBlock the block to end before */
+    /** @param toBlock the end of the block range (exclusive) */
     ChunkSource(Opening opening, int fromBlock, int toBlock, Executor disk) {
         this.opening = opening;
         this.fromBlock = fromBlock;
@@ -48,12 +48,12 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
         this.disk = disk;
     }
 
-    /** Opens the copy; each open copy is used by one thread at a time. */
+    /** Opens the copy. Each open copy is used by one thread at a time. */
     interface Opening {
         OpenCopy open();
     }
 
-    /** Both methods throw {@link DataNodeException}. */
+    /** An open copy. Its methods report failures as {@link DataNodeException}. */
     interface OpenCopy {
         byte[] read(int firstBlock, int blocks);
 
@@ -134,7 +134,7 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
 
         @Override
         public void postStop() {
-            // A stage that has ended stays in memory while a timer of its stream waits, which in a crowd may be long.
+            // Release the data now, because a pending timer can keep a finished stage in memory for a long time.
             ready.clear();
             if (!reading) {
                 reader.close();
@@ -148,7 +148,7 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
         }
     }
 
-    /** The copy once it is open; closed at most once, and never opened afterwards. */
+    /** Opens the copy lazily. The copy is closed at most once and is never opened after that. */
     private static final class Reader {
 
         private final Opening opening;

@@ -16,86 +16,87 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The chunks of one data node on its disk. Nothing is acknowledged before it is durable, nothing is given out before its
- * checksum was compared, and no file is ever changed: it appears whole, moves to the trash, or is set aside.
+ * The chunks on one data node's disk. Writes are acknowledged only when durable, and data is returned only after its
+ * checksum is verified. Chunk files are immutable: they appear atomically, and later move to the trash or to
+ * quarantine.
  *
- * <p>Refusals and failures are {@link DataNodeException}s; those of a sink's own upstream are passed on as they are.
+ * <p>Operations fail with {@link DataNodeException}. An upstream failure of a sink is passed on unchanged.
  */
 public interface ChunkStore extends AutoCloseable {
 
     UUID uuid();
 
-    /** The cluster it belongs to, empty while it is fresh. */
+    /** Returns the store's cluster, or empty if it has not joined one yet. */
     Optional<UUID> cluster();
 
     /**
-     * Takes the cluster's identity, durably, if the store has none yet. Cheap when it has that one already; refused with
-     * REFUSED when it has another.
+     * Durably joins the cluster if the store has none yet. This is cheap if the store already belongs to that cluster,
+     * and fails with REFUSED if it belongs to another.
      */
     void adoptCluster(UUID cluster);
 
     /**
-     * Has small chunks lie together in packs from now on, durably so; chunks that are files stay such. No version of Flare that
-     * does not know packs can open the directory any more. Done in the background, and cheap from then on.
+     * Permanently enables packs for new small chunks, in the background. Existing files are not converted. Versions of
+     * Flare without pack support can no longer open the directory afterwards. Repeated calls are cheap.
      */
     void packSmallChunks();
 
-    /** Takes one copy. A failed or cancelled stream leaves nothing. */
+    /** Writes one copy. A failed or canceled stream leaves nothing behind. */
     Sink<ByteString, CompletionStage<CopyReceipt>> write(ChunkId chunk, WriteOrder order);
 
-    /** Takes one copy that is all here. */
+    /** Writes one copy that is already in memory. */
     CompletionStage<CopyReceipt> write(ChunkId chunk, WriteOrder order, ByteString whole);
 
-    /** As {@link DataNode#get}. */
+    /** See {@link DataNode#get}. */
     CompletionStage<CopyContent> read(ChunkId chunk, int firstBlock, int blocks);
 
-    /** As {@link DataNode#verify}. */
+    /** See {@link DataNode#verify}. */
     CompletionStage<CopyReceipt> verify(ChunkId chunk);
 
-    /** As {@link DataNode#delete}. */
+    /** See {@link DataNode#delete}. */
     CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex);
 
-    /** As {@link DataNode#inventory}. */
+    /** See {@link DataNode#inventory}. */
     CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit);
 
-    /** How many chunks there are, by a look at all names. */
+    /** Counts the chunks by listing all directories. */
     CompletionStage<Long> count();
 
     CompletionStage<NodeHealth> health();
 
     /**
-     * Corrupt copies that were set aside, as far as known: counted soon after the start and with each inventory, so that
-     * it falls when an operator takes them away.
+     * Returns the number of quarantined copies. It is recounted after startup and during each inventory, so it
+     * decreases when an operator removes the files.
      */
     long setAside();
 
-    /** Returns true while the pack index is being rebuilt or cannot be opened. A failed disk waits for nothing. */
+    /** Returns true while the pack index is being rebuilt or cannot be opened. Returns false if the disk has failed. */
     boolean isWaitingForPacks();
 
-    /** What the trash folder holds. */
+    /** Returns the number and size of the files in the trash. */
     TrashUsage trash();
 
-    /** Frees what the trash folder holds, now; answers what is left. */
+    /** Empties the trash immediately and returns what remains in it. */
     CompletionStage<TrashUsage> emptyTrash();
 
-    /** How fast the disk syncs: measured now, for about half a second. BUSY while it is measured already. */
+    /** Measures the fsync latency for about half a second. Fails with BUSY if a measurement is already running. */
     CompletionStage<SyncTimes> measureSyncs();
 
     @Override
     void close();
 
     /**
-     * What the bytes to come must turn out to be, or nothing is kept (CHECKSUM_MISMATCH).
+     * The expected properties of a copy. If the data differs, the write fails with CHECKSUM_MISMATCH.
      *
-     * @param length bytes, or -1 if only the stream's end tells
-     * @param crc32c of all bytes, if known beforehand
-     * @param generation 0 for an upload's copy, the PENDING index for a pulled one
+     * @param length the length in bytes, or -1 if it is unknown
+     * @param crc32c the checksum of the data, if it is known in advance
+     * @param generation 0 for an uploaded copy, or the log index of the PENDING row for a pulled copy
      */
     record WriteOrder(long length, OptionalInt crc32c, long generation) {
 
         public WriteOrder {
             if (length < -1 || generation < 0) {
-                throw new IllegalArgumentException("length " + length + ", generation " + generation);
+                throw new IllegalArgumentException("Invalid length " + length + " or generation " + generation);
             }
         }
 

@@ -30,21 +30,21 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One copy on its way to the disk: temporary file, data, table, footer, sync; then the store puts it in its place. One that is
- * small enough goes into a pack instead, and has no file. Blocks the calling thread, but not until a pack is synced. Ends once,
- * by {@link #commit} or {@link #abort}, whichever thread comes first.
+ * Writes one copy to a temporary file, syncs it, and passes it to the store to install. A small copy goes into a pack
+ * instead. Methods block on file I/O, but do not wait for a pack's fsync. The first call to {@link #commit} or
+ * {@link #abort}, from any thread, ends the write.
  */
 final class ChunkWriter {
 
-    /** Bytes worth a system call; the buffer takes this and the piece that exceeded it. */
+    /** The minimum size of a write system call. The buffer holds this much plus the piece that exceeded it. */
     static final int WRITE_BYTES = 256 * 1024;
 
-    /** Whole blocks of the disk's, and it begins at one in memory: so it may be written past the page cache. */
+    /** The buffer size, a multiple of the disk block size as direct I/O requires. */
     private static final int BUFFER_BYTES = 2 * WRITE_BYTES + 64 * 1024;
 
     /**
-     * At most one a thread of the disk's; the one used last is used next, whichever thread comes: what is copied into it
-     * is then in the processor's cache for checksum and write. One fixed to each thread never is, as threads take turns.
+     * A LIFO pool with at most one buffer per disk thread. The most recently used buffer is likely to be in the CPU
+     * cache, whereas thread-local buffers would not be, because the threads take turns.
      */
     private static final Deque<ByteBuffer> IDLE_BUFFERS = new ConcurrentLinkedDeque<>();
 
@@ -59,19 +59,19 @@ final class ChunkWriter {
     private int blocks;
     private int bytesInBlock;
     private long length;
-    /** What lay behind the last whole block of the disk's: checksummed, and written before what comes next. */
+    /** The bytes after the last whole disk block. They are already checksummed and start the next write. */
     private byte[] carried = new byte[0];
 
     private Disk.@Nullable DiskFile file;
-    /** Named once a file is needed: there may be one from then on. */
+    /** The path of the temporary file, set just before the file is created. */
     private @Nullable Path temporary;
 
-    /** The store places it, and nobody gives it up any more. */
+    /** True while the store is installing the copy, during which the write cannot be aborted. */
     private boolean placed;
 
     private boolean ended;
 
-    /** @param temporaries gives a name for an unfinished file */
+    /** @param temporaries supplies a unique path for the temporary file */
     ChunkWriter(FailStopDisk disk, Supplier<Path> temporaries, Header header, WriteOrder order, Placing placing) {
         this.disk = disk;
         this.temporaries = temporaries;
@@ -80,32 +80,32 @@ final class ChunkWriter {
         this.placing = placing;
     }
 
-    /** What the store does with a finished temporary file. */
+    /** Callbacks through which the store installs a finished copy. */
     interface Placing {
 
-        /** Takes chunks that are small enough into packs; empty if there are none. */
+        /** Returns the destination for small chunks, or empty if packs are unavailable. */
         Optional<PackPlacing> packs();
 
-        /** Whether the file is to be written past the page cache. */
+        /** Returns true if the file should be written with direct I/O. */
         boolean isPastCache();
 
-        /** Gives the synced file its name, durably, unless the same copy stands there already. */
+        /** Durably renames the synced file to its final name, unless the same copy already exists. */
         CompletionStage<Void> place(Path temporary, IncomingCopy arrival);
 
-        /** The writer is through, whatever came of it. */
+        /** Called when the write has ended, whether it succeeded or not. */
         void ended(long bytesWritten);
     }
 
-    /** What the store does with a small chunk. */
+    /** The destination for small chunks. */
     interface PackPlacing {
 
-        /** Makes the chunk durable in a pack, unless the same copy stands there already. */
+        /** Durably appends the chunk to a pack, unless the same copy already exists. */
         CompletionStage<Void> place(PackedChunk chunk, IncomingCopy arrival);
     }
 
     synchronized void append(List<ByteString> pieces) {
         if (ended) {
-            throw new DataNodeException(Kind.REFUSED, header.chunk() + ": the write was given up");
+            throw new DataNodeException(Kind.REFUSED, "The write of chunk " + header.chunk() + " was aborted");
         }
         ByteBuffer buffer = takeBuffer();
         try {
@@ -120,10 +120,10 @@ final class ChunkWriter {
         }
     }
 
-    /** Takes the last pieces, and completes once the copy is durable in its place. */
+    /** Writes the last pieces, and completes once the copy is durably installed. */
     synchronized CompletionStage<CopyReceipt> commit(List<ByteString> pieces) {
         if (ended) {
-            throw new DataNodeException(Kind.REFUSED, header.chunk() + ": the write was given up");
+            throw new DataNodeException(Kind.REFUSED, "The write of chunk " + header.chunk() + " was aborted");
         }
         try {
             Optional<PackPlacing> packs = isSmall(pieces) ? placing.packs() : Optional.empty();
@@ -181,7 +181,7 @@ final class ChunkWriter {
                 : idle.clear();
     }
 
-    /** Removes what was written; nothing if the copy is complete. */
+    /** Deletes the temporary file. Does nothing if the copy has been committed. */
     synchronized void abort() {
         if (ended || placed) {
             return;
@@ -194,8 +194,8 @@ final class ChunkWriter {
                 disk.delete(temporary);
             }
         } catch (IOException | DataNodeException e) {
-            // A failed disk: the next start removes what is left here.
-            disk.fail("removing " + temporary + ": " + e.getMessage());
+            // The next start removes the leftover file.
+            disk.fail("cannot delete " + temporary + ": " + e.getMessage());
         } finally {
             end();
         }
@@ -299,7 +299,7 @@ final class ChunkWriter {
     private void refuseIfLonger(long bound) {
         if (length > bound) {
             throw new DataNodeException(
-                    Kind.CHECKSUM_MISMATCH, header.chunk() + ": more than the " + bound + " bytes it may have");
+                    Kind.CHECKSUM_MISMATCH, header.chunk() + ": received more than the limit of " + bound + " bytes");
         }
     }
 

@@ -23,10 +23,10 @@ import java.util.function.Function;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
-/** The writes under way: so many at once, no two of one chunk, and none for which there is no room. */
+/** Admission control for writes: limits concurrency, allows one write per chunk, and checks free space. */
 final class ChunkWrites {
 
-    /** Smaller chunks gain little by it, and are the ones that are read soon after they were written. */
+    /** The minimum size for direct I/O. Smaller chunks gain little from it and are often read soon after a write. */
     private static final long PAST_CACHE_BYTES = 4 * 1024 * 1024;
 
     private final FailStopDisk disk;
@@ -39,7 +39,7 @@ final class ChunkWrites {
     private final Semaphore slots;
     private final Set<ChunkId> beingWritten = ConcurrentHashMap.newKeySet();
 
-    /** @param temporaries names for unfinished files, none given twice */
+    /** @param temporaries returns a unique path for each temporary file */
     ChunkWrites(
             FailStopDisk disk,
             StoreDirectory directory,
@@ -62,7 +62,7 @@ final class ChunkWrites {
         return Sink.fromGraph(new ChunkSink(() -> begin(chunk, order), threads));
     }
 
-    /** Takes a copy that is all here. */
+    /** Writes a copy that is already in memory. */
     CompletionStage<CopyReceipt> write(ChunkId chunk, WriteOrder order, ByteString whole) {
         if (whole.size() > PackedChunk.MAX_LENGTH || packs().isEmpty()) {
             return threads.call(() -> begin(chunk, order).commit(List.of(whole)))
@@ -70,7 +70,7 @@ final class ChunkWrites {
         }
         ChunkWriter writer;
         try {
-            // Here, so that the bound on writes holds for those that wait in the lane too.
+            // Admit the write before queueing it, so that the concurrency limit also covers queued writes.
             writer = begin(chunk, order);
         } catch (RuntimeException e) {
             return CompletableFuture.failedStage(e);
@@ -84,7 +84,7 @@ final class ChunkWrites {
                 .thenCompose(Function.identity());
     }
 
-    /** Where small chunks go now, unless that is into files. */
+    /** Returns the packs for small chunks, or empty if small chunks must be written as files. */
     private Optional<Packs> packs() {
         return copies.readyPacks().filter(ready -> settings.packs());
     }
@@ -94,14 +94,16 @@ final class ChunkWrites {
         disk.refuseIfFailed();
         if (order.length() > ChunkFile.MAX_LENGTH) {
             throw new DataNodeException(
-                    Kind.REFUSED, chunk + ": " + order.length() + " bytes, more than " + ChunkFile.MAX_LENGTH);
+                    Kind.REFUSED,
+                    "Chunk " + chunk + " has " + order.length() + " bytes; the maximum is " + ChunkFile.MAX_LENGTH);
         }
         if (space.isStale()) {
             threads.execute(space::measure);
         }
         if (!slots.tryAcquire()) {
             throw new DataNodeException(
-                    Kind.BUSY, chunk + ": " + settings.maxWrites() + " writes are under way already");
+                    Kind.BUSY,
+                    "Cannot write chunk " + chunk + ": " + settings.maxWrites() + " writes are already in flight");
         }
         long promised = Math.max(0, order.length());
         try {
@@ -113,12 +115,12 @@ final class ChunkWrites {
         if (!beingWritten.add(chunk)) {
             space.ended(promised, 0);
             slots.release();
-            throw new DataNodeException(Kind.CONFLICT, chunk + " is being written already");
+            throw new DataNodeException(Kind.CONFLICT, "Chunk " + chunk + " is already being written");
         }
         return new ChunkWriter(disk, () -> temporaries.apply(chunk), header, order, new Placing(chunk, promised));
     }
 
-    /** One write's way to its place; gives its slot back whatever came of it. */
+    /** Installs the result of one write, and releases its slot and its space reservation when it ends. */
     private final class Placing implements ChunkWriter.Placing {
 
         private final ChunkId chunk;

@@ -43,15 +43,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chunks in files and packs, in one directory that is this process's alone. Admits what may be done, and has it done on the
- * disk's own threads; {@link LiveCopies} does it.
+ * A {@link ChunkStore} that keeps chunks in files and packs, in a directory that it locks exclusively. It validates
+ * requests and runs them on the disk threads, where {@link LiveCopies} does the work.
  */
 public final class FileChunkStore implements ChunkStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileChunkStore.class);
     private static final int INVENTORY_WINDOW = 64 * 1024;
     private static final long HOUSEKEEPING_MILLIS = 10_000;
-    /** The number of a pack begins with the incarnation: none is used twice, though the newest one may vanish. */
+    /** Pack numbers have the incarnation in their high bits, so none is reused even if the newest pack is deleted. */
     private static final int PACKS_OF_A_LIFE_BITS = 32;
 
     private final FailStopDisk disk;
@@ -72,7 +72,7 @@ public final class FileChunkStore implements ChunkStore {
     private final DataSettings settings;
     private final AtomicLong names = new AtomicLong();
     private final AtomicBoolean measuring = new AtomicBoolean();
-    /** Packs are being opened, or could not be: it is tried again with the next housekeeping. */
+    /** True while the packs are being opened, and after a failure until the next housekeeping run allows a retry. */
     private final AtomicBoolean opening = new AtomicBoolean();
 
     private volatile boolean closed;
@@ -105,8 +105,8 @@ public final class FileChunkStore implements ChunkStore {
     }
 
     /**
-     * Opens a data directory, formatting it if it is new. Throws a refusal, whose sentence is meant for an operator, for
-     * one that is in use, damaged, or belongs to another cluster than {@code expectedCluster}.
+     * Opens a data directory and formats it if it is new. Throws a {@link DataNodeException} with a message for the
+     * operator if the directory is in use, is corrupt, or belongs to a cluster other than {@code expectedCluster}.
      */
     public static FileChunkStore open(
             Path directory, Optional<UUID> expectedCluster, DataSettings settings, Clock clock) {
@@ -117,12 +117,12 @@ public final class FileChunkStore implements ChunkStore {
                 settings);
     }
 
-    /** What a store stands on. */
+    /** The dependencies that tests replace. */
     record Platform(Disk disk, Clock clock, Packing packing) {}
 
     /**
-     * @param index where copies are in packs
-     * @param limits for a disk of which so many bytes are the reserve
+     * @param index creates the storage for the pack index
+     * @param limits computes the pack limits from the disk's reserved bytes
      */
     record Packing(Function<StoreLayout, IndexRows.Source> index, LongFunction<PackLimits> limits) {
 
@@ -149,7 +149,7 @@ public final class FileChunkStore implements ChunkStore {
                 throw e;
             }
         } catch (IOException e) {
-            throw new DataNodeException(Kind.REFUSED, root + " can't be opened: " + IoReason.of(e), e);
+            throw new DataNodeException(Kind.REFUSED, "Cannot open " + root + ": " + IoReason.of(e), e);
         }
     }
 
@@ -177,7 +177,7 @@ public final class FileChunkStore implements ChunkStore {
                     })
                     .whenComplete((done, failure) -> {
                         if (failure != null) {
-                            LOG.warn("small chunks in {} are not packed yet: {}", layout.root(), failure.getMessage());
+                            LOG.warn("Cannot enable packs in {}; will retry: {}", layout.root(), failure.getMessage());
                         }
                     });
         }
@@ -221,7 +221,7 @@ public final class FileChunkStore implements ChunkStore {
     public CompletionStage<CopyContent> read(ChunkId chunk, int firstBlock, int blocks) {
         if (firstBlock < 0 || blocks < 0) {
             return CompletableFuture.failedStage(
-                    new IllegalArgumentException("blocks " + firstBlock + " and " + blocks + " more"));
+                    new IllegalArgumentException("Invalid block range: first " + firstBlock + ", count " + blocks));
         }
         return threads.call(() -> copies.read(chunk, copy -> content(copy, firstBlock, blocks), () -> {
             try (ChunkReader reader = files.open(chunk)) {
@@ -236,7 +236,7 @@ public final class FileChunkStore implements ChunkStore {
         return CopyContent.atHand(copy.length(), copy.crcs(), copy.bytes(from, to));
     }
 
-    /** What fits one piece is read now, while the file is open; more is opened again when it is asked for. */
+    /** Reads a short range immediately. For a longer range, returns a source that reopens the file when it is run. */
     private CopyContent content(ChunkId chunk, ChunkReader reader, int firstBlock, int blocks)
             throws IOException, CorruptChunkException {
         long length = reader.receipt().length();
@@ -277,7 +277,7 @@ public final class FileChunkStore implements ChunkStore {
     private List<ChunkId> inventoryPage(Optional<ChunkId> after, int limit) {
         try {
             directory.refuseIfGone();
-            // Files first: one whose place a packed copy takes meanwhile is then found there.
+            // List the files first, so that a file that a packed copy replaces meanwhile is found in the packs.
             List<ChunkId> inFiles = inventory.page(after, limit);
             return copies.packs()
                     .map(packs -> merged(inFiles, packs.page(after, limit), limit))
@@ -337,7 +337,7 @@ public final class FileChunkStore implements ChunkStore {
                 && copies.packs().filter(packs -> !packs.isReady()).isPresent();
     }
 
-    /** A disk that failed is not asked for its space: it may fail at that, too, and the answer is to name the failure. */
+    /** Skips measuring the free space of a failed disk, because another error would hide the FAILED state. */
     private DiskState diskState() {
         if (disk.failure().isEmpty()) {
             space.measure(threads);
@@ -357,7 +357,7 @@ public final class FileChunkStore implements ChunkStore {
         try {
             inventory.countSetAside(() -> closed);
         } catch (IOException e) {
-            LOG.warn("what is set aside in {} is not counted: {}", layout.root(), e.getMessage());
+            LOG.warn("Cannot count the quarantined files in {}: {}", layout.root(), e.getMessage());
         }
     }
 
@@ -374,24 +374,25 @@ public final class FileChunkStore implements ChunkStore {
                 .thenCompose(freed -> trash.empty(threads));
     }
 
-    /** In the directory of unfinished files, which the next start empties; one measurement at a time. */
+    /** Measures in the temporary directory, so that the next start removes any leftover file. */
     @Override
     public CompletionStage<SyncTimes> measureSyncs() {
         if (!measuring.compareAndSet(false, true)) {
             return CompletableFuture.failedStage(
-                    new DataNodeException(Kind.BUSY, "node " + uuid() + " is measuring its syncs already"));
+                    new DataNodeException(Kind.BUSY, "Data node " + uuid() + " is already measuring fsync latency"));
         }
         return threads.call(() -> {
                     try {
                         return SyncTimes.measure(layout.temporary());
                     } catch (IOException e) {
-                        throw new DataNodeException(Kind.REFUSED, "node " + uuid() + " can't sync: " + e, e);
+                        throw new DataNodeException(
+                                Kind.REFUSED, "Cannot measure fsync latency on data node " + uuid() + ": " + e, e);
                     }
                 })
                 .whenComplete((times, failure) -> measuring.set(false));
     }
 
-    /** Removes from the trash what is old enough, now and then, as long as the store is open. */
+    /** Periodically expires the trash and compacts the packs until the store is closed. */
     private void keepHouse() {
         CompletableFuture.delayedExecutor(HOUSEKEEPING_MILLIS, TimeUnit.MILLISECONDS)
                 .execute(() -> {
@@ -419,26 +420,26 @@ public final class FileChunkStore implements ChunkStore {
         try (directory) {
             copies.packs().ifPresent(Packs::close);
         } catch (IOException e) {
-            LOG.warn("lock of {} not given back: {}", layout.root(), e.getMessage());
+            LOG.warn("Cannot release the lock on {}: {}", layout.root(), e.getMessage());
         }
     }
 
-    /** Never given before, in this life of the store or another. */
+    /** Returns a name that is unique across restarts. */
     private String uniqueName() {
         return String.format("%x-%x", directory.identity().incarnation(), names.incrementAndGet());
     }
 
-    /** Frees what is ended in packs; for tests, which can't wait for the next time. */
+    /** Runs compaction immediately. For tests. */
     CompletionStage<Void> compactPacks() {
         return copies.packs().map(Packs::compact).orElse(CompletableFuture.completedStage(null));
     }
 
-    /** Measures the space now; for tests, which can't wait for the next look. */
+    /** Measures the free space immediately. For tests. */
     void measureSpace() {
         space.measure();
     }
 
-    /** A copy that a stream reads. */
+    /** A chunk file that is open for a {@link ChunkSource}. */
     private final class OpenFile implements ChunkSource.OpenCopy {
 
         private final ChunkId chunk;
@@ -459,7 +460,7 @@ public final class FileChunkStore implements ChunkStore {
             try {
                 reader.close();
             } catch (IOException e) {
-                LOG.warn("copy of {} not closed: {}", chunk, e.getMessage());
+                LOG.warn("Cannot close the file of chunk {}: {}", chunk, e.getMessage());
             }
         }
     }

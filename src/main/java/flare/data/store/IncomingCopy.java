@@ -8,24 +8,24 @@ import flare.data.DataNodeException.Kind;
 import flare.data.store.ChunkFile.Header;
 import flare.model.ChunkId;
 
-/** A copy that is about to take its place, and the rules for what stands there already. */
+/** A copy that is about to be installed, and the rules for an existing copy of the same chunk. */
 record IncomingCopy(Header header, CopyReceipt receipt, BlockCrcs crcs) {
 
     ChunkId chunk() {
         return header.chunk();
     }
 
-    /** What comes of the copy that stands there. */
+    /** The outcome for the existing copy. */
     enum Verdict {
-        /** It is the same, and stays. */
+        /** The existing copy is identical and not older, so it is kept. */
         STANDS,
-        /** It has the same bytes, and is older. */
+        /** The existing copy is identical but older, so it is replaced. */
         REPLACED,
-        /** It has other bytes, and is older: an operator may want them. */
+        /** The existing copy is older and has different content, so it is quarantined and replaced. */
         DIFFERS
     }
 
-    /** Throws CONFLICT for another copy that is no older. */
+    /** Compares this copy with an existing one. Throws CONFLICT if the existing copy differs and is not older. */
     Verdict judge(long generation, CopyReceipt standing, BlockCrcs standingCrcs) {
         boolean same = standing.equals(receipt) && standingCrcs.equals(crcs);
         boolean newer = generation < header.generation();
@@ -33,12 +33,12 @@ record IncomingCopy(Header header, CopyReceipt receipt, BlockCrcs crcs) {
             return newer ? Verdict.REPLACED : Verdict.STANDS;
         }
         if (!newer) {
-            throw new DataNodeException(Kind.CONFLICT, "another copy of " + chunk() + " stands in its place");
+            throw new DataNodeException(Kind.CONFLICT, "A different copy of chunk " + chunk() + " already exists");
         }
         return Verdict.DIFFERS;
     }
 
     CorruptChunkException difference() {
-        return new CorruptChunkException("its bytes are not those of generation " + header.generation());
+        return new CorruptChunkException("the content differs from that of generation " + header.generation());
     }
 }

@@ -15,29 +15,28 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
- * The chunks on the disk, page by page, in id order. The order is not that of the directories, so a look at all names
- * finds the next {@code window} ids, held in memory, and serves the pages in them: an inventory of n chunks reads each
- * name n / window times, whatever the page size. Ids that came or went since the look may be told wrong, as they might
- * be in any inventory by the time it is read.
+ * Lists the chunk files in pages, in id order. Directories are not sorted by id, so one scan of all directories
+ * collects the next {@code window} ids in memory, and pages are served from that window. Listing n chunks therefore
+ * takes n / window scans, regardless of the page size. Changes after a scan may be missed.
  *
- * <p>Several inventories may be read at once, each at a place of its own: an orphan sweep, {@code flare reclaim}, {@code
- * flare fsck}. With one window for all, each page of the one would cost the other a look.
+ * <p>Several windows are cached, because an orphan sweep, {@code flare reclaim} and {@code flare fsck} may list at the
+ * same time. With a single window, they would force a new scan for every page.
  */
 final class Inventory {
 
-    /** As many as go on at once at times. Each takes up to 4 MiB with the window that a store has. */
+    /** The expected number of concurrent listings. Each window takes up to 4 MiB at the store's window size. */
     private static final int MAX_WINDOWS = 3;
 
     private final Disk disk;
     private final StoreLayout layout;
     private final int window;
     private final LongConsumer setAside;
-    /** The one used last comes first. None is older than the inventory that was begun last. */
+    /** The cached windows, most recently used first. They are cleared whenever a new listing starts. */
     private final List<Window> windows = new ArrayList<>();
 
     /**
-     * @param window ids to hold in memory
-     * @param setAside told at each look how many files are set aside
+     * @param window the number of ids per window
+     * @param setAside receives the number of quarantined files after each scan
      */
     Inventory(Disk disk, StoreLayout layout, int window, LongConsumer setAside) {
         this.disk = disk;
@@ -46,7 +45,7 @@ final class Inventory {
         this.setAside = setAside;
     }
 
-    /** Counts what is set aside and nothing else, for who can't wait for the first page; ends early on {@code stop}. */
+    /** Counts the quarantined files without listing chunks. Returns early if {@code stop} returns true. */
     void countSetAside(BooleanSupplier stop) throws IOException {
         long[] count = new long[1];
         for (Path directory : layout.fanOut()) {
@@ -58,7 +57,7 @@ final class Inventory {
         setAside.accept(count[0]);
     }
 
-    /** Up to {@code limit} ids behind {@code after}; fewer only at the end. Begins anew when there is no {@code after}. */
+    /** Returns up to {@code limit} ids after {@code after}, fewer only at the end. An empty {@code after} restarts. */
     synchronized List<ChunkId> page(Optional<ChunkId> after, int limit) throws IOException {
         List<ChunkId> page = new ArrayList<>();
         Optional<ChunkId> last = after;
@@ -77,7 +76,7 @@ final class Inventory {
             }
         }
         if (page.size() < limit) {
-            // Memory for the next hour's inventory; who still reads one pays a look for it.
+            // Free the memory until the next listing. A concurrent listing has to scan once more.
             windows.clear();
         }
         return page;
@@ -129,7 +128,7 @@ final class Inventory {
         }
     }
 
-    /** All ids there were behind {@code after}, up to the last one here; beyond it too if {@code isLast}. */
+    /** A run of consecutive ids that follow {@code after}. If {@code isLast} is true, no further ids existed. */
     private record Window(Optional<ChunkId> after, List<ChunkId> ids, boolean isLast) {
 
         boolean covers(Optional<ChunkId> id) {

@@ -13,13 +13,13 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Calls for pages of one disk's inventory. With very many chunks a first page takes longer than its asker waits: who asks
- * again joins the call under way, or gets the answer that came too late. All calls together have one of the disk's threads at
- * a time, so that the others are there for reads and writes, and for the word that the node is well.
+ * Serializes and deduplicates inventory requests. With very many chunks, a page can take longer than the client's
+ * timeout, so a retry joins the request in flight or receives its cached result. Only one request runs at a time, which
+ * leaves the other disk threads for reads, writes and health checks.
  */
 final class InventoryCalls {
 
-    /** An answer that took longer may have found nobody waiting. */
+    /** Results that take this long are cached, because the client may have timed out. */
     private static final Duration LATE = Duration.ofSeconds(1);
 
     private record Call(Optional<ChunkId> after, int limit) {}
@@ -40,7 +40,7 @@ final class InventoryCalls {
     private final Map<Call, Answer> answers = new HashMap<>();
     private CompletionStage<List<ChunkId>> last = CompletableFuture.completedStage(List.of());
 
-    /** @param inventory answers ids behind one, up to a number of them; on the disk's threads */
+    /** @param inventory returns up to the given number of ids after the given id; runs on the disk threads */
     InventoryCalls(
             DiskThreads threads,
             BiFunction<Optional<ChunkId>, Integer, List<ChunkId>> inventory,
@@ -63,11 +63,11 @@ final class InventoryCalls {
                 .toCompletableFuture();
         last = page;
         answers.put(call, new Answer(page));
-        // What is returned completes after the answer was kept or forgotten: the next call for the page is another one.
+        // Complete only after the result has been cached or removed, so that the caller's next request is not joined.
         return page.whenComplete((ids, failure) -> ended(call, failure == null, now));
     }
 
-    /** A late answer is kept for as long as it took: it is then hardly older than what it read first. */
+    /** Caches a slow result for as long as it took to compute, which at most doubles its staleness. */
     private synchronized void ended(Call call, boolean answered, long calledNanos) {
         long now = nanoTime.getAsLong();
         Answer answer = answers.get(call);

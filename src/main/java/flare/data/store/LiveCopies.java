@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The copies that stand, in packs and as files: a chunk is looked for in the packs first. What stands under a chunk's id
- * changes only under its claim, once at a time, wherever it lies. Called on the disk's threads.
+ * The live copies in both packs and files. Lookups try the packs first. Every change to a chunk, in either form, holds
+ * the chunk's lock. Methods are called on the disk threads.
  */
 final class LiveCopies implements Packs.Store {
 
@@ -42,7 +42,7 @@ final class LiveCopies implements Packs.Store {
     private final Space space;
     private final DiskThreads threads;
     private final ChunkLocks claims = new ChunkLocks();
-    /** Null as long as all chunks are files. */
+    /** Null until packs are enabled. */
     private volatile @Nullable Packs packs;
 
     LiveCopies(StoreDirectory directory, ChunkFiles files, Space space, DiskThreads threads) {
@@ -52,14 +52,14 @@ final class LiveCopies implements Packs.Store {
         this.threads = threads;
     }
 
-    /** Where what is deleted goes, and how much room there is. */
+    /** The trash and the free-space tracker. */
     record Space(Trash trash, SpaceGauge gauge) {}
 
     ChunkLocks claims() {
         return claims;
     }
 
-    /** From now on small chunks go into packs. */
+    /** Enables packs for small chunks. */
     void use(Packs opened) {
         packs = opened;
     }
@@ -72,7 +72,9 @@ final class LiveCopies implements Packs.Store {
         T run() throws IOException, CorruptChunkException;
     }
 
-    /** Reads a copy from where it is. Says as a {@link DataNodeException} why it can't be read, and sets it aside if corrupt. */
+    /**
+     * Reads a copy from a pack or a file. Reports failures as {@link DataNodeException} and quarantines a corrupt copy.
+     */
     <T> T read(ChunkId chunk, Function<PackedCopy, T> packed, Reading<T> file) {
         Packs all = packs;
         if (all == null) {
@@ -96,7 +98,7 @@ final class LiveCopies implements Packs.Store {
             if (e.kind() != Kind.BUSY) {
                 throw e;
             }
-            // The packs are being read. What is a file can be had all the same.
+            // The packs are still loading, but a copy in a file can be read anyway.
             busy = e;
         }
         try {
@@ -108,18 +110,18 @@ final class LiveCopies implements Packs.Store {
             if (busy != null) {
                 throw busy;
             }
-            // A packed copy may just have taken the file's place.
+            // A packed copy may have just replaced the file.
             return look.get().orElseThrow(() -> e);
         }
     }
 
-    /** The same for a copy that is a file. */
+    /** Runs a read of a chunk file, with the same error handling as {@link #read}. */
     <T> T reading(ChunkId chunk, Reading<T> reading) {
         try {
             return reading.run();
         } catch (NoSuchFileException e) {
             directory.refuseIfGone();
-            throw new DataNodeException(Kind.NOT_FOUND, "no copy of " + chunk + " in " + directory);
+            throw new DataNodeException(Kind.NOT_FOUND, "No copy of chunk " + chunk + " in " + directory);
         } catch (CorruptChunkException e) {
             told(chunk, claims.during(chunk, threads, () -> {
                 files.setAsideIfStillCorrupt(chunk);
@@ -127,15 +129,17 @@ final class LiveCopies implements Packs.Store {
             }));
             throw corrupt(chunk, e);
         } catch (IOException e) {
-            throw new DataNodeException(Kind.REFUSED, chunk + " in " + directory + ": " + e.getMessage(), e);
+            throw new DataNodeException(
+                    Kind.REFUSED, "Cannot read chunk " + chunk + " in " + directory + ": " + e.getMessage(), e);
         }
     }
 
     private DataNodeException corrupt(ChunkId chunk, CorruptChunkException e) {
-        return new DataNodeException(Kind.CORRUPT, chunk + " in " + directory + ": " + e.getMessage(), e);
+        return new DataNodeException(
+                Kind.CORRUPT, "Corrupt copy of chunk " + chunk + " in " + directory + ": " + e.getMessage(), e);
     }
 
-    /** Gives a synced file its name, durably, unless the same copy stands there already. */
+    /** Durably renames a synced file to its final name, unless the same copy already exists. */
     CompletionStage<Void> place(Path temporary, IncomingCopy arrival) {
         return claims.during(arrival.chunk(), threads, () -> {
             Optional<Packs> all = readyPacks();
@@ -145,14 +149,14 @@ final class LiveCopies implements Packs.Store {
                 return DONE;
             }
             files.place(temporary, arrival);
-            // Only now that the file is durable: before, the packed copy may be the last one.
+            // Delete the packed copy only after the file is durable, because it may be the last copy.
             return packed.isPresent()
                     ? end(all.get(), packed.get(), arrival.header().generation())
                     : DONE;
         });
     }
 
-    /** Puts a small chunk into a pack, unless the same copy stands there already, or as a file. */
+    /** Appends a small chunk to a pack, unless the same copy already exists in a pack or as a file. */
     CompletionStage<Void> place(Packs all, PackedChunk chunk, IncomingCopy arrival) {
         return claims.during(arrival.chunk(), threads, () -> {
             Optional<LiveRecord> packed = all.find(arrival.chunk());
@@ -175,7 +179,7 @@ final class LiveCopies implements Packs.Store {
         return null;
     }
 
-    /** Whether the packed copy will do; if not, it may be replaced, or CONFLICT is thrown. */
+    /** Returns true if the packed copy is the same copy, and false if it may be replaced. May throw CONFLICT. */
     private boolean standsAlready(Packs all, LiveRecord standing, IncomingCopy arrival) {
         try {
             PackedCopy copy = all.read(standing);
@@ -186,7 +190,7 @@ final class LiveCopies implements Packs.Store {
                 }
                 case DIFFERS -> keepAside(all, standing, arrival.difference());
                 case REPLACED -> {
-                    // The caller's record, or its file, ends it.
+                    // The caller replaces the packed copy.
                 }
             }
         } catch (CorruptChunkException e) {
@@ -206,7 +210,7 @@ final class LiveCopies implements Packs.Store {
         }
     }
 
-    /** Ends all copies of a smaller generation; false if a newer one stands. */
+    /** Deletes all copies with a generation below {@code freedIndex}. Returns false if a newer copy is kept. */
     CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex) {
         return claims.during(chunk, threads, () -> {
             Packs all = packs;
@@ -225,7 +229,9 @@ final class LiveCopies implements Packs.Store {
         });
     }
 
-    /** A disk that is full to the last byte can still be emptied: the trash makes room, and then what was kept for this. */
+    /**
+     * Writes a tombstone. If the disk is full, retries after emptying the trash and then after releasing the reserve.
+     */
     private CompletionStage<Void> end(Packs all, LiveRecord standing, long freedIndex) {
         return orWithRoom(
                 () -> orWithRoom(() -> all.end(standing, freedIndex), () -> space.trash.empty(() -> {})),
@@ -246,7 +252,7 @@ final class LiveCopies implements Packs.Store {
         });
     }
 
-    /** As long as the packs are read, what comes goes into files. */
+    /** Returns the packs if they are ready. While they are loading, new chunks are written as files. */
     Optional<Packs> readyPacks() {
         return packs().filter(Packs::isReady);
     }
@@ -276,7 +282,7 @@ final class LiveCopies implements Packs.Store {
             }
             try {
                 all.get().read(standing.get());
-                // Whoever found it corrupt had no claim: by now a good one stands in its place.
+                // The reader that found the corruption held no lock, and a good copy has replaced it since.
                 return DONE;
             } catch (CorruptChunkException e) {
                 keepAside(all.get(), standing.get(), e);
@@ -290,7 +296,7 @@ final class LiveCopies implements Packs.Store {
     private static void told(ChunkId chunk, CompletionStage<Void> work) {
         work.whenComplete((done, failure) -> {
             if (failure != null) {
-                LOG.warn("corrupt copy of {} stays in place: {}", chunk, failure.getMessage());
+                LOG.warn("Cannot quarantine the corrupt copy of chunk {}: {}", chunk, failure.getMessage());
             }
         });
     }

@@ -20,21 +20,21 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
-/** A data node in this process: its chunk store, and the way to the nodes it pulls from. */
+/** A data node in this process, backed by a {@link ChunkStore}. */
 public final class LocalDataNode implements DataNode, AutoCloseable {
 
     private final ChunkStore store;
     private final Function<PullOrder, DataNode> sources;
     private final Materializer materializer;
 
-    /** @param sources how to reach the node a pull names */
+    /** @param sources returns a client for the source node of a pull */
     public LocalDataNode(ChunkStore store, Function<PullOrder, DataNode> sources, Materializer materializer) {
         this.store = store;
         this.sources = sources;
         this.materializer = materializer;
     }
 
-    /** For what only the process itself may do: cluster id, trash. */
+    /** Returns the store, for operations that only the owning process may perform. */
     public ChunkStore store() {
         return store;
     }
@@ -83,8 +83,8 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
     }
 
     /**
-     * Kind and message, as a node in another process answers them. The cause may be that the source let its time run out,
-     * which who ordered the pull would take for the silence of this node.
+     * Drops the cause and keeps the kind and message, as a remote node would. Otherwise the caller would mistake a
+     * timeout of the source node for a timeout of this node.
      */
     private static Throwable asAnswered(Throwable failure) {
         Throwable bare = FlareException.unwrap(failure);
@@ -93,7 +93,7 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
                 : bare;
     }
 
-    /** The store compares length and checksum with the order before the copy gets its name. */
+    /** Stores a pulled copy. The store verifies its length and checksum before installing it. */
     private CompletionStage<CopyReceipt> keep(ChunkId chunk, PullOrder order, CopyContent content) {
         Optional<String> difference = difference(order, content);
         if (difference.isPresent()) {
@@ -128,7 +128,7 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
 
     @Override
     public CompletionStage<Done> emptyTrash() {
-        // What is left has come since.
+        // Anything still in the trash was added after the request.
         return store.emptyTrash().thenApply(left -> Done.getInstance());
     }
 

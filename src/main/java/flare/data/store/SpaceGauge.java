@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How much room there is, measured now and then and counted down in between, so that a write waits for no system call to
- * learn whether it may begin. Below the reserve nothing new is taken; what the trash holds is given up first.
+ * Tracks free space. It measures periodically and subtracts the bytes written in between, so that admitting a write
+ * needs no system call. Writes that would use the reserve are rejected, and the trash is emptied to free space.
  */
 final class SpaceGauge {
 
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** With less than this share left, more work is worth while to free space. */
+    /** Below this fraction of free space, compaction works harder to free space. */
     private static final double TIGHT_SHARE = 0.2;
 
     private final Disk disk;
@@ -26,16 +26,16 @@ final class SpaceGauge {
     private final double reserve;
     private final Trash trash;
     private final AtomicLong writtenSince = new AtomicLong();
-    /** The lengths of the writes under way, be some of it on the disk already: near the reserve too much is better than too little. */
+    /** The total length of the writes in flight. Bytes already on disk may count twice, which is the safe error. */
     private final AtomicLong promised = new AtomicLong();
-    /** The longest write that was refused and does not fit yet: for it, too, the disk is full. */
+    /** The size of the largest rejected write. The disk is reported as full until that size fits. */
     private final AtomicLong refused = new AtomicLong();
 
     private final AtomicBoolean measuring = new AtomicBoolean();
     private volatile Space measured;
     private volatile long measuredAtNanos;
 
-    /** @param reserve share of the disk that is kept free */
+    /** @param reserve the fraction of the disk to keep free */
     SpaceGauge(Disk disk, Path directory, double reserve, Trash trash) throws IOException {
         this.disk = disk;
         this.directory = directory;
@@ -54,7 +54,7 @@ final class SpaceGauge {
         return System.nanoTime() - measuredAtNanos > MAX_AGE_NANOS;
     }
 
-    /** Whether what is written now would reach into the reserve, or what was refused lately. */
+    /** Returns true if the writes in flight plus the largest recently rejected write would use the reserve. */
     boolean isFull() {
         return isShortOf(refused.get());
     }
@@ -69,12 +69,12 @@ final class SpaceGauge {
         return space.usable() - promised.get() - bytes < space.total() * reserve;
     }
 
-    /** Of what is free, what nothing new may take. */
+    /** Returns the amount of free space that new writes may not use. */
     long reserveBytes() {
         return (long) Math.ceil(space().total() * reserve);
     }
 
-    /** Begins a write of so many bytes; {@link #ended} ends it. Throws FULL if it would reach into the reserve. */
+    /** Reserves space for a write until {@link #ended} is called. Throws FULL if the write would use the reserve. */
     void begin(long bytes) {
         promised.addAndGet(bytes);
         if (isShortOf(0)) {
@@ -82,19 +82,21 @@ final class SpaceGauge {
             refused.accumulateAndGet(bytes, Math::max);
             throw new DataNodeException(
                     Kind.FULL,
-                    directory + ": " + space().usable() + " bytes are free, of which "
-                            + (long) (space().total() * reserve) + " are the reserve and " + promised.get()
-                            + " promised to writes under way; " + bytes + " more are asked for");
+                    "Not enough free space in " + directory + " for " + bytes + " bytes: " + space().usable()
+                            + " bytes are free, of which " + (long) (space().total() * reserve)
+                            + " are the reserve and " + promised.get() + " are needed by writes in flight");
         }
     }
 
-    /** @param bytes as it began */
+    /** Releases the reservation of {@code bytes}, and accounts for the bytes that were actually written. */
     void ended(long bytes, long bytesWritten) {
         writtenSince.addAndGet(bytesWritten);
         promised.addAndGet(-bytes);
     }
 
-    /** Measures, and empties the trash if that is what it takes; blocks. One caller does it, others go on. */
+    /**
+     * Measures the free space and empties the trash if the disk is full. Blocks, unless another thread is measuring.
+     */
     void measure() {
         if (!measuring.compareAndSet(false, true)) {
             return;
@@ -102,7 +104,7 @@ final class SpaceGauge {
         try {
             look();
             if (isFull() && trash.usage().files() > 0) {
-                // It may take minutes, and there is room after the first files.
+                // Emptying can take minutes, so keep measuring to let writes resume early.
                 trash.empty(this::lookIfStale);
                 look();
             }
@@ -111,7 +113,7 @@ final class SpaceGauge {
         }
     }
 
-    /** Only measures; what it takes to empty the trash, which may be long, is for other threads. */
+    /** Measures the free space, and leaves any emptying of the trash, which can be slow, to the given executor. */
     void measure(Executor emptying) {
         if (measuring.compareAndSet(false, true)) {
             try {
@@ -136,7 +138,8 @@ final class SpaceGauge {
         try {
             measured = disk.space(directory);
         } catch (IOException e) {
-            throw new DataNodeException(Kind.REFUSED, "free space of " + directory + ": " + e.getMessage(), e);
+            throw new DataNodeException(
+                    Kind.REFUSED, "Cannot measure the free space of " + directory + ": " + e.getMessage(), e);
         }
         writtenSince.addAndGet(-counted);
         measuredAtNanos = System.nanoTime();

@@ -16,8 +16,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * A data directory this process alone has, formatted if it was new, under a raised incarnation, and without the temporary
- * files of its last life.
+ * An exclusively locked data directory. Opening it formats it if it is new, increments its incarnation, and removes
+ * leftover temporary files.
  */
 final class StoreDirectory implements Closeable {
 
@@ -33,7 +33,7 @@ final class StoreDirectory implements Closeable {
         this.identity = identity;
     }
 
-    /** Throws a refusal for a directory that is in use, another's, or damaged. */
+    /** Throws {@link DataNodeException} if the directory is in use, corrupt, or belongs to another node or cluster. */
     static StoreDirectory open(FailStopDisk disk, StoreLayout layout, Expected expected) {
         try {
             Closeable lock = lock(disk, layout);
@@ -52,7 +52,7 @@ final class StoreDirectory implements Closeable {
                 throw e;
             }
         } catch (IOException e) {
-            throw new DataNodeException(Kind.REFUSED, layout.root() + " can't be opened: " + IoReason.of(e), e);
+            throw new DataNodeException(Kind.REFUSED, "Cannot open " + layout.root() + ": " + IoReason.of(e), e);
         }
     }
 
@@ -67,7 +67,7 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    /** A fresh node's directory may be named below others that are still to be made, each durable as the first copy is. */
+    /** Creates missing parent directories durably, because losing one in a crash would lose all copies below it. */
     private static void createParents(FailStopDisk disk, Path directory) {
         Path parent = directory.toAbsolutePath().getParent();
         if (parent == null || disk.exists(parent)) {
@@ -81,7 +81,7 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    /** The identity comes last: a directory without one was never used, or has lost it. */
+    /** Formats the directory. The identity file is written last, so an interrupted format is simply repeated. */
     private static void format(FailStopDisk disk, StoreLayout layout, Expected expected) throws IOException {
         refuseIfUsed(disk, layout);
         for (Path directory : List.of(layout.chunks(), layout.temporary(), layout.trash())) {
@@ -109,7 +109,7 @@ final class StoreDirectory implements Closeable {
         }
         if (!used.isEmpty()) {
             throw new DataNodeException(
-                    Kind.REFUSED, layout.root() + " has chunks but no identity file: whose they are can't be told");
+                    Kind.REFUSED, layout.root() + " has chunks but no identity file, so their owner is unknown");
         }
     }
 
@@ -117,7 +117,10 @@ final class StoreDirectory implements Closeable {
         empty(layout.temporary(), disk);
     }
 
-    /** A node whose disk others have filled must start all the same: it has copies to be read, and others to be deleted. */
+    /**
+     * Writes the identity, emptying the trash if necessary. A node must start on a full disk to serve reads and
+     * deletes.
+     */
     private static void writeMakingRoom(StoreIdentity identity, FailStopDisk disk, StoreLayout layout)
             throws IOException {
         try {
@@ -143,10 +146,11 @@ final class StoreDirectory implements Closeable {
         return identity;
     }
 
-    /** Throws a refusal as long as there is none. */
+    /** Returns the cluster id, or throws if the node has not joined a cluster. */
     UUID cluster() {
         return identity.cluster()
-                .orElseThrow(() -> new DataNodeException(Kind.REFUSED, layout.root() + " is in no cluster yet"));
+                .orElseThrow(
+                        () -> new DataNodeException(Kind.REFUSED, layout.root() + " has not joined a cluster yet"));
     }
 
     void adoptCluster(UUID cluster) {
@@ -170,8 +174,7 @@ final class StoreDirectory implements Closeable {
     }
 
     /**
-     * Lets there be packs, durably; answers their salt. From then on versions of Flare that do not know packs refuse the
-     * directory.
+     * Durably enables packs and returns their salt. Versions of Flare without pack support then reject the directory.
      */
     synchronized UUID allowPacks() throws IOException {
         if (identity.salt().isEmpty()) {
@@ -184,10 +187,10 @@ final class StoreDirectory implements Closeable {
         return identity.salt().orElseThrow();
     }
 
-    /** A file is missing: is it only that, or has the whole directory gone from under the process? */
+    /** Fails the disk and throws if the whole directory has disappeared. Called when a file is missing. */
     void refuseIfGone() {
         if (!disk.exists(layout.identity())) {
-            disk.fail("its identity file is gone");
+            disk.fail("the identity file is missing");
             disk.refuseIfFailed();
         }
     }

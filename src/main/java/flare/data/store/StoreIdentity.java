@@ -18,12 +18,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Whose directory it is: the identity file, a text whose last line is the CRC32C of the lines before. It is of version 2 once
- * chunks may lie in packs, so that a version of Flare that does not know them refuses the directory instead of missing them.
+ * The identity file of a data directory: a text file whose last line is the CRC32C of the preceding lines. Enabling
+ * packs raises its version to 2, so that a version of Flare without pack support rejects the directory instead of
+ * overlooking the packed chunks.
  *
  * @param cluster empty until the first authenticated request
- * @param incarnation raised at each start
- * @param salt of the packs; empty as long as there are none
+ * @param incarnation a counter that increases at each start
+ * @param salt the checksum salt of the packs, or empty until packs are enabled
  */
 public record StoreIdentity(UUID node, Optional<UUID> cluster, long incarnation, Optional<UUID> salt) {
 
@@ -51,7 +52,7 @@ public record StoreIdentity(UUID node, Optional<UUID> cluster, long incarnation,
         return new StoreIdentity(node, cluster, incarnation, Optional.of(newSalt));
     }
 
-    /** Replaces the file by this, durably. */
+    /** Replaces the identity file atomically and durably. */
     void write(FailStopDisk disk, StoreLayout layout) throws IOException {
         Path temporary = layout.temporary().resolve("identity");
         if (disk.exists(temporary)) {
@@ -68,17 +69,17 @@ public record StoreIdentity(UUID node, Optional<UUID> cluster, long incarnation,
         disk.syncDirectory(layout.root());
     }
 
-    /** Throws a refusal if the file is not whole. */
+    /** Reads the identity file. Throws {@link DataNodeException} if it is corrupt. */
     static StoreIdentity read(Disk disk, StoreLayout layout) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES);
         try (Disk.DiskFile file = disk.open(layout.identity())) {
             while (file.read(bytes, bytes.position()) > 0) {
-                // a short read is followed by another, until the end or the bound
+                // Read until the end of the file or of the buffer.
             }
         }
         return parse(new String(bytes.array(), 0, bytes.position(), US_ASCII))
                 .orElseThrow(() -> new DataNodeException(
-                        Kind.REFUSED, layout.identity() + " is damaged: whose data this is can't be told"));
+                        Kind.REFUSED, layout.identity() + " is damaged, so the owner of this data is unknown"));
     }
 
     /** Returns the identity file of a data directory. */
@@ -86,7 +87,7 @@ public record StoreIdentity(UUID node, Optional<UUID> cluster, long incarnation,
         return new StoreLayout(directory).identity();
     }
 
-    /** Throws a refusal if the file is missing, unreadable, damaged or another node's. */
+    /** Throws {@link DataNodeException} if the file is missing, unreadable, corrupt or belongs to another node. */
     public static void verify(Path file, UUID node) {
         Optional<StoreIdentity> found;
         try (InputStream input = Files.newInputStream(file)) {
@@ -136,7 +137,7 @@ public record StoreIdentity(UUID node, Optional<UUID> cluster, long incarnation,
         return ChunkFile.crc32c(ByteBuffer.wrap(lines.getBytes(US_ASCII)));
     }
 
-    /** What the opener of a directory knows of it beforehand. */
+    /** The node and cluster that the caller expects the directory to belong to, if known. */
     record Expected(Optional<UUID> node, Optional<UUID> cluster) {
 
         static final Expected ANYTHING = new Expected(Optional.empty(), Optional.empty());

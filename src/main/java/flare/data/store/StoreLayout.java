@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Where things are in a data directory. Chunk files are named by their id alone, in order of it, and spread over
- * directories that exist from format time on, so that a new chunk needs one directory sync and no more.
+ * The paths in a data directory. Chunk files are named by id, so that names sort like ids. They are spread over
+ * directories that are created at format time, so that a new chunk needs only one directory sync.
  *
  * <pre>
  * identity  lock  chunks/00 … chunks/ff  temporary/  trash/
@@ -51,12 +51,12 @@ record StoreLayout(Path root) {
         return root.resolve("packs");
     }
 
-    /** Where copies are in packs: a cache, which may be deleted while the store is closed. */
+    /** The pack index. It is only a cache, and may be deleted while the store is closed. */
     Path index() {
         return root.resolve("index");
     }
 
-    /** The library that reads the index. */
+    /** The directory for RocksDB's native library. */
     Path library() {
         return root.resolve("native");
     }
@@ -77,7 +77,7 @@ record StoreLayout(Path root) {
         return chunk.blob() + "-" + HEX.toHexDigits(chunk.ordinal());
     }
 
-    /** Where what stands under a chunk's name, and is not what it should be, is kept for an operator. */
+    /** Returns the path under which a corrupt copy of the chunk is quarantined. */
     Path aside(ChunkId chunk, String unique) {
         return directory(slot(chunk)).resolve(name(chunk) + "." + unique + SET_ASIDE);
     }
@@ -86,14 +86,14 @@ record StoreLayout(Path root) {
         return name.endsWith(SET_ASIDE);
     }
 
-    /** Part of the format: a chunk is looked for here only. */
+    /** Returns the chunk's directory number. This hash is part of the on-disk format and must not change. */
     static int slot(ChunkId chunk) {
         long mixed = chunk.blob().session() * GOLDEN_RATIO + chunk.blob().counter();
         mixed = (mixed ^ (mixed >>> 32)) * GOLDEN_RATIO + chunk.ordinal();
         return (int) (((mixed ^ (mixed >>> 29)) * GOLDEN_RATIO) >>> 56);
     }
 
-    /** The chunk a file in a fan-out directory is named for; empty for what is set aside and for strangers. */
+    /** Parses the chunk id from a file name, or returns empty for quarantined and unrelated files. */
     static Optional<ChunkId> parse(String name) {
         if (name.length() != BLOB_DIGITS + 1 + ORDINAL_DIGITS || name.charAt(BLOB_DIGITS) != '-') {
             return Optional.empty();

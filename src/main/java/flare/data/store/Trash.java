@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deleted chunks, kept for a while against mistakes. A name there begins with the time it came, so that a restart knows
- * as much as before; a stranger's file counts as come at time 0.
+ * Keeps deleted chunks for a while as protection against mistakes. Each file name starts with the time of deletion, so
+ * expiry survives a restart. Files with other names expire immediately.
  */
 final class Trash {
 
@@ -39,13 +39,13 @@ final class Trash {
     private final Clock clock;
     private final Duration ttl;
     private final Supplier<String> uniqueNames;
-    /** Asked for with a node's health, which waits for nothing on the disk. */
+    /** The file count, kept in memory so that health checks need no disk access. */
     private final AtomicLong files = new AtomicLong();
 
     private final AtomicLong bytes = new AtomicLong();
-    /** One thread at a time, and none that waits for it: they are those of reads and writes. */
+    /** True while a thread is removing files. Other threads do not wait, because reads and writes need them. */
     private final AtomicBoolean removing = new AtomicBoolean();
-    /** That all be removed, and has not begun: it serves whoever asks meanwhile. */
+    /** A pending request to empty the trash. Callers share it until the work starts. */
     private final AtomicReference<@Nullable CompletableFuture<TrashUsage>> asked = new AtomicReference<>();
 
     Trash(FailStopDisk disk, Path directory, Clock clock, Duration ttl, Supplier<String> uniqueNames)
@@ -61,7 +61,7 @@ final class Trash {
         });
     }
 
-    /** Moves a file here, durably; the caller syncs the directory it came from. */
+    /** Durably moves a file into the trash. The caller must sync the source directory. */
     void take(Path file) {
         String name =
                 String.format("%0" + TIME_DIGITS + "x-%s-%s", clock.millis(), file.getFileName(), uniqueNames.get());
@@ -72,7 +72,7 @@ final class Trash {
         disk.syncDirectory(directory);
     }
 
-    /** The greatest number of a pack that is here: no new one may have it. */
+    /** Returns the highest pack number in the trash, so that it is not reused. */
     long newestPack() throws IOException {
         AtomicLong newest = new AtomicLong();
         disk.list(
@@ -83,19 +83,19 @@ final class Trash {
         return newest.get();
     }
 
-    /** While files come and go it may be off by those. */
+    /** Returns the usage, which is approximate while files are being added or removed. */
     TrashUsage usage() {
         return new TrashUsage(Math.max(0, files.get()), Math.max(0, bytes.get()));
     }
 
-    /** Removes what has been here for longer than the time to live, unless something is being removed already. */
+    /** Removes the files older than the time to live, unless another thread is already removing files. */
     void expire() {
         long limit = clock.millis() - ttl.toMillis();
         removeIfNobodyDoes(since -> since <= limit, () -> {});
     }
 
     /**
-     * Removes everything, unless something is being removed already.
+     * Removes all files, unless another thread is already removing files.
      *
      * @param afterEach runs after each file
      */
@@ -103,7 +103,10 @@ final class Trash {
         removeIfNobodyDoes(since -> true, afterEach);
     }
 
-    /** Removes everything that is here now, on that thread or on one that removes already; completes with what is here then. */
+    /**
+     * Removes all current files on the executor, or on the thread that is already removing. Returns the remaining
+     * usage.
+     */
     CompletionStage<TrashUsage> empty(Executor thread) {
         CompletableFuture<TrashUsage> mine = new CompletableFuture<>();
         CompletableFuture<TrashUsage> before = asked.compareAndExchange(null, mine);
@@ -121,7 +124,7 @@ final class Trash {
     private void serve() {
         while (asked.get() != null && removing.compareAndSet(false, true)) {
             try {
-                // Another thread may have taken it in between.
+                // Another thread may have taken the request in the meantime.
                 Optional.ofNullable(asked.getAndSet(null)).ifPresent(this::serve);
             } finally {
                 removing.set(false);
@@ -134,8 +137,8 @@ final class Trash {
             remove(since -> true, () -> {});
             order.complete(usage());
         } catch (IOException e) {
-            order.completeExceptionally(
-                    new DataNodeException(Kind.REFUSED, "the trash in " + directory + ": " + IoReason.of(e), e));
+            order.completeExceptionally(new DataNodeException(
+                    Kind.REFUSED, "Cannot empty the trash in " + directory + ": " + IoReason.of(e), e));
         } catch (RuntimeException e) {
             order.completeExceptionally(e);
         }
@@ -148,7 +151,7 @@ final class Trash {
         try {
             remove(since, afterEach);
         } catch (IOException e) {
-            LOG.warn("trash in {} not listed: {}", directory, e.getMessage());
+            LOG.warn("Cannot list the trash in {}: {}", directory, e.getMessage());
         } finally {
             removing.set(false);
             serve();

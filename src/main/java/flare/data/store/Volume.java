@@ -5,14 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Names the file system that a directory is on, so that nodes which share one are not taken for room of their own. */
+/** Identifies a directory's file system, so that the capacity of nodes that share one is not counted twice. */
 final class Volume {
 
     private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 
     private Volume() {}
 
-    /** The machine since it was started, and the number that it gives the file system; empty where there is no such thing. */
+    /** Returns the machine's boot id and the device number, or an empty string if the platform has none. */
     static String of(Path directory) {
         try {
             Object device = Files.getAttribute(directory, "unix:dev");
@@ -28,7 +28,7 @@ final class Volume {
         try {
             return Files.readString(BOOT).strip();
         } catch (IOException notLinux) {
-            throw new UnsupportedOperationException("this system has no boot id", notLinux);
+            throw new UnsupportedOperationException("This system has no boot id", notLinux);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** The chunk store: chunk files, standing copies, trash, inventory. */
+/** The chunk store of a data node: chunk files, the disk sink and source, trash and inventory. */
 @NullMarked
 package flare.data.store;
 

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The data nodes of the latest node map: those of this process called directly, the others over HTTP. */
+/** The data nodes of the latest node map. Nodes in this process are called directly, and others over HTTP. */
 public final class ConnectedDataNodes implements DataNodes {
 
     private final Map<UUID, DataNode> local;
@@ -27,7 +27,7 @@ public final class ConnectedDataNodes implements DataNodes {
         this.clients = clients;
     }
 
-    /** Takes over a node map; transfers under way on nodes that left it end by themselves. */
+    /** Switches to a new node map. Transfers in flight to nodes that left the map are not interrupted. */
     public void update(List<NodeInfo> map) {
         Map<NodeId, DataNode> connected = new HashMap<>();
         Map<NodeId, DataNode> away = new HashMap<>();
@@ -41,7 +41,7 @@ public final class ConnectedDataNodes implements DataNodes {
         known = new Known(Map.copyOf(connected), Map.copyOf(away));
     }
 
-    /** Also a LOST one, which {@link #find} does not know: nothing but its health may be asked for. */
+    /** Like {@link #find}, but includes LOST nodes. Use the result only for health checks. */
     public Optional<DataNode> findToProbe(NodeId node) {
         Known now = known;
         return Optional.ofNullable(now.connected.get(node)).or(() -> Optional.ofNullable(now.lost.get(node)));

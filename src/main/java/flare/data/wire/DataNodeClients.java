@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The data nodes in other processes that this one has called, each with its connections. */
+/** Creates and caches the HTTP clients and connection pools for remote data nodes. */
 public final class DataNodeClients implements AutoCloseable {
 
     private static final UUID UNKNOWN = new UUID(0, 0);
@@ -32,7 +32,7 @@ public final class DataNodeClients implements AutoCloseable {
         this(system, credentials, settings, Optional.empty());
     }
 
-    /** @param tls with it nodes are called over TLS only, without it without */
+    /** @param tls if present, all calls use TLS; otherwise none do */
     public DataNodeClients(
             ActorSystem<?> system, NodeCredentials credentials, DataSettings settings, Optional<NodeCertificate> tls) {
         this.tls = tls;
@@ -42,14 +42,14 @@ public final class DataNodeClients implements AutoCloseable {
         this.mismatches = new SecretMismatchLog(credentials);
     }
 
-    /** The node, expected at that URL ({@code http://host:port}, over TLS {@code https://host:port}); reaching it is the first call's matter. */
+    /** Returns the client for the node at an {@code http} or {@code https} URL. The first call opens a connection. */
     public synchronized DataNode at(UUID uuid, URI url) {
         return nodes.computeIfAbsent(new Address(uuid, url), address -> client(uuid, url));
     }
 
     /**
-     * Which node answers at a URL: before it has a place in the node map. Fails for one of this cluster, or none yet, that
-     * has a different secret, and logs that as an error.
+     * Identifies the node at a URL before it is added to the node map. Fails and logs an error if the node has a
+     * different cluster secret, unless the node belongs to another cluster.
      */
     public CompletionStage<NodeHealth> identify(URI url) {
         return client(UNKNOWN, url).observedHealth().thenCompose(health -> {
@@ -66,7 +66,7 @@ public final class DataNodeClients implements AutoCloseable {
         });
     }
 
-    /** The same address as nodes are called here: TLS may have come or gone since it was recorded. */
+    /** Returns the URL with the scheme now in use, because TLS may have been switched since the URL was recorded. */
     public URI spoken(URI url) {
         String address = url.toString();
         return URI.create((tls.isPresent() ? "https" : "http") + address.substring(address.indexOf(':')));
@@ -80,13 +80,13 @@ public final class DataNodeClients implements AutoCloseable {
         return connections.computeIfAbsent(url, to -> new NodeConnections(system.classicSystem(), to, settings, tls));
     }
 
-    /** Connections open to one URL, idle ones included. */
+    /** Returns the number of open connections to a URL, including idle ones. */
     synchronized int openTo(URI url) {
         NodeConnections to = connections.get(url);
         return to == null ? 0 : to.open();
     }
 
-    /** Closes connections as they become idle; calls after it fail. */
+    /** Closes each connection as soon as it is idle. Later calls fail. */
     @Override
     public synchronized void close() {
         connections.values().forEach(NodeConnections::close);

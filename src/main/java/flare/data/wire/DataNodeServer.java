@@ -54,42 +54,45 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The port of one data node:
+ * The HTTP server of one data node:
  *
  * <pre>
- *   request ─► token ─► NodeCallParser ─► the node ─► answer
+ *   request ─► token ─► NodeCallParser ─► DataNode ─► response
  *                │            │              │
  *                └────────────┴──────────────┴─► NodeError: status, header, JSON {kind, message}
  * </pre>
  *
- * <p>Nothing of a body is read, and the node is not asked, before the token is found right; {@code /health} alone needs
- * none and tells no secret. Every body is read, or what is left of it given up together with its connection.
+ * <p>The token is verified before the body is used or the node is called. Only {@code /health}, which reveals no
+ * secrets, needs no token. Every request body is either read completely or dropped with its connection.
  */
 public final class DataNodeServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataNodeServer.class);
 
     /**
-     * A chunk that was opened ahead waits for its reader, so this bounds only what a dead peer leaves behind; bodies that
-     * stall are ended by {@code flare.data.stall-timeout}.
+     * The idle timeout only cleans up after dead peers. It is long because a prefetched chunk waits for its reader;
+     * stalled bodies are ended by {@code flare.data.stall-timeout}.
      */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
-    /** Nodes connect when they have something to send: who says nothing only takes another's place. */
+    /** The timeout for a connection's first bytes. It is short because nodes connect only to send a request. */
     private static final Duration SILENCE = Duration.ofSeconds(10);
     /**
-     * Before a PUT that stalls is given up: the process that sends it waits for its own client, who may be silent for almost
-     * a stall time, and tells the client why it gave up.
+     * The timeout of a PUT body, in stall timeouts. It exceeds the sender's timeout for its own client, so that the
+     * sender times out first and can report the reason.
      */
     private static final int BODY_STALLS = 2;
-    /** Left of a refused call's body, so that its sender reads the answer; longer ones lose the connection. */
+    /**
+     * The most that is read of a rejected request's body so that the sender gets the error. Beyond it, the connection
+     * closes.
+     */
     private static final long DISCARDED_BYTES = 64 * 1024;
 
     /**
-     * How long a refusal waits for the rest of the body. An answer before the request's end closes the connection, and a
-     * sender that is not reading yet can lose it; one that takes longer to send gets it all the same.
+     * The time that an error response waits for the rest of the body. An early response closes the connection, and a
+     * sender that is not reading yet could miss it.
      */
     private static final Duration REFUSED_BODY_WAIT = Duration.ofSeconds(1);
-    /** A token may live so many times this node's {@code token-ttl}: the clocks of two processes are never quite compared. */
+    /** The longest accepted token lifetime, in multiples of {@code token-ttl}. This allows for clock offset errors. */
     private static final int TTLS = 2;
 
     private final ActorSystem<?> system;
@@ -100,9 +103,10 @@ public final class DataNodeServer {
     private final Clock clock;
 
     /**
-     * @param adoptCluster given the cluster of each call with a right token, and its feature level, 0 if the caller does not
-     *     know: has a fresh node durably belong to it, and throws {@link DataNodeException} where the node is of another one
-     * @param clock that tokens expire by: a steady one
+     * @param adoptCluster receives the cluster id and feature level (0 if unknown) of each authenticated request. It
+     *     durably joins a new node to that cluster, and throws {@link DataNodeException} if the node belongs to
+     *     another.
+     * @param clock the monotonic clock for token expiry
      */
     public DataNodeServer(
             ActorSystem<?> system,
@@ -119,12 +123,12 @@ public final class DataNodeServer {
         this.clock = clock;
     }
 
-    /** @param port 0: any free one */
+    /** @param port the port, or 0 for any free port */
     public CompletionStage<HttpServer> bind(String host, int port) {
         return bind(host, port, Optional.empty());
     }
 
-    /** @param tls with it only nodes are connected that have a certificate, too */
+    /** @param tls if present, clients must use TLS and present a node certificate */
     public CompletionStage<HttpServer> bind(String host, int port, Optional<NodeCertificate> tls) {
         return HttpServer.bind(
                 system,
@@ -151,7 +155,7 @@ public final class DataNodeServer {
         refuse(request, GuardHeaders.OVERLOAD, NodeError.BUSY);
         String target = NodeWire.header(request, "Raw-Request-URI");
         String method = request.method().name();
-        // Anybody may ask how it is; whoever brings a token wants to know whether the node takes it, too.
+        // A health check needs no token, but one that is sent is verified so that callers can test their secret.
         if (!target.equals(NodeCall.Health.TARGET)
                 || request.getHeader(NodeToken.HEADER).isPresent()) {
             checkToken(request, new NodeToken.Call(method, target, node.uuid()));
@@ -159,7 +163,7 @@ public final class DataNodeServer {
         NodeCall call =
                 NodeCallParser.parse(method, target, request.getHeader("Range").map(HttpHeader::value));
         if (!(call instanceof NodeCall.Put) && !request.entity().isKnownEmpty()) {
-            throw new NodeRefusal(NodeError.MALFORMED, "only PUT takes a body");
+            throw new NodeRefusal(NodeError.MALFORMED, "Only PUT requests may have a body");
         }
         return call;
     }
@@ -187,7 +191,7 @@ public final class DataNodeServer {
         }
     }
 
-    /** Older versions send none. */
+    /** Returns the caller's feature level, or 0 for older versions that do not send it. */
     private static int featureLevel(HttpRequest request) {
         String level =
                 request.getHeader(NodeWire.FEATURE_LEVEL).map(HttpHeader::value).orElse("0");
@@ -216,17 +220,17 @@ public final class DataNodeServer {
                     .thenApply(health -> json(NodeWire.health(health))
                             .addHeader(RawHeader.create(NodeWire.TOKEN_CLOCK, Long.toString(clock.millis()))));
         }
-        throw new IllegalStateException("no answer to " + call);
+        throw new IllegalStateException("Unhandled call: " + call);
     }
 
     private CompletionStage<CopyReceipt> put(NodeCall.Put put, HttpRequest request) {
         long length = request.entity().getContentLengthOption().orElse(-1);
         long max = ObjectSettings.MAX_CHUNK.bytes();
         if (length > max) {
-            throw new NodeRefusal(NodeError.TOO_LARGE, "a chunk has at most " + max + " bytes, this one " + length);
+            throw new NodeRefusal(NodeError.TOO_LARGE, "The chunk has " + length + " bytes; the maximum is " + max);
         }
         if (length == 0) {
-            throw new NodeRefusal(NodeError.MALFORMED, "a chunk has at least one byte");
+            throw new NodeRefusal(NodeError.MALFORMED, "A chunk must not be empty");
         }
         Optional<Integer> declared = declaredCrc32c(request);
         if (request.entity() instanceof HttpEntity.Strict strict) {
@@ -257,11 +261,11 @@ public final class DataNodeServer {
         try {
             return request.getHeader(NodeWire.CRC32C).map(header -> NodeWire.crc32c(header.value()));
         } catch (IllegalArgumentException e) {
-            throw new NodeRefusal(NodeError.MALFORMED, NodeWire.CRC32C + " is to be 8 hex digits");
+            throw new NodeRefusal(NodeError.MALFORMED, NodeWire.CRC32C + " must be 8 hex digits");
         }
     }
 
-    /** Fails in place of the body's end where the bytes are not those declared: the node then keeps nothing. */
+    /** Fails at the end of the stream if the checksum differs from the declared one, so that no copy is stored. */
     private static Flow<ByteString, ByteString, NotUsed> matching(NodeCall.Put put, int declared) {
         return Flow.of(ByteString.class)
                 .statefulMap(
@@ -280,7 +284,9 @@ public final class DataNodeServer {
         if (received != declared) {
             throw new DataNodeException(
                     DataNodeException.Kind.CHECKSUM_MISMATCH,
-                    String.format("chunk %s: declared CRC32C %08x, received %08x", put.chunk(), declared, received));
+                    String.format(
+                            "Checksum mismatch for chunk %s: declared CRC32C %08x, received %08x",
+                            put.chunk(), declared, received));
         }
     }
 
@@ -290,7 +296,8 @@ public final class DataNodeServer {
             content.bytes().runWith(Sink.cancelled(), system);
             throw new NodeRefusal(
                     NodeError.RANGE_NOT_SATISFIABLE,
-                    "chunk " + get.chunk() + " has " + content.chunkLength() + " bytes, none at " + from);
+                    "Offset " + from + " is beyond the end of chunk " + get.chunk() + " (" + content.chunkLength()
+                            + " bytes)");
         }
         long to = Math.min(content.chunkLength(), from + (long) get.blocks() * BlockCrcs.BLOCK_BYTES);
         HttpResponse response = HttpResponse.create()
@@ -306,7 +313,7 @@ public final class DataNodeServer {
                         ContentTypes.APPLICATION_OCTET_STREAM, to - from, givenUpUnread(content.bytes()))));
     }
 
-    /** An answer whose asker left meanwhile is never run by the server: it would keep the copy open. */
+    /** Cancels the source if it is not run in time. The server never runs it if the client has disconnected. */
     private Source<ByteString, NotUsed> givenUpUnread(Source<ByteString, NotUsed> bytes) {
         Cancellable giveUp = system.classicSystem()
                 .scheduler()
@@ -328,7 +335,7 @@ public final class DataNodeServer {
         if (!lacking) {
             throw new NodeRefusal(
                     NodeError.STALE_GENERATION,
-                    "chunk " + delete.chunk() + " is of a generation not below " + delete.freedIndex());
+                    "Chunk " + delete.chunk() + " was kept because its generation is not below " + delete.freedIndex());
         }
         return HttpResponse.create();
     }
@@ -344,16 +351,16 @@ public final class DataNodeServer {
         } else if (cause instanceof DataNodeException known) {
             return refusal(NodeError.of(known.kind()), known.getMessage());
         } else if (cause instanceof EntityStreamSizeException) {
-            return refusal(NodeError.TOO_LARGE, "a chunk has at most " + ObjectSettings.MAX_CHUNK);
+            return refusal(NodeError.TOO_LARGE, "The chunk exceeds the maximum size of " + ObjectSettings.MAX_CHUNK);
         }
         if (cause instanceof StreamTcpException
                 || cause instanceof EntityStreamException
                 || cause instanceof TimeoutException) {
-            LOG.info("data node {}: the body of a {} ended early: {}", node.uuid(), method, cause.getMessage());
-            return refusal(NodeError.BODY_ENDED_EARLY, "the body ended early");
+            LOG.info("Data node {}: the body of a {} request ended early: {}", node.uuid(), method, cause.getMessage());
+            return refusal(NodeError.BODY_ENDED_EARLY, "The request body ended early");
         }
-        LOG.warn("data node {}: {} failed", node.uuid(), method, cause);
-        return refusal(NodeError.INTERNAL, "the node failed to answer; its log says why");
+        LOG.warn("Data node {}: {} request failed", node.uuid(), method, cause);
+        return refusal(NodeError.INTERNAL, "Internal error; see the data node's log");
     }
 
     private static HttpResponse refusal(NodeError error, @Nullable String message) {

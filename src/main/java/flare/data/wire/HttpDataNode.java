@@ -44,24 +44,24 @@ import org.apache.pekko.util.ByteString;
 import org.reactivestreams.Publisher;
 
 /**
- * A data node in another process. Every failure it hands on is a {@link DataNodeException}; of whatever it can't tell the
- * outcome, the kind is UNREACHABLE. A PUT or a pull is never sent twice; the other calls are, once, where the connection
- * turned out to be stale or the node to have been started again with another clock.
+ * The HTTP client for a remote data node. All failures are {@link DataNodeException}s, of kind UNREACHABLE if the
+ * outcome is unknown. PUTs and pulls are never retried. Other calls are retried once if the connection was stale or the
+ * token was rejected, which happens when the node has restarted with a different clock.
  */
 final class HttpDataNode implements DataNode {
 
-    /** Answers that are read whole: an inventory page and room to spare. */
+    /** The size limit for JSON responses, well above the size of an inventory page. */
     private static final long MAX_JSON_BYTES = 1 << 20;
-    /** A node answers a pull after two transfers and an fsync; each may stall by itself. */
+    /** The timeout of a pull, in stall timeouts. A pull includes two transfers and an fsync, and each may stall. */
     private static final int PULL_STALLS = 4;
-    /** A node of version 0.1 holds a piece of a chunked body whole, and refuses one above 1 MiB. */
+    /** The maximum size of an HTTP chunk. Nodes of version 0.1 buffer each one and reject those above 1 MiB. */
     private static final int MAX_PIECE_BYTES = 512 * 1024;
 
     private static final Attributes PIECES_AHEAD = Attributes.inputBuffer(2, 4);
 
     /**
-     * Pekko drops a body that nobody has begun to read after 5 s, which a busy process can need for a connection. The call's own
-     * limits end it instead.
+     * Disables Pekko's subscription timeout, because a busy process may need longer than that to connect. The call's
+     * own timeouts apply instead.
      */
     private static final Attributes PATIENT =
             ActorAttributes.streamSubscriptionTimeout(Duration.ZERO, StreamSubscriptionTimeoutTerminationMode.noop());
@@ -113,10 +113,10 @@ final class HttpDataNode implements DataNode {
         return described(call, once(call, request, stall).thenApply(this::receipt));
     }
 
-    /** As soon as the answer is no, nothing more is sent, and the sink's upstream is told. */
+    /** Sends a PUT. An error response stops the upload immediately and cancels the sink's upstream. */
     private CompletionStage<CopyReceipt> send(
             NodeCall.Put call, long length, Publisher<ByteString> bytes, UniqueKillSwitch stop) {
-        // The limit before the publisher ends where that takes pieces that the connection does not; and it takes few.
+        // The timeout before the publisher cannot see a stall once the last pieces are buffered, so add one here.
         Source<ByteString, NotUsed> source =
                 Source.fromPublisher(bytes).backpressureTimeout(stall).withAttributes(PIECES_AHEAD);
         RequestEntity entity = length >= 0
@@ -163,9 +163,10 @@ final class HttpDataNode implements DataNode {
             if (crcs.size() != BlockCrcs.blocks(chunkLength)
                     || !NodeWire.header(response, "Content-Range").equals(range)
                     || response.entity().getContentLengthOption().orElse(-1) != asked.length()) {
-                throw new IllegalArgumentException("asked for " + range + ", answered "
-                        + NodeWire.header(response, "Content-Range") + " with "
-                        + response.entity().getContentLengthOption() + " bytes and " + crcs.size() + " checksums");
+                throw new IllegalArgumentException(
+                        "Requested " + range + ", but received " + NodeWire.header(response, "Content-Range") + " with "
+                                + response.entity().getContentLengthOption().orElse(-1) + " bytes and " + crcs.size()
+                                + " checksums");
             }
             if (response.entity() instanceof HttpEntity.Strict strict) {
                 return CopyContent.atHand(chunkLength, crcs, strict.getData());
@@ -233,7 +234,7 @@ final class HttpDataNode implements DataNode {
                 call, answer(call, request(call), stall).thenCompose(this::text).thenApply(NodeWire::syncs));
     }
 
-    /** With a token: a node that knows another secret would refuse all other calls, however well it is. */
+    /** Sends a token with the health check, so that a node with a different secret is not reported as healthy. */
     @Override
     public CompletionStage<NodeHealth> health() {
         NodeCall call = new NodeCall.Health();
@@ -243,7 +244,7 @@ final class HttpDataNode implements DataNode {
                         .thenApply(answer -> expected(answer).health));
     }
 
-    /** Without one: tokens need the node's clock. */
+    /** Requests the health without a token, because issuing a token requires the node's clock. */
     private CompletionStage<HealthAnswer> ownAnswer() {
         return described(new NodeCall.Health(), unsignedAnswer().thenApply(this::expected));
     }
@@ -251,12 +252,12 @@ final class HttpDataNode implements DataNode {
     private HealthAnswer expected(HealthAnswer answer) {
         if (!answer.health.uuid().equals(uuid)) {
             throw new DataNodeException(
-                    Kind.REFUSED, "expected data node " + uuid + " at " + url + ", found " + answer.health.uuid());
+                    Kind.REFUSED, "Expected data node " + uuid + " at " + url + ", found " + answer.health.uuid());
         }
         return answer;
     }
 
-    /** What answers at the URL, whichever node it is. */
+    /** Returns the health of whichever node responds at the URL, without checking its identity. */
     CompletionStage<NodeHealth> observedHealth() {
         return unsignedAnswer().thenApply(HealthAnswer::health);
     }
@@ -265,7 +266,7 @@ final class HttpDataNode implements DataNode {
         return again(() -> healthAnswer(request(new NodeCall.Health())));
     }
 
-    /** @param offsetMillis the node's steady clock minus ours */
+    /** @param offsetMillis the node's monotonic clock minus the local one */
     private record HealthAnswer(NodeHealth health, long offsetMillis) {}
 
     private CompletionStage<HealthAnswer> healthAnswer(HttpRequest request) {
@@ -285,7 +286,7 @@ final class HttpDataNode implements DataNode {
                 .withMethod(HttpMethods.lookup(call.method()).orElseThrow());
     }
 
-    /** For calls that may be sent again. */
+    /** Sends a request that is safe to retry. */
     private CompletionStage<HttpResponse> answer(NodeCall call, HttpRequest request, Duration within) {
         return again(() -> once(call, request, within));
     }
@@ -319,7 +320,7 @@ final class HttpDataNode implements DataNode {
         });
     }
 
-    /** The node's no, before its message is put together for the caller. */
+    /** An error response from the node, before it is converted to a {@link DataNodeException}. */
     private static final class Refused extends RuntimeException {
 
         private final NodeError error;
@@ -359,7 +360,7 @@ final class HttpDataNode implements DataNode {
         return NodeWire.receipt(response);
     }
 
-    /** Gives every failure its kind, and a message that names call and node. */
+    /** Converts every failure to a {@link DataNodeException} whose message names the call and the node. */
     private <T> CompletionStage<T> described(NodeCall call, CompletionStage<T> stage) {
         return stage.exceptionallyCompose(failure -> {
             Throwable cause = FlareException.unwrap(failure);
@@ -375,7 +376,7 @@ final class HttpDataNode implements DataNode {
     private DataNodeException unreachable(Throwable cause) {
         return cause instanceof DataNodeException known
                 ? known
-                : new DataNodeException(Kind.UNREACHABLE, "reading from " + this + ": " + said(cause), cause);
+                : new DataNodeException(Kind.UNREACHABLE, "Cannot read from " + this + ": " + said(cause), cause);
     }
 
     private static String said(Throwable cause) {

@@ -7,17 +7,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * A call on a data node's port. Each knows its method and request target, so that client and server can't differ about
- * them; {@link NodeCallParser} is the way back.
+ * A request to a data node. Each type defines its HTTP method and request target, and {@link NodeCallParser} parses
+ * them.
  */
 sealed interface NodeCall {
 
-    /** Most chunk ids in one answer. */
+    /** The maximum number of chunk ids in one inventory page. */
     int MAX_INVENTORY = 10_000;
 
     String method();
 
-    /** Path and query as they stand in the request line. */
+    /** Returns the path and query exactly as they appear in the request line. */
     String target();
 
     record Health() implements NodeCall {
@@ -92,7 +92,7 @@ sealed interface NodeCall {
         }
     }
 
-    /** The blocks stand in the Range header. */
+    /** A read of whole blocks. The block range is sent in the Range header. */
     record Get(ChunkId chunk, int firstBlock, int blocks) implements NodeCall {
 
         @Override

@@ -15,8 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * From the raw request line to a {@link NodeCall}. Strict: a path is matched as it stands, without decoding, and a query
- * has exactly the parameters of its route, so that nothing but 32 hex digits and a number ever names a chunk.
+ * Parses a raw request line into a {@link NodeCall}. Parsing is strict: paths are matched without decoding, and unknown
+ * query parameters are rejected, so that only 32 hex digits and a number can name a chunk.
  */
 final class NodeCallParser {
 
@@ -37,7 +37,7 @@ final class NodeCallParser {
     }
 
     /**
-     * Throws {@link NodeRefusal} for what is no call.
+     * Throws {@link NodeRefusal} if the request is invalid.
      *
      * @param range the Range header
      */
@@ -73,11 +73,10 @@ final class NodeCallParser {
         } else if (path.startsWith(CHUNKS + "/")) {
             call = chunkCall(chunk(path.substring(CHUNKS.length() + 1)), range);
         } else {
-            throw new NodeRefusal(NodeError.NO_SUCH_ROUTE, "a data node has no such route");
+            throw new NodeRefusal(NodeError.NO_SUCH_ROUTE, "No such route");
         }
         if (!query.isEmpty()) {
-            throw malformed(
-                    "the route has no parameter '" + query.keySet().iterator().next() + "'");
+            throw malformed("Unknown parameter '" + query.keySet().iterator().next() + "'");
         }
         return call;
     }
@@ -92,14 +91,14 @@ final class NodeCallParser {
         };
     }
 
-    /** Whole blocks only: what is sent can be checked against the block checksums, and nothing else can (I9). */
+    /** Parses the range, which must consist of whole blocks because only those can be verified by checksum (I9). */
     private static NodeCall blocks(ChunkId chunk, Optional<String> range) {
         if (range.isEmpty()) {
             return new NodeCall.Get(chunk, 0, Integer.MAX_VALUE);
         }
         Matcher parts = RANGE.matcher(range.get());
         if (!parts.matches()) {
-            throw malformed("a chunk is read by one range 'bytes=first-last'");
+            throw malformed("The Range header must have the form 'bytes=first-last'");
         }
         long first = Long.parseLong(parts.group(1));
         long blocks = parts.group(2) == null
@@ -108,7 +107,7 @@ final class NodeCallParser {
         boolean whole = first % BlockCrcs.BLOCK_BYTES == 0
                 && (parts.group(2) == null || (Long.parseLong(parts.group(2)) + 1) % BlockCrcs.BLOCK_BYTES == 0);
         if (!whole || blocks < 1 || first / BlockCrcs.BLOCK_BYTES > Integer.MAX_VALUE) {
-            throw malformed("a chunk is read in whole blocks of " + BlockCrcs.BLOCK_BYTES + " bytes");
+            throw malformed("The range must consist of whole blocks of " + BlockCrcs.BLOCK_BYTES + " bytes");
         }
         return new NodeCall.Get(
                 chunk, (int) (first / BlockCrcs.BLOCK_BYTES), (int) Math.min(blocks, Integer.MAX_VALUE));
@@ -119,11 +118,11 @@ final class NodeCallParser {
             URI url = URI.create(text("url"));
             boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
             if (!http || url.getHost() == null || url.getPort() < 1) {
-                throw malformed("url is to be http://host:port or https://host:port");
+                throw malformed("Parameter 'url' must be http://host:port or https://host:port");
             }
             String crc = text("crc32c");
             if (!CRC.matcher(crc).matches()) {
-                throw malformed("crc32c is to be 8 lower-case hex digits");
+                throw malformed("Parameter 'crc32c' must be 8 lowercase hex digits");
             }
             return new PullOrder(
                     UUID.fromString(text("from")),
@@ -132,19 +131,19 @@ final class NodeCallParser {
                     Integer.parseUnsignedInt(crc, 16),
                     number("generation", 1, Long.MAX_VALUE));
         } catch (IllegalArgumentException e) {
-            throw malformed("from is to be a UUID and url a URL");
+            throw malformed("Parameter 'from' must be a UUID, and 'url' must be a URL");
         }
     }
 
     private static ChunkId chunk(String text) {
         Matcher parts = CHUNK.matcher(text);
         if (!parts.matches()) {
-            throw malformed("a chunk is named by 32 lower-case hex digits, '/', and its ordinal");
+            throw malformed("A chunk id must be 32 lowercase hex digits, '/' and an ordinal");
         }
         try {
             return new ChunkId(BlobId.parse(parts.group(1)), Integer.parseInt(parts.group(2)));
         } catch (IllegalArgumentException e) {
-            throw malformed("no blob has this id");
+            throw malformed("Invalid blob id");
         }
     }
 
@@ -157,7 +156,7 @@ final class NodeCallParser {
     private String text(String name) {
         String value = query.remove(name);
         if (value == null) {
-            throw malformed("the parameter '" + name + "' is missing");
+            throw malformed("Missing parameter '" + name + "'");
         }
         return value;
     }
@@ -170,9 +169,9 @@ final class NodeCallParser {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // Refused below, with what is allowed.
+            // Rejected below, with the allowed range.
         }
-        throw malformed("the parameter '" + name + "' is to be a number from " + min + " to " + max);
+        throw malformed("Parameter '" + name + "' must be a number from " + min + " to " + max);
     }
 
     private static Map<String, String> parameters(String rawQuery) {
@@ -183,23 +182,23 @@ final class NodeCallParser {
         for (String pair : rawQuery.split("&", -1)) {
             int equals = pair.indexOf('=');
             if (equals < 1) {
-                throw malformed("a query is name=value, joined by '&'");
+                throw malformed("The query must consist of name=value pairs separated by '&'");
             }
             String value;
             try {
                 value = URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8);
             } catch (IllegalArgumentException e) {
-                throw malformed("the query is not percent-encoded text");
+                throw malformed("Invalid percent-encoding in the query");
             }
             if (parameters.put(pair.substring(0, equals), value) != null) {
-                throw malformed("a parameter stands twice");
+                throw malformed("Duplicate query parameter");
             }
         }
         return parameters;
     }
 
     private NodeRefusal notAllowed() {
-        return new NodeRefusal(NodeError.METHOD_NOT_ALLOWED, "the route has no such method");
+        return new NodeRefusal(NodeError.METHOD_NOT_ALLOWED, "Method not allowed");
     }
 
     private static NodeRefusal malformed(String message) {

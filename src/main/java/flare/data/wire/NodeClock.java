@@ -7,11 +7,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far another node's steady clock is from ours, as each answer to {@code /health} shows it. Both go on alike whatever
- * happens to wall clocks, until the node is started again.
+ * The offset between a remote node's monotonic clock and the local one, measured with each {@code /health} response.
+ * Changes to wall clocks do not affect the offset, so it stays valid until the node restarts.
  *
- * <p>It is never made from a wall clock, the node's or ours, where the node tells its steady one: by one that is a day ahead, a
- * token would be good for a day, to whoever captured it.
+ * <p>Wall clocks are used only for old nodes that report no monotonic clock, because a clock that is a day ahead would
+ * make a captured token valid for a day.
  */
 final class NodeClock {
 
@@ -22,12 +22,12 @@ final class NodeClock {
         this.clock = clock;
     }
 
-    /** A question under way: the answer's clock is taken for the moment half-way. */
+    /** A measurement in progress. The node is assumed to read its clock halfway through the round trip. */
     final class Reading {
 
         private final long asked = clock.millis();
 
-        /** @return the offset that it shows, by which the next calls go */
+        /** Stores the measured offset for later calls and returns it. */
         long end(long nodeMillis) {
             long shown = nodeMillis - (asked + clock.millis()) / 2;
             offsetMillis = shown;
@@ -39,13 +39,13 @@ final class NodeClock {
         return new Reading();
     }
 
-    /** @param measure takes a reading where there is none; its own counts, though another call may have it forgotten by then */
+    /** Returns the known offset, or the result of {@code measure} even if another call invalidates it meanwhile. */
     CompletionStage<Long> offsetMillis(Supplier<CompletionStage<Long>> measure) {
         Long known = offsetMillis;
         return known == null ? measure.get() : CompletableFuture.completedFuture(known);
     }
 
-    /** The node was started again: the next call takes a reading first. */
+    /** Invalidates the offset after the node has restarted, so that the next call measures it again. */
     void forget() {
         offsetMillis = null;
     }

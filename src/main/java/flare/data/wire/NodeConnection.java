@@ -28,9 +28,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to a data node, carrying one exchange at a time. It is idle again only when a request is wholly sent and
- * its answer wholly read; whatever else happens to either, the connection is cut, so that no later exchange can be mixed
- * up with an earlier one.
+ * A connection to a data node that carries one exchange at a time. It becomes idle only after the request is fully sent
+ * and the response fully read. In all other cases it is aborted, so that exchanges can never be mixed up.
  */
 final class NodeConnection {
 
@@ -43,37 +42,39 @@ final class NodeConnection {
     private @Nullable Exchange exchange;
     private int exchanges;
     private boolean closed;
-    /** By this end, and not for the node's silence. */
+    /** True if this side is closing the connection for a reason that is not the node's fault. */
     private boolean closing;
 
-    /** What carries requests over the bytes of a connection: HTTP, with TLS or without. */
+    /** The protocol layers above TCP: HTTP, with or without TLS. */
     interface Transport {
         Flow<HttpRequest, HttpResponse, CompletionStage<OutgoingConnection>> over(ClientTransport tcp);
     }
 
-    /** The pool. Called from any thread. */
+    /** Callbacks to the connection pool, which may be called from any thread. */
     interface Owner {
         void idle(NodeConnection connection);
 
         /**
-         * Exactly once.
+         * Called exactly once.
          *
-         * @param broken not by {@link NodeConnection#close}
+         * @param broken true unless this side closed the connection deliberately
          */
         void closed(NodeConnection connection, boolean broken);
     }
 
-    /** The connection ended before the answer began, as one does that the node had closed while it was idle. */
+    /**
+     * Thrown if the connection closes before the response starts, for example because the node closed it while idle.
+     */
     static final class ClosedUnanswered extends RuntimeException {
 
         private final boolean reused;
 
         ClosedUnanswered(boolean reused, @Nullable Throwable cause) {
-            super("the connection was closed before the answer", cause);
+            super("The connection was closed before a response arrived", cause);
             this.reused = reused;
         }
 
-        /** Whether earlier exchanges went well: the node may just have restarted. */
+        /** Returns true if earlier exchanges succeeded on this connection, so the node may simply have restarted. */
         boolean reused() {
             return reused;
         }
@@ -83,11 +84,11 @@ final class NodeConnection {
 
         final CompletableFuture<HttpResponse> answer = new CompletableFuture<>();
         final Duration answerWithin;
-        /** The length that the answer to a HEAD announces is of what it does not bring. */
+        /** True for HEAD, whose response declares a length but has no body. */
         final boolean bodiless;
 
         boolean sent;
-        /** An answer may come before the request's last byte is seen to be sent. */
+        /** True once the response has arrived, which can be before the request is marked as sent. */
         boolean answered;
 
         boolean received;
@@ -101,7 +102,7 @@ final class NodeConnection {
         }
     }
 
-    /** @param stall longest silence of the node in the middle of an answer */
+    /** @param stall the longest time without data in the middle of a response */
     NodeConnection(ActorSystem system, Transport above, Duration stall, Owner owner) {
         this.system = system;
         this.stall = stall;
@@ -114,7 +115,7 @@ final class NodeConnection {
         running.second().whenComplete((done, failure) -> ended(failure));
     }
 
-    /** TCP that can be cut in the middle of anything. */
+    /** A TCP transport that can be aborted at any time. */
     private final class Cuttable extends ClientTransport {
 
         @Override
@@ -127,12 +128,12 @@ final class NodeConnection {
         }
     }
 
-    /** @param answerWithin from the moment the request is wholly sent */
+    /** @param answerWithin the response timeout, counted from when the request is fully sent */
     CompletionStage<HttpResponse> send(HttpRequest request, Duration answerWithin) {
         Exchange begun = new Exchange(request, answerWithin);
         synchronized (this) {
             if (exchange != null) {
-                throw new IllegalStateException("a second exchange on one connection");
+                throw new IllegalStateException("Another exchange is in progress on this connection");
             }
             if (closed) {
                 return CompletableFuture.failedFuture(new ClosedUnanswered(exchanges > 0, null));
@@ -176,8 +177,8 @@ final class NodeConnection {
                 of.deadline = system.scheduler()
                         .scheduleOnce(
                                 of.answerWithin,
-                                () -> cut(
-                                        new TimeoutException("no answer within " + Durations.format(of.answerWithin))),
+                                () -> cut(new TimeoutException(
+                                        "No response within " + Durations.format(of.answerWithin))),
                                 system.dispatcher());
             }
         }
@@ -189,10 +190,10 @@ final class NodeConnection {
         synchronized (this) {
             current = exchange;
             if (current == null) {
-                throw new IllegalStateException("an answer nobody asked for");
+                throw new IllegalStateException("Received a response without a request");
             }
             current.answered = true;
-            // A node says that all is well once it has the whole request, which may not be seen here yet.
+            // A success response proves that the whole request was sent, even if that has not been signaled yet.
             current.sent |= response.status().isSuccess();
             if (current.deadline != null) {
                 current.deadline.cancel();
@@ -203,9 +204,9 @@ final class NodeConnection {
             current.answer.complete(current.bodiless ? response.withEntity(HttpEntities.EMPTY) : response);
             return;
         }
-        // An answer that only the connection's end delimits can be cut short unnoticed: no data node sends one.
+        // Without a length, a truncated response would go unnoticed. Data nodes always send one.
         if (response.entity().getContentLengthOption().isEmpty()) {
-            cut(new IllegalStateException("an answer without a length"));
+            cut(new IllegalStateException("The response has no Content-Length"));
             return;
         }
         long length = response.entity().getContentLengthOption().getAsLong();
@@ -223,10 +224,10 @@ final class NodeConnection {
 
     private void unread(boolean readerLeft) {
         synchronized (this) {
-            // Then it says nothing of the node: the idle connections are as good as before.
+            // A reader that cancels is not the node's fault, so the pool keeps its idle connections.
             closing |= readerLeft;
         }
-        cut(new IllegalStateException("the answer was not read to its end"));
+        cut(new IllegalStateException("The response was not read completely"));
     }
 
     private void received(Exchange of) {
@@ -247,7 +248,7 @@ final class NodeConnection {
         owner.idle(this);
     }
 
-    /** Ends the connection at once, whatever goes on on it. */
+    /** Aborts the connection and fails the current exchange. */
     void cut(Throwable reason) {
         Exchange current;
         synchronized (this) {
@@ -259,7 +260,7 @@ final class NodeConnection {
         transport.abort(reason);
     }
 
-    /** Ends an idle connection. */
+    /** Closes an idle connection. */
     void close() {
         synchronized (this) {
             closing = true;
@@ -283,7 +284,7 @@ final class NodeConnection {
                 current.deadline.cancel();
             }
         }
-        // First: who hears that it broke asks again at once, and must not be given one that is as stale.
+        // Notify the pool first, so that the caller's immediate retry does not get another stale connection.
         owner.closed(this, broken);
         if (current != null) {
             current.answer.completeExceptionally(new ClosedUnanswered(reused, failure));

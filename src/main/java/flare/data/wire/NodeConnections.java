@@ -21,15 +21,15 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ClientConnectionSettings;
 
 /**
- * The connections of this process to one data node. The one used last is used next; those not needed for a while are
- * closed; when one breaks, the idle ones are not trusted any more.
+ * The connection pool for one data node. It reuses the most recently used connection, closes connections that stay
+ * idle, and closes all idle connections when one breaks.
  *
- * <p>Pekko HTTP's own pool was not used: it sends a PUT again by itself (PUT is idempotent by name), keeps off a node for
- * up to minutes after failed attempts, and can't give up a request under way (docs/decisions/0006).
+ * <p>It replaces Pekko HTTP's client pool, which retries PUTs automatically, backs off for up to minutes after failed
+ * connection attempts, and cannot cancel a request in flight (see decision 0006).
  */
 final class NodeConnections implements NodeConnection.Owner {
 
-    /** Far below the node's own idle time: it is this end that closes. */
+    /** The idle timeout. It is far below the server's, so that the client is the side that closes. */
     private static final Duration KEEP_IDLE = Duration.ofSeconds(30);
 
     private final ActorSystem system;
@@ -59,20 +59,20 @@ final class NodeConnections implements NodeConnection.Owner {
     }
 
     /**
-     * The answer to a request, whose entity must be run or discarded: the connection is in use until its end.
+     * Sends a request. The caller must consume or discard the response entity to release the connection.
      *
-     * @param answerWithin from the moment the request is wholly sent
+     * @param answerWithin the response timeout, counted from when the request is fully sent
      */
     CompletionStage<HttpResponse> call(HttpRequest request, Duration answerWithin) {
         return call(request, answerWithin, max);
     }
 
-    /** The same of a read, which leaves a quarter of the calls to writes: slow clients may hold theirs for hours. */
+    /** Sends a read. Reads may use only three quarters of the limit, because slow clients can hold them for hours. */
     CompletionStage<HttpResponse> read(HttpRequest request, Duration answerWithin) {
         return call(request, answerWithin, max - max / 4);
     }
 
-    /** The same past the bound on calls: a node that is busy must not be taken for one that is down. */
+    /** Sends a health check. It bypasses the limit, so that a busy node is not mistaken for a dead one. */
     CompletionStage<HttpResponse> probe(HttpRequest request, Duration answerWithin) {
         return call(request, answerWithin, Integer.MAX_VALUE);
     }
@@ -85,20 +85,19 @@ final class NodeConnections implements NodeConnection.Owner {
         NodeConnection connection;
         synchronized (this) {
             if (closed) {
-                return CompletableFuture.failedFuture(new IllegalStateException("the connections are closed"));
+                return CompletableFuture.failedFuture(new IllegalStateException("The connection pool is closed"));
             }
             if (open - idle.size() >= bound) {
                 return CompletableFuture.failedFuture(new DataNodeException(
                         DataNodeException.Kind.BUSY,
-                        bound + " calls to " + url.getAuthority()
-                                + " are under way, the most that flare.data.max-calls = " + max + " allows"
-                                + (bound < max ? " of reads" : "")));
+                        bound + " calls to " + url.getAuthority() + " are in flight, which is the limit"
+                                + (bound < max ? " for reads" : "") + " with flare.data.max-calls = " + max));
             }
             Idle last = idle.pollLast();
             if (last != null) {
                 connection = last.connection;
             } else {
-                // Counted once it is there: this throws for a URL that can't be connected to.
+                // Count the connection afterwards, because the constructor throws for an invalid URL.
                 connection = new NodeConnection(system, flow(), stall, this);
                 open++;
             }
@@ -119,8 +118,8 @@ final class NodeConnections implements NodeConnection.Owner {
 
     private String otherScheme() {
         return tls.isPresent()
-                ? url + " is not called: with flare.nodes-tls data nodes are reached by https:// only"
-                : url + " is not called: without flare.nodes-tls data nodes are reached by http:// only";
+                ? "Cannot call " + url + ": data node URLs must use https:// when flare.nodes-tls is set"
+                : "Cannot call " + url + ": data node URLs must use http:// unless flare.nodes-tls is set";
     }
 
     @Override
@@ -158,7 +157,7 @@ final class NodeConnections implements NodeConnection.Owner {
         unused.forEach(NodeConnection::close);
     }
 
-    /** Connections open, idle ones included. */
+    /** Returns the number of open connections, including idle ones. */
     synchronized int open() {
         return open;
     }
@@ -167,7 +166,7 @@ final class NodeConnections implements NodeConnection.Owner {
         return idle.size();
     }
 
-    /** Closes what is idle; exchanges under way end and are then closed. */
+    /** Closes the idle connections now, and the others when their exchanges finish. */
     void close() {
         synchronized (this) {
             closed = true;

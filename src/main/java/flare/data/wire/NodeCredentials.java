@@ -9,22 +9,22 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * In whose name this process calls data nodes.
+ * The credentials with which this process calls data nodes.
  *
- * @param cluster asked for each call: a data node learns its cluster only after its start
- * @param tokenTtl life of a token
- * @param clock of this process; a steady one, or calls are refused when it is set
- * @param featureLevel of the cluster, which data nodes are told with each call; 0 as long as it is not known
+ * @param cluster supplies the cluster id for each call, because a data node learns it only after startup
+ * @param tokenTtl the lifetime of a token
+ * @param clock a monotonic clock, so that adjusting the system time does not invalidate tokens
+ * @param featureLevel supplies the cluster's feature level, which is sent with each call, or 0 if it is unknown
  */
 public record NodeCredentials(
         ClusterSecret secret, Supplier<UUID> cluster, Duration tokenTtl, Clock clock, IntSupplier featureLevel) {
 
-    /** Of a process that does not know the cluster's feature level. */
+    /** Creates credentials for a process that does not know the cluster's feature level. */
     public NodeCredentials(ClusterSecret secret, Supplier<UUID> cluster, Duration tokenTtl, Clock clock) {
         this(secret, cluster, tokenTtl, clock, () -> 0);
     }
 
-    /** @param offsetMillis the called node's steady clock minus this process's */
+    /** @param offsetMillis the called node's monotonic clock minus the local one */
     String token(NodeToken.Call call, long offsetMillis) {
         return NodeToken.issue(secret, cluster.get(), call, clock.millis() + offsetMillis + tokenTtl.toMillis());
     }

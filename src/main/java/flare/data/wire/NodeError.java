@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Every way in which a data node's port says no: what stands in the answer's {@code Flare-Error} header, its HTTP status,
- * and what the caller makes of it. The one table that both ends use.
+ * The errors of the data node API, shared by client and server. The name is sent in the {@code Flare-Error} header, and
+ * each error has an HTTP status and the kind of exception that the client throws.
  */
 enum NodeError {
     NOT_FOUND(404, Kind.NOT_FOUND),
@@ -16,21 +16,21 @@ enum NodeError {
     REFUSED(503, Kind.REFUSED),
     BUSY(503, Kind.BUSY),
     CHECKSUM_MISMATCH(422, Kind.CHECKSUM_MISMATCH),
-    /** The node could not reach the one it was to pull from. */
+    /** The node could not reach the source of a pull. */
     UNREACHABLE(502, Kind.UNREACHABLE),
 
     TOKEN_REFUSED(401, Kind.REFUSED),
     FOREIGN_CLUSTER(403, Kind.REFUSED),
     MALFORMED(400, Kind.REFUSED),
-    /** Told to a sender that is still there, if at all. */
+    /** The request body was incomplete. The sender may no longer be connected to receive this error. */
     BODY_ENDED_EARLY(400, Kind.UNREACHABLE),
     NO_SUCH_ROUTE(404, Kind.REFUSED),
     METHOD_NOT_ALLOWED(405, Kind.REFUSED),
     RANGE_NOT_SATISFIABLE(416, Kind.REFUSED),
     TOO_LARGE(413, Kind.REFUSED),
-    /** The copy is of a later generation than the one to be deleted (I12). */
+    /** The copy has a later generation than the one to be deleted (I12). */
     STALE_GENERATION(409, Kind.CONFLICT),
-    /** A bug of the node's: nobody knows how far it got. */
+    /** An unexpected error on the node. The outcome of the request is unknown. */
     INTERNAL(500, Kind.UNREACHABLE);
 
     private final int status;

@@ -1,6 +1,6 @@
 package flare.data.wire;
 
-/** A call that a data node's port refuses before the node itself is asked. */
+/** Thrown by the data node's HTTP layer to reject a request with a specific {@link NodeError}. */
 final class NodeRefusal extends RuntimeException {
 
     private final NodeError error;

@@ -22,24 +22,24 @@ import org.apache.pekko.http.javadsl.model.HttpMessage;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Headers and JSON of the data nodes' port, written and read. What reads throws {@link IllegalArgumentException} for what
- * the other end never writes; unknown JSON fields are a newer node's and are passed over.
+ * Encodes and decodes the headers and JSON of the data node API. Decoders throw {@link IllegalArgumentException} for
+ * invalid input, and ignore unknown JSON fields, which newer nodes may send.
  */
 final class NodeWire {
 
-    /** On every refusal, also to HEAD, whose answer has no body: a {@link NodeError}. */
+    /** The {@link NodeError} of an error response. It is a header because responses to HEAD have no body. */
     static final String ERROR = "Flare-Error";
-    /** Bytes of the whole chunk. */
+    /** The length of the whole chunk in bytes. */
     static final String CHUNK_LENGTH = "Flare-Chunk-Length";
-    /** Of the whole chunk, 8 hex digits: in an answer as computed; in a PUT as declared. */
+    /** The whole chunk's checksum as 8 hex digits: declared in a PUT request, computed in a response. */
     static final String CRC32C = "Flare-Crc32c";
-    /** Of the whole chunk: {@link flare.chunk.BlockCrcs#toBase64}. */
+    /** The whole chunk's block checksums, encoded by {@link flare.chunk.BlockCrcs#toBase64}. */
     static final String BLOCK_CRCS = "Flare-Block-Crcs";
 
-    /** With each answer to {@code /health}: the node's steady clock in milliseconds, which tokens expire by. */
+    /** The node's monotonic clock for token expiry, in milliseconds. Sent with each {@code /health} response. */
     static final String TOKEN_CLOCK = "Flare-Token-Clock";
 
-    /** With a call: that of the cluster. What it allows is written to the node's disk from then on. */
+    /** The cluster's feature level, sent with each request. It enables on-disk formats on the node. */
     static final String FEATURE_LEVEL = "Flare-Feature-Level";
 
     private static final JsonMapper JSON = JsonMapper.builder()
@@ -60,7 +60,7 @@ final class NodeWire {
 
     static int crc32c(String hex) {
         if (hex.length() != 8) {
-            throw new IllegalArgumentException("a CRC32C is 8 hex digits");
+            throw new IllegalArgumentException("A CRC32C must be 8 hex digits");
         }
         return Integer.parseUnsignedInt(hex, 16);
     }
@@ -68,7 +68,7 @@ final class NodeWire {
     static String header(HttpMessage message, String name) {
         return message.getHeader(name)
                 .map(HttpHeader::value)
-                .orElseThrow(() -> new IllegalArgumentException("the header " + name + " is missing"));
+                .orElseThrow(() -> new IllegalArgumentException("Missing header " + name));
     }
 
     static String error(NodeError error, String message) {
@@ -78,7 +78,7 @@ final class NodeWire {
                 .toString();
     }
 
-    /** The message in an error's body, or what can be said without. */
+    /** Returns the message from an error body, or a placeholder if there is none. */
     static String errorMessage(String body) {
         try {
             return JSON.readTree(body).path("message").asText("no message");
@@ -105,7 +105,7 @@ final class NodeWire {
                 .toString();
     }
 
-    /** Empty from a node of a version whose tokens expired by its wall clock. */
+    /** Returns the node's token clock, or empty for old versions whose tokens expire by the wall clock. */
     static OptionalLong tokenClock(HttpMessage health) {
         return health.getHeader(TOKEN_CLOCK)
                 .map(header -> OptionalLong.of(Long.parseLong(header.value())))
@@ -160,14 +160,14 @@ final class NodeWire {
     static List<ChunkId> inventory(String body) {
         JsonNode ids = read(body).path("chunks");
         if (!ids.isArray()) {
-            // An inventory that is taken for empty ends a sweep as if the node had been looked at.
-            throw new IllegalArgumentException("the answer has no list 'chunks'");
+            // Do not treat this as an empty page, or a sweep would wrongly consider the node fully checked.
+            throw new IllegalArgumentException("The response has no array 'chunks'");
         }
         List<ChunkId> chunks = new ArrayList<>();
         for (JsonNode id : ids) {
             String[] parts = id.asText().split("/", -1);
             if (parts.length != 2) {
-                throw new IllegalArgumentException("'" + id.asText() + "' is no chunk id");
+                throw new IllegalArgumentException("Invalid chunk id '" + id.asText() + "'");
             }
             chunks.add(new ChunkId(BlobId.parse(parts[0]), Integer.parseInt(parts[1])));
         }
@@ -178,14 +178,14 @@ final class NodeWire {
         try {
             return JSON.readTree(body);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("the answer is not JSON", e);
+            throw new IllegalArgumentException("The response is not valid JSON", e);
         }
     }
 
     private static long number(JsonNode json, String field) {
         JsonNode value = json.path(field);
         if (!value.canConvertToLong()) {
-            throw new IllegalArgumentException("the answer has no number '" + field + "'");
+            throw new IllegalArgumentException("The response has no numeric field '" + field + "'");
         }
         return value.asLong();
     }

@@ -21,7 +21,7 @@ final class SecretMismatchLog {
         this.credentials = credentials;
     }
 
-    /** @param failure of a signed call to a node whose identity was just confirmed; other causes are ignored */
+    /** Logs the failure of a signed call to an identified node, if the cause is an invalid signature. */
     void failed(URI node, Throwable failure) {
         if (String.valueOf(FlareException.unwrap(failure).getMessage()).contains(NodeToken.BAD_SIGNATURE) && isDue()) {
             LOG.error(

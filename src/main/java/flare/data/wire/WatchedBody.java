@@ -14,19 +14,19 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Passes the bytes of one transfer on and watches three things of it:
+ * Passes the bytes of one transfer through and detects three kinds of failure:
  *
  * <pre>
  *   sender ──► bytes counted ──► reader
  *      │            │               │
- *   silent while    fewer or more   leaves early:
- *   bytes are       than announced: the end is told
- *   wanted: fails   fails           as not whole
+ *   stalls despite  length differs  cancels early:
+ *   demand: the     from declared:  reported as
+ *   stream fails    stream fails    incomplete
  * </pre>
  *
- * <p>A stage of its own because no composition tells a silent sender from a slow reader ({@code idleTimeout} fails on
- * both, and a chunk that is read ahead waits for its reader rightly), nor a whole transfer from one cancelled
- * ({@code watchTermination} calls both done).
+ * <p>This is a custom stage because {@code idleTimeout} cannot distinguish a stalled sender from a slow reader, which
+ * is normal for a prefetched chunk, and {@code watchTermination} cannot distinguish a completed transfer from a
+ * canceled one.
  */
 final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
 
@@ -42,23 +42,23 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final boolean toItsEnd;
     private final End end;
 
-    /** Told once how a transfer that was run ended. */
+    /** Notified exactly once when a materialized transfer ends. */
     @FunctionalInterface
     interface End {
         void ended(Ending ending);
     }
 
     enum Ending {
-        /** Every byte passed and the sender finished. */
+        /** All bytes were transferred and the sender completed. */
         WHOLE,
-        /** The reader wanted no more, of a sender that was not silent. */
+        /** The reader canceled while the sender was still responsive. */
         LEFT,
         BROKEN
     }
 
     /**
-     * @param length bytes announced, or -1
-     * @param stall longest silence of the sender while bytes are wanted
+     * @param length the declared length, or -1 if it is unknown
+     * @param stall the longest time that the sender may leave demand unanswered
      */
     WatchedBody(long length, Duration stall, End end) {
         this(length, stall, false, end);
@@ -72,8 +72,8 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     /**
-     * For a request's body: what comes after the reader left is read and dropped. A server that cancels a body closes the
-     * connection, and its answer, which says why the reader left, may be lost with it.
+     * Returns a stage for request bodies that discards the remaining bytes after the reader cancels. Canceling a
+     * request body would close the connection, and the error response could be lost.
      */
     static WatchedBody readToItsEnd(long length, Duration stall, End end) {
         return new WatchedBody(length, stall, true, end);
@@ -131,7 +131,7 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
         public void onTimer(Object key) {
             if (wanted && System.nanoTime() - wantedSinceNanos > stall.toNanos()) {
                 failStage(new TimeoutException(
-                        "no byte came for " + Durations.format(stall) + ", after " + passed + " bytes"));
+                        "No data received for " + Durations.format(stall) + " after " + passed + " bytes"));
             }
         }
 
@@ -139,7 +139,7 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
             wanted = false;
             passed += bytes.size();
             if (length >= 0 && passed > length) {
-                failStage(new IllegalStateException("more than the " + length + " bytes announced came"));
+                failStage(new IllegalStateException("Received more than the declared " + length + " bytes"));
             } else if (readerLeft) {
                 next();
             } else {
@@ -154,7 +154,7 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
         }
 
         private void leave(Throwable cause) {
-            // A reader that has every byte leaves before the sender says that there are no more.
+            // A reader that has all bytes may cancel before the sender completes, which is not a failure.
             if (!toItsEnd && passed != length) {
                 tell(isSilent() ? Ending.BROKEN : Ending.LEFT);
                 cancelStage(cause);
@@ -166,14 +166,14 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
             }
         }
 
-        /** For longer than another copy is waited for, and not for as long as its reader bears. */
+        /** Returns true if the sender has been silent long enough for a reader to switch to another copy. */
         private boolean isSilent() {
             return wanted && System.nanoTime() - wantedSinceNanos > stall.toNanos() / TICKS_PER_STALL;
         }
 
         private void finish() {
             if (length >= 0 && passed < length) {
-                failStage(new IllegalStateException(passed + " of " + length + " bytes came"));
+                failStage(new IllegalStateException("Received only " + passed + " of " + length + " bytes"));
             } else {
                 tell(Ending.WHOLE);
                 completeStage();

@@ -1,4 +1,4 @@
-/** A data node's HTTP routes and their client. */
+/** The HTTP API of a data node: its server and its client. */
 @NullMarked
 package flare.data.wire;
 

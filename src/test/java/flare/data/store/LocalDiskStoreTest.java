@@ -80,7 +80,7 @@ class LocalDiskStoreTest {
         assertThat(second.handle((more, failure) -> failure == null ? "" : failure.getMessage())
                         .toCompletableFuture()
                         .get(20, TimeUnit.SECONDS))
-                .matches("|.* is measuring its syncs already");
+                .matches("|.* is already measuring fsync latency");
         try (var left = Files.list(layout.temporary())) {
             assertThat(left).isEmpty();
         }

@@ -77,7 +77,7 @@ class StoreDirectoryTest {
     @Test
     void isGivenBackWhereTheStoreCanNotBeOpened() {
         disk.failSpace(true);
-        assertThatThrownBy(() -> open(disk, Expected.ANYTHING)).hasMessageContaining("can't be opened");
+        assertThatThrownBy(() -> open(disk, Expected.ANYTHING)).hasMessageContaining("Cannot open ");
         disk.failSpace(false);
         open(disk, Expected.ANYTHING).close();
     }
@@ -122,7 +122,7 @@ class StoreDirectoryTest {
         try (FileChunkStore store = open(disk, Expected.ANYTHING)) {
             assertThat(StoreFixture.await(store.health()).clusterId()).isEmpty();
             assertThatThrownBy(() -> fixture.put(store, StoreFixture.chunk(1), new byte[3], WriteOrder.upload(3)))
-                    .hasMessageContaining("is in no cluster yet");
+                    .hasMessageContaining("has not joined a cluster yet");
             store.adoptCluster(cluster);
             store.adoptCluster(cluster);
             assertThatThrownBy(() -> store.adoptCluster(other))

@@ -92,8 +92,8 @@ class DataNodeTlsTest {
     @Test
     void callsNobodyInTheOtherWay() {
         assertThatThrownBy(() -> NodePort.get(caller(node(), "http").health()))
-                .hasMessageContaining("with flare.nodes-tls data nodes are reached by https:// only");
+                .hasMessageContaining("must use https:// when flare.nodes-tls is set");
         assertThatThrownBy(() -> NodePort.get(caller(Optional.empty(), "https").health()))
-                .hasMessageContaining("without flare.nodes-tls data nodes are reached by http:// only");
+                .hasMessageContaining("must use http:// unless flare.nodes-tls is set");
     }
 }
