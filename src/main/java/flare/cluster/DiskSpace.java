@@ -1,12 +1,12 @@
 package flare.cluster;
 
 /**
- * What a data node says of its space; -1 stands for what it did not say.
+ * Disk space as reported by a data node. A value of -1 means that it was not reported.
  *
- * @param freeBytes of its file system
- * @param reserveBytes of the free ones, no new copy may take
- * @param trashBytes of deleted copies that are still there
- * @param volume the file system: nodes that name the same one share it; empty where that is not known
+ * @param freeBytes free space in the node's file system
+ * @param reserveBytes the part of the free space that new copies must not use
+ * @param trashBytes space used by deleted copies that are still in the trash
+ * @param volume identifies the file system, which several nodes may share; empty if unknown
  */
 public record DiskSpace(long freeBytes, long totalBytes, long reserveBytes, long trashBytes, String volume) {
 

@@ -18,15 +18,15 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes one data node, one probe at a time, and tells its parent what it finds. So many failures in a row make the node
- * unhealthy, so many successes healthy again; another node's identity, an older incarnation or a failed disk make it
- * unhealthy at once, since waiting for a second word could only place more copies wrongly.
+ * Probes one data node, one probe at a time, and reports the results to its parent. A configured number of consecutive
+ * failures or successes changes the node's health. A wrong identity, an older incarnation or a failed disk makes the
+ * node unhealthy immediately, because waiting would only place more copies on it.
  */
 final class HealthActor extends AbstractBehavior<HealthActor.Command> {
 
     sealed interface Command {}
 
-    /** The node's entry in the node map, as now recorded. */
+    /** Carries the node's current entry in the node map. */
     record NodeChanged(NodeInfo node) implements Command {}
 
     private enum Tick implements Command {
@@ -39,10 +39,10 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
     private record TimedOut(long round) implements Command {}
 
     /**
-     * What the parent hears after each probe.
+     * The result that is sent to the parent after each probe.
      *
-     * @param answers the node itself, however bad the answer; as lasting as its health
-     * @param disk as last heard
+     * @param answers true if the expected node responds, even with an error; changes at the same thresholds as health
+     * @param disk the last reported disk state
      */
     record Finding(Health health, boolean answers, Probe.Disk disk, String reason, DiskSpace room) {
         static final Finding NONE =
@@ -74,7 +74,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
         this.prober = prober;
         this.settings = settings;
         this.parent = parent;
-        // Also after a restart by supervision: what was found before it may no longer be so.
+        // Also runs after a supervisor restart, when the earlier result may be stale.
         parent.tell(new NodeMapActor.Found(node.id(), finding));
         timers.startTimerWithFixedDelay(Tick.PROBE, Tick.PROBE, Duration.ZERO, settings.interval());
     }
@@ -121,7 +121,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
         endRound();
         Probe probe = answered.probe();
         if (probe == null) {
-            failed("gave no answer at " + node.url() + ": " + said(answered.failure()));
+            failed("no response from " + node.url() + ": " + said(answered.failure()));
         } else {
             heard(probe);
         }
@@ -136,7 +136,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
     private Behavior<Command> timedOut(TimedOut timedOut) {
         if (waiting && timedOut.round() == round) {
             endRound();
-            failed("gave no answer at " + node.url() + " within " + Durations.format(settings.timeout()));
+            failed("no response from " + node.url() + " within " + Durations.format(settings.timeout()));
         }
         return this;
     }
@@ -148,7 +148,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
 
     private Behavior<Command> nodeChanged(NodeChanged changed) {
         if (!changed.node().url().equals(node.url())) {
-            // What was heard at the old address says nothing of the new one.
+            // Ignore the probe in flight, because it went to the old address.
             endRound();
             round++;
         }
@@ -161,7 +161,8 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
             refused(
                     probe,
                     false,
-                    "another node, " + probe.uuid() + ", answers at " + node.url() + " instead of " + node.uuid());
+                    "a different node responds at " + node.url() + ": expected " + node.uuid() + ", found "
+                            + probe.uuid());
         } else if (probe.incarnation() < node.incarnation()) {
             refused(
                     probe,
@@ -169,7 +170,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
                     "restored disk: incarnation " + probe.incarnation() + " is below the recorded "
                             + node.incarnation());
         } else if (probe.disk() == Probe.Disk.FAILED) {
-            refused(probe, true, "its disk failed");
+            refused(probe, true, "disk failed");
         } else {
             succeeded(probe);
         }

@@ -7,17 +7,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** This process's view of the data nodes: written by its {@link NodeMapActor}, read by anyone from any thread. */
+/** This process's view of the data nodes. {@link NodeMapActor} updates it, and any thread may read it. */
 public final class NodeMap {
 
     private volatile List<NodeView> views = List.of();
 
-    /** All nodes of the node map, REMOVED ones too, in id order, as of one moment. */
+    /** Returns a consistent snapshot of all nodes, including REMOVED ones, sorted by id. */
     public List<NodeView> nodes() {
         return views;
     }
 
-    /** Empty for a node this process has not heard of. */
     public Optional<NodeView> find(NodeId node) {
         return views.stream().filter(view -> view.node().id().equals(node)).findFirst();
     }

@@ -23,8 +23,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * Keeps this process's {@link NodeMap}: takes the recorded nodes, has a health actor probe each one that may serve, or be found to be
- * back, and tells the placement actor the candidates whenever they change.
+ * Maintains this process's {@link NodeMap}. Runs a health actor for each registered node that is not REMOVED, and
+ * notifies the placement actor whenever the placement candidates change.
  */
 public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
 
@@ -33,20 +33,20 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
 
     public sealed interface Command {}
 
-    /** The node map as recorded, all of it. A list read before one already told is harmless: the next one corrects it. */
+    /** The full list of registered nodes. A stale list is harmless, because the next list corrects it. */
     public record NodesListed(List<NodeInfo> nodes) implements Command {
         public NodesListed {
             nodes = List.copyOf(nodes);
         }
     }
 
-    /** The node must take no new copies, whatever probes say, until {@link Trust}. */
+    /** Excludes a node from new copies, regardless of probe results, until {@link Trust} is received. */
     public record Distrust(NodeId node, String reason) implements Command {}
 
-    /** Takes back {@link Distrust}. */
+    /** Reverts {@link Distrust}. */
     public record Trust(NodeId node) implements Command {}
 
-    /** From the node's health actor, after each probe. */
+    /** Sent by a node's health actor after each probe. */
     record Found(NodeId node, HealthActor.Finding finding) implements Command {}
 
     private record ProbeEnded(NodeId node, ActorRef<HealthActor.Command> probe) implements Command {}
@@ -138,7 +138,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
     }
 
     private Behavior<Command> probeEnded(ProbeEnded ended) {
-        // Supervision restarts a failed probe, so one that ends was ended by a bug; the next node list starts it anew.
+        // A failed health actor is restarted, so only a bug can stop one. The next node list starts a new one.
         if (probes.remove(ended.node(), ended.probe())) {
             findings.remove(ended.node());
             publish();
@@ -156,7 +156,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
 
     private Behavior<Command> distrust(Distrust distrust) {
         if (!distrust.reason().equals(distrusted.put(distrust.node(), distrust.reason()))) {
-            getContext().getLog().warn("Node {} is not trusted: {}", distrust.node(), distrust.reason());
+            getContext().getLog().warn("Node {} will receive no new copies: {}", distrust.node(), distrust.reason());
         }
         publish();
         return this;
@@ -164,7 +164,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
 
     private Behavior<Command> trust(Trust trust) {
         if (distrusted.remove(trust.node()) != null) {
-            getContext().getLog().info("Node {} is trusted again", trust.node());
+            getContext().getLog().info("Node {} can receive new copies again", trust.node());
         }
         publish();
         return this;
@@ -202,7 +202,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
 
     private static String draining(NodeInfo node, HealthActor.Finding finding) {
         if (finding.answers() && finding.disk() == Probe.Disk.FAILED) {
-            return finding.reason() + "; its copies are being made elsewhere, and "
+            return finding.reason() + "; its copies are being rebuilt on other nodes; "
                     + NodeView.replacingFailedDisk(node.id());
         }
         return finding.reason().isEmpty() ? "draining" : finding.reason();

@@ -6,23 +6,23 @@ import flare.model.NodeState;
 import flare.placement.Candidate;
 
 /**
- * A data node as this process sees it now: its entry in the node map, and what probes say.
+ * This process's current view of a data node: its entry in the node map and the latest probe results.
  *
- * @param answers whether it answers as itself, be it that its disk failed
- * @param disk its own word on it, as last heard
- * @param reason why it is not usable, one sentence; empty when it is
- * @param room as last heard
+ * @param answers true if the expected node responds, even if its disk has failed
+ * @param disk the last reported disk state
+ * @param reason why the node is not usable; empty if it is usable
+ * @param room the last reported disk space
  */
 public record NodeView(NodeInfo node, Health health, boolean answers, Probe.Disk disk, String reason, DiskSpace room) {
 
     public enum Health {
-        /** Not answered yet. */
+        /** The node has not responded to a probe yet. */
         UNKNOWN,
         HEALTHY,
         UNHEALTHY
     }
 
-    /** Healthy, ACTIVE and not full: may take new copies. */
+    /** Returns true if the node can accept new copies: it is healthy, ACTIVE and not full. */
     public boolean usable() {
         return health == Health.HEALTHY
                 && node.state() == NodeState.ACTIVE
@@ -30,23 +30,23 @@ public record NodeView(NodeInfo node, Health health, boolean answers, Probe.Disk
                 && reason.isEmpty();
     }
 
-    /** Probes get no usable answer from it, unlike from one whose disk failed. */
+    /** Returns true if the node does not respond to probes. A node with a failed disk still responds. */
     public boolean isSilent() {
         return health == Health.UNHEALTHY && !answers;
     }
 
-    /** It answers, and says that its disk failed: what it has can be read as far as the disk still can. */
+    /** Returns true if the node responds and reports a failed disk. Its copies may still be readable. */
     public boolean diskFailed() {
         return answers && disk == Probe.Disk.FAILED;
     }
 
     /**
-     * What an operator does about a failed disk once the copies on it are made elsewhere. LOST, because it can't confirm what it was told to delete, and
-     * is removed only with nothing to confirm.
+     * Returns the instructions for removing a node with a failed disk. The node must be marked LOST first, because it
+     * cannot confirm pending deletions, and a node with pending deletions cannot be removed.
      */
     public static String replacingFailedDisk(NodeId node) {
-        return "once it has none: 'flare node lost " + node + "', then 'flare node remove " + node
-                + "'; if they stay, add a node that can take them";
+        return "when it has no copies left, run 'flare node lost " + node + "', then 'flare node remove " + node
+                + "'; if copies remain, add a node that can store them";
     }
 
     Candidate candidate() {

@@ -2,15 +2,15 @@ package flare.cluster;
 
 import java.util.UUID;
 
-/** What a data node answered to one probe, as far as its health depends on it. */
+/** The health-related part of a data node's response to a probe. */
 public record Probe(UUID uuid, long incarnation, DiskSpace room, Disk disk) {
 
-    /** The node's own word on its disk. */
+    /** The disk state that the node reports. */
     public enum Disk {
         OK,
-        /** Takes no new copies, serves those it has. */
+        /** The node serves existing copies but accepts no new ones. */
         FULL,
-        /** Accepts nothing until an operator acts. */
+        /** The node accepts no writes until an operator intervenes. */
         FAILED
     }
 }

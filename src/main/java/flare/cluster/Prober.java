@@ -3,7 +3,7 @@ package flare.cluster;
 import flare.model.NodeInfo;
 import java.util.concurrent.CompletionStage;
 
-/** Asks a data node how it is. The stage fails where no answer can be had; it may stay open, the asker has a limit. */
+/** Sends a health probe to a data node. The result may never complete, so callers must apply a timeout. */
 @FunctionalInterface
 public interface Prober {
 

@@ -1,4 +1,4 @@
-/** The node map as this process sees it, and the health actors. */
+/** This process's view of the data nodes and their health. */
 @NullMarked
 package flare.cluster;
 

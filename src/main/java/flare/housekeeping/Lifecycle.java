@@ -19,15 +19,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The door to what expires by buckets' rules: makes the worker, tells how far it is, orders it about. */
+/** Entry point for bucket lifecycle rules: creates the worker, reports its status, and pauses or resumes it. */
 public final class Lifecycle {
 
-    /** What is due by one age may be many versions of a key; all of a step's must fit into a command. */
+    /** One age index entry can expire many versions of a key, and all of a step's must fit into one command. */
     private static final int MAX_BATCH = 1000;
 
-    /** Buckets read at a time. */
+    /** Number of buckets read per query. */
     private static final int PAGE = 1000;
-    /** Buckets that a report names. */
+    /** Maximum number of bucket names in a report. */
     private static final int MAX_NAMED = 10;
 
     private final Metadata metadata;
@@ -46,7 +46,7 @@ public final class Lifecycle {
         return new LifecycleWorker(ask, settings, Math.min(batch, MAX_BATCH), figures, term);
     }
 
-    /** Reads all buckets that have rules. */
+    /** Returns the current status. Reads every bucket that has lifecycle rules. */
     public CompletionStage<LifecycleReport> report() {
         return metadata.read(new Query.GetWorker(LifecycleWorker.NAME))
                 .thenCombine(
@@ -89,7 +89,7 @@ public final class Lifecycle {
         return waiting.isEmpty() ? LifecycleReport.State.WAITING : LifecycleReport.State.EXPIRING;
     }
 
-    /** The order is kept, whoever leads. */
+    /** Pauses or resumes the worker. The setting is stored in the metadata, so it survives leader changes. */
     public CompletionStage<LifecycleReport> pause(boolean paused) {
         WorkerAction order = paused ? WorkerAction.PAUSE : WorkerAction.RESUME;
         return CommitLimit.submitAdmin(metadata, new ControlWorker(LifecycleWorker.NAME, order))

@@ -6,10 +6,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Figures of what expires by buckets' rules: what this process did while it led. */
+/** Lifecycle metrics. They cover only the work that this process did as Raft leader. */
 final class LifecycleMetrics {
 
-    /** What can expire. */
     enum Kind {
         OBJECT("object"),
         NONCURRENT("noncurrent"),
@@ -32,15 +31,15 @@ final class LifecycleMetrics {
             expired.put(
                     kind,
                     Counter.builder("flare.lifecycle.expired")
-                            .description("What buckets' lifecycle rules have removed")
+                            .description("Versions, delete markers and uploads removed by lifecycle rules")
                             .tag("kind", kind.label)
                             .register(metrics));
         }
         read = Counter.builder("flare.lifecycle.read")
-                .description("Versions that were looked at since a rule could have made them due")
+                .description("Versions examined as candidates for expiration")
                 .register(metrics);
         Gauge.builder("flare.lifecycle.last.pass.end", this, figures -> figures.lastEndSeconds)
-                .description("When all rules had last been acted on, Unix time")
+                .description("End of the last complete lifecycle pass, Unix time")
                 .register(metrics);
     }
 

@@ -10,25 +10,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What buckets' lifecycle rules have done and will do; any process can tell.
+ * Status of lifecycle processing. Any API process can produce it.
  *
- * @param buckets that have rules
- * @param waiting names of some of those whose rules have not been acted on since the last midnight, or since they were changed
- * @param midnight the next one
+ * @param buckets number of buckets that have rules
+ * @param waiting names of some buckets whose rules have not been applied since the last midnight or rule change
+ * @param midnight the next midnight
  */
 public record LifecycleReport(State state, long buckets, List<String> waiting, Instant midnight, Optional<Pass> last) {
 
     public enum State {
-        /** Some rules are to be acted on. */
+        /** Some buckets have rules that still need to be applied. */
         EXPIRING,
-        /** Nothing is due until midnight. */
+        /** Nothing expires before the next midnight. */
         WAITING,
         PAUSED,
-        /** Nothing is deleted since a restore, until an operator says so. */
+        /** Deletion is suspended after a metadata restore, until an operator resumes it. */
         RESTORED
     }
 
-    /** @param ended when there was no more to do */
+    /** The number of items that a completed pass removed. */
     public record Pass(Instant ended, long objects, long noncurrent, long deleteMarkers, long uploads) {
 
         private static final String ENDED = "ended";

@@ -27,20 +27,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Acts on buckets' lifecycle rules: at each midnight on what became due since the one before, on new rules at once. What is due is
- * found by ages, and decided again by the command that removes it. Begun anew by the next leader, a pass finds less.
+ * Applies bucket lifecycle rules at each midnight, and immediately after rules change. Candidates come from the age
+ * index, and the command that removes them checks them again. A new leader restarts the pass and finds only the
+ * remaining work.
  */
 final class LifecycleWorker implements Worker {
 
-    /** Of whom operators' orders speak. */
     public static final String NAME = "lifecycle";
 
-    /** One line for each version and upload that a rule removed. */
+    /** Logs one line for each version or upload that a rule removed. */
     private static final Logger EXPIRED = LoggerFactory.getLogger("flare.lifecycle");
 
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cntrl}\\u2028\\u2029]");
 
-    /** New rules wait no longer than that, nor than this share of a day. */
+    /** Upper bound on the delay before new rules are noticed. */
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
     private static final int PAUSES_A_DAY = 20;
@@ -52,7 +52,7 @@ final class LifecycleWorker implements Worker {
     private final LifecycleMetrics metrics;
     private final long term;
     private final Deque<LifecycleBucket> waiting = new ArrayDeque<>();
-    /** Of these, where nothing was due. */
+    /** Buckets in which nothing expired and whose pass has not been recorded yet. */
     private final List<Command.BucketRules> quiet = new ArrayList<>();
 
     private Instant now = Instant.EPOCH;
@@ -60,7 +60,7 @@ final class LifecycleWorker implements Worker {
     private boolean acted;
     private @Nullable Pass pass;
     private long expired;
-    /** Since the last time when nothing was left to do. */
+    /** Items removed since the end of the last pass. */
     private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
 
     LifecycleWorker(BlockingMetadata ask, LifecycleSettings settings, int batch, LifecycleMetrics metrics, long term) {
@@ -72,10 +72,10 @@ final class LifecycleWorker implements Worker {
         this.term = term;
     }
 
-    /** Over one bucket, for one midnight. */
+    /** Progress through one bucket for one midnight. */
     private static final class Pass {
 
-        /** Versions by their age; then markers that are alone since others went; then uploads. */
+        /** In order: versions by age, delete markers left without any version behind them, multipart uploads. */
         private enum Part {
             VERSIONS,
             LEFT_ALONE,
@@ -85,7 +85,7 @@ final class LifecycleWorker implements Worker {
         private final LifecycleBucket bucket;
         private final Instant midnight;
         private Part part = Part.VERSIONS;
-        /** Whether no version could have become due. */
+        /** True if no version was a candidate for expiration. */
         private boolean quiet;
 
         private Optional<byte[]> after = Optional.empty();
@@ -107,7 +107,7 @@ final class LifecycleWorker implements Worker {
             return advance();
         } catch (FlareException e) {
             if (e.fault() == Fault.UNAVAILABLE) {
-                // The midnight may not have come yet. Read the time again, because an operator can set it back.
+                // Midnight may not have passed yet. Read the log time again, because an operator can set it back.
                 pass = null;
                 waiting.clear();
                 quiet.clear();
@@ -122,7 +122,7 @@ final class LifecycleWorker implements Worker {
         if (going != null) {
             return going.part == Pass.Part.UPLOADS ? uploads(going) : versions(going);
         }
-        // What fails is found again by the next look.
+        // If processing this bucket fails, the next scan finds it again.
         LifecycleBucket next = waiting.poll();
         if (next == null) {
             return quiet.isEmpty() ? look() : passQuiet();
@@ -135,7 +135,7 @@ final class LifecycleWorker implements Worker {
         return new Step.Busy(0);
     }
 
-    /** One command for all buckets where nothing was due: mostly these are nearly all. */
+    /** Records all buckets in which nothing expired with one command. Usually these are nearly all buckets. */
     private Step passQuiet() {
         List<Command.BucketRules> buckets = List.copyOf(quiet);
         quiet.clear();
@@ -143,7 +143,7 @@ final class LifecycleWorker implements Worker {
         return new Step.Busy(0);
     }
 
-    /** For buckets where there is something to do. */
+    /** Scans the next page of buckets for those that need processing. */
     private Step look() {
         Query.LifecycleBuckets page = ask.read(new Query.ListLifecycleBuckets(after, batch));
         now = page.now();
@@ -204,7 +204,7 @@ final class LifecycleWorker implements Worker {
             if (upload.rules() != going.bucket.rules()) {
                 return end();
             }
-            // Each may have thousands of parts to give back.
+            // Use one command per upload, because an upload can have thousands of parts to free.
             ask.submit(new Command.ExpireUploads(
                     List.of(upload.id()), upload.createdBeforeMillis(), term, upload.rules()));
             tell(going, Kind.UPLOAD, upload.key(), upload.id().toString(), upload.rule());
@@ -246,7 +246,7 @@ final class LifecycleWorker implements Worker {
                 printable(rule));
     }
 
-    /** What could end a line, or forge one. */
+    /** Escapes control characters, which could be used to end or forge a log line. */
     private static String printable(String text) {
         return UNPRINTABLE
                 .matcher(text)

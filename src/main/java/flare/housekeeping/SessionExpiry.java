@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Ends sessions that no renewal was seen of for the set time, on this process's monotonic clock, counted from its own
- * election: no two clocks are ever compared. A renewal is seen as a change of the session's row, whatever time it says.
+ * Expires sessions that have not been renewed within the configured time. Time is measured on this process's monotonic
+ * clock, starting at its election, so clocks of different machines are never compared. Any change to a session's
+ * timestamp counts as a renewal, regardless of its value.
  */
 public final class SessionExpiry implements Worker {
 
@@ -68,12 +69,13 @@ public final class SessionExpiry implements Worker {
     }
 
     /**
-     * While this process was stopped or without a quorum nobody could renew: that time counts for no one. Nor could they while
-     * the log stood still, as on a disk that hangs, though reads go on: this process's own renewals move it otherwise.
+     * Returns true if sessions may have been unable to renew, in which case their timers restart. This happens when
+     * this process was paused or had no quorum, or when the log stalled (for example on a hung disk) while reads still
+     * succeeded. A stall is detectable because this process's own renewals normally advance the log.
      */
     private boolean isBlind(long now) {
         long limit = settings.expireAfter().toNanos();
-        // At least three renewals fall into that time, so the log moves each third of it.
+        // A session renews at least three times per expiry period, so the log advances in each third of it.
         boolean blind = now - lastLookNanos > limit / 3 || now - lastAppliedNanos > limit / 2;
         lastLookNanos = now;
         long applied = ask.appliedIndex();
@@ -84,7 +86,7 @@ public final class SessionExpiry implements Worker {
         return blind;
     }
 
-    /** Half of what two looks may be apart, at most: a step takes time, too. */
+    /** Returns at most half of the gap that counts as a pause of this process, because steps take time too. */
     private Duration pause() {
         Duration most = settings.expireAfter().dividedBy(6);
         return settings.renewEvery().compareTo(most) < 0 ? settings.renewEvery() : most;
@@ -92,6 +94,6 @@ public final class SessionExpiry implements Worker {
 
     @Override
     public Tally tally() {
-        return new Tally(expired, 0, live + " live", Optional.empty());
+        return new Tally(expired, 0, live + " live sessions", Optional.empty());
     }
 }

@@ -6,7 +6,7 @@ import flare.worker.BlockingMetadata;
 import flare.worker.Worker;
 import java.util.Optional;
 
-/** Has bytes counted that were stored before they were kept count of. Done at once where nothing was. */
+/** Backfills the space usage counters for data that was stored before the counters existed. */
 public final class SpaceWorker implements Worker {
 
     private final BlockingMetadata ask;
@@ -38,6 +38,7 @@ public final class SpaceWorker implements Worker {
 
     @Override
     public Tally tally() {
-        return new Tally(done, more ? -1 : 0, more ? "counts what was stored before" : "", Optional.empty());
+        return new Tally(
+                done, more ? -1 : 0, more ? "counting the space used by existing objects" : "", Optional.empty());
     }
 }

@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends an upgrade: raises the cluster's feature level once all API processes have supported a higher one for the set time, in
- * which the way back to the older version stays open. An operator may be faster ({@code flare settings set feature-level=…}).
- * On this process's monotonic clock, counted from its own election.
+ * Finishes an upgrade by raising the cluster's feature level once all API processes have supported the higher level for
+ * the configured time. Until then, a downgrade is possible. An operator can finish earlier with
+ * {@code flare settings set feature-level=…}. Time is measured on this process's monotonic clock, starting at its
+ * election.
  */
 public final class UpgradeWorker implements Worker {
 
@@ -36,7 +37,7 @@ public final class UpgradeWorker implements Worker {
     private final Duration interval;
     private final Duration finishAfter;
     private final LongSupplier nanoTime;
-    /** By feature level: a cluster that is several behind waits for all of them at once. */
+    /** Keyed by feature level, so that a cluster several levels behind waits for all of them concurrently. */
     private final Map<Integer, Long> supportedSinceNanos = new HashMap<>();
 
     private long done;
@@ -91,7 +92,7 @@ public final class UpgradeWorker implements Worker {
         return new Step.Idle(interval);
     }
 
-    /** Processes that do not support the level, or have not said so since they were stopped. */
+    /** Counts the processes that don't support the level, including stopped voters whose level is unknown. */
     private long lacking(int level, List<Query.SessionInfo> live) {
         long older =
                 live.stream().filter(session -> session.featureLevel() < level).count();
@@ -107,7 +108,7 @@ public final class UpgradeWorker implements Worker {
     private String awaited(int level, List<Query.SessionInfo> live, long now) {
         Long since = supportedSinceNanos.get(level);
         if (since == null) {
-            // A process that was killed and started again has two for a while.
+            // A process that was killed and restarted has two live sessions for a while.
             Set<String> able = live.stream()
                     .filter(session -> session.featureLevel() >= level)
                     .map(Query.SessionInfo::process)
@@ -115,13 +116,12 @@ public final class UpgradeWorker implements Worker {
             return able.size() + " of " + (able.size() + lacking(level, live)) + " API processes support feature level "
                     + level;
         }
-        return "all API processes support feature level " + level + ", which ends the way back to older versions in "
+        return "all API processes support feature level " + level + "; the upgrade becomes irreversible in "
                 + finishAfter.minusNanos(now - since).toMinutes()
-                + " min, or at once by 'flare settings set feature-level="
-                + level + "'";
+                + " min, or immediately with 'flare settings set feature-level=" + level + "'";
     }
 
-    /** Whether the cluster is of the level now. */
+    /** Returns true if the feature level was raised. */
     private boolean raise(int next) {
         try {
             ask.submit(new Command.RaiseFeatureLevel(next));
@@ -136,7 +136,7 @@ public final class UpgradeWorker implements Worker {
             if (e.fault() != Fault.CONFLICT) {
                 throw e;
             }
-            // A process of an older version came in between, or an operator was faster: the next look tells.
+            // An older process joined in the meantime, or an operator already raised the level. Check again later.
             supportedSinceNanos.remove(next);
             note = String.valueOf(e.getMessage());
             return false;

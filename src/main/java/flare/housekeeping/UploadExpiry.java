@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Aborts multipart uploads that were begun too long ago, by the log's time, or whose bucket is gone, and forgets how those ended that ended long
- * ago. Where a lifecycle rule of the bucket is about an upload, that alone decides: {@link LifecycleWorker}. Aborts one at a time: each may have thousands of parts to give back.
+ * Aborts multipart uploads that are too old (by log time) or whose bucket was deleted, and removes the records of
+ * uploads that ended long ago. Uploads that match a lifecycle rule are left to {@link LifecycleWorker}. Uses one
+ * command per upload, because an upload can have thousands of parts to free.
  */
 public final class UploadExpiry implements Worker {
 

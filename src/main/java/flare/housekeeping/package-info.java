@@ -1,4 +1,4 @@
-/** Housekeeping in the metadata: ends uploads, sessions and upgrades that are due, and counts space. */
+/** Metadata housekeeping: lifecycle rules, expiry of uploads and sessions, upgrades and space accounting. */
 @NullMarked
 package flare.housekeeping;
 

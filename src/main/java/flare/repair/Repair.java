@@ -71,33 +71,33 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 
-/** The door to background work: makes the coordinator's workers, shows their progress, takes an operator's orders. */
+/** Entry point for background work: creates the workers, reports their progress and accepts operator commands. */
 public final class Repair {
 
-    /** Sessions renew every few seconds; a turn over nothing is cheap. */
+    /** Pause between on-demand reclaim rounds. Sessions renew every few seconds, and an empty round is cheap. */
     private static final Duration RECLAIM_PAUSE = Duration.ofMillis(250);
 
-    /** Copies in doubt that one node is asked for at a time. */
+    /** Maximum number of concurrent copy verifications per node. */
     private static final int CHECKED_AT_ONCE = 4;
 
-    /** A step fails mostly while there is no leader: the start of a process should not wait long for the next try. */
+    /** Steps mostly fail while there is no leader, so retry quickly to keep startup fast. */
     private static final int RETRIES_AN_INTERVAL = 4;
 
     /**
-     * What the workers act on.
+     * The services that the workers use.
      *
-     * @param founded whether this process has just made the cluster: there is no older version to go back to
+     * @param founded true if this process has just bootstrapped the cluster, so there is no version to downgrade to
      */
     public record Dependencies(
             Metadata metadata, DataNodes dataNodes, Placement placement, NodeMap nodeMap, boolean founded) {}
 
     /**
-     * Where the nodes of the node map come from.
+     * Inputs for data node discovery.
      *
-     * @param named addresses from the settings, and of this process's own nodes
-     * @param spoken an address as it is called, whatever scheme it was recorded with
-     * @param identify asks whoever answers there for its health, without expecting a certain node
-     * @param nodeMap told which nodes to distrust
+     * @param named the configured addresses and those of this process's own data nodes
+     * @param spoken converts a registered address to the scheme that is currently in use
+     * @param identify requests the health of the node at an address, without expecting a specific node
+     * @param nodeMap is notified of nodes that must not receive new copies
      */
     public record NodeSources(
             Supplier<List<URI>> named,
@@ -105,7 +105,6 @@ public final class Repair {
             Function<URI, CompletionStage<NodeHealth>> identify,
             ActorRef<NodeMapActor.Command> nodeMap) {}
 
-    /** The settings that workers go by. */
     public record Choices(
             RepairSettings repair, SessionSettings session, ScrubSettings scrub, LifecycleSettings lifecycle) {}
 
@@ -135,7 +134,7 @@ public final class Repair {
         this.turn = new CopyPlanningLock(settings);
     }
 
-    /** The actor to spawn, once, in each API process. */
+    /** Returns the coordinator's behavior. Each API process spawns it once. */
     public Behavior<?> coordinator() {
         return Coordinator.create(
                 reach.metadata()::status,
@@ -148,10 +147,7 @@ public final class Repair {
                 nanoTime);
     }
 
-    /**
-     * Takes the data node at the URL into the node map. UNAVAILABLE if nobody answers there who knows the cluster's secret;
-     * CONFLICT for a node of another cluster, or one that has an entry.
-     */
+    /** Adds the data node at the URL to the node map. See {@link NodeAdmission#admit} for the errors. */
     public CompletionStage<NodeId> addNode(URI url, String zone, double weight) {
         return new NodeAdmission(reach.metadata(), sources.identify()).admit(url, zone, weight);
     }
@@ -169,9 +165,9 @@ public final class Repair {
     }
 
     /**
-     * A comparison of the records with the disks, to be stepped through; in any process with metadata.
+     * Creates a check of the chunk records against the disks. Works in any API process.
      *
-     * @param repairs whether copies that are missing are made again
+     * @param repairs true to rebuild missing copies
      */
     public DiskFsck diskCheck(boolean repairs) {
         return new DiskFsck(
@@ -190,7 +186,7 @@ public final class Repair {
         return new CopyVerifier(reach.dataNodes(), node -> true, CHECKED_AT_ONCE, settings.callTimeout());
     }
 
-    /** All workers' reports; STOPPED ones where this process does not lead, none before it ever did. */
+    /** Returns the reports of all workers that have run in this process. Those of an earlier term are STOPPED. */
     public List<Progress> progress() {
         return board.reports();
     }
@@ -200,8 +196,8 @@ public final class Repair {
     }
 
     /**
-     * Gives back all room that can be, and completes once nothing is left or the limit has passed, saying what remains.
-     * Runs on the leader only: UNAVAILABLE elsewhere. Calls while one runs join it.
+     * Reclaims as much space as possible. Completes when nothing is left or the timeout expires, and reports what
+     * remains. Fails with UNAVAILABLE unless this process is the leader. Concurrent calls share one run.
      */
     public synchronized CompletionStage<ReclaimReport> reclaimNowAndWait(Duration limit, ActorSystem<?> system) {
         CompletionStage<ReclaimReport> running = reclaiming;
@@ -212,8 +208,8 @@ public final class Repair {
         if (term.isEmpty()) {
             return CompletableFuture.failedStage(new FlareException(
                     Fault.UNAVAILABLE,
-                    "reclaim runs on the leader, which is "
-                            + reach.metadata().status().leader().orElse("not known")));
+                    "Reclaim can only run on the Raft leader, which is "
+                            + reach.metadata().status().leader().orElse("unknown")));
         }
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         ReclaimNow now = new ReclaimNow(
@@ -252,7 +248,7 @@ public final class Repair {
                         ask, new ReturnWatch.NodeChecks(this::isUsable, this::isAway), settings.interval(), term),
                 upgrade(settings.finishUpgradeAfter()),
                 new UploadExpiry(ask, settings, term),
-                // After a restore rules are old ones again, and may have been changed since the backup.
+                // A restore brings back old lifecycle rules, which may have been changed since the backup.
                 deleting(
                         RepairOrders.pausable(lifecycle.worker(ask, settings.batch(), term), ask, settings.interval())),
                 deleting(new ReclaimWorker(ask, reach.dataNodes(), settings, nanoTime, term)),
@@ -280,7 +276,7 @@ public final class Repair {
                 ask, () -> reach.metadata().status().voters(), settings.interval(), finishAfter, nanoTime);
     }
 
-    /** In every API process: each may have nodes of its own, and each must know which ones not to trust. */
+    /** Runs in every API process, because each may have its own data nodes and must know which to distrust. */
     private Worker nodeSync() {
         return new NodeSync(
                 ask, sources.named(), sources.spoken(), sources.identify(), distrust(), settings.interval());
@@ -321,7 +317,7 @@ public final class Repair {
         return reach.nodeMap().find(node).map(NodeView::diskFailed).orElse(false);
     }
 
-    /** Also one that is full: what is written meanwhile goes elsewhere. */
+    /** Returns true if new writes avoid the node, which includes a full node. */
     private boolean isAway(NodeId node) {
         return reach.nodeMap()
                 .find(node)
@@ -336,7 +332,7 @@ public final class Repair {
                 .orElse(false);
     }
 
-    /** Those of a LOST node count as gone. */
+    /** Copies on a LOST node are treated as gone. */
     private boolean hasCopies(NodeId node) {
         return isHealthy(node) && !is(node, NodeState.LOST);
     }

@@ -1,4 +1,4 @@
-/** The door to background work: makes the workers of the packages below, and takes an operator's orders. */
+/** Entry point for background work: creates the workers and accepts operator commands. */
 @NullMarked
 package flare.repair;
 

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
-/** How workers wait for answers: in their own thread, and never without a limit. */
+/** Blocking metadata client for workers. Every call waits in the caller's thread and has a timeout. */
 public final class BlockingMetadata {
 
     private final Metadata metadata;
@@ -32,7 +32,7 @@ public final class BlockingMetadata {
         return await(metadata.submit(command), limit);
     }
 
-    /** Without waiting: what is started together shares a log entry. */
+    /** Submits a command without waiting, so that commands started together can share a log entry. */
     public <R> CompletionStage<R> start(Command<R> command) {
         return metadata.submit(command);
     }
@@ -41,7 +41,7 @@ public final class BlockingMetadata {
         return await(metadata.read(query), limit);
     }
 
-    /** Those whose copies count as gone. */
+    /** Returns the LOST nodes, whose copies are treated as gone. */
     public Set<NodeId> lostNodes() {
         return read(new Query.ListNodes()).stream()
                 .map(Query.NodeUsage::node)
@@ -50,7 +50,7 @@ public final class BlockingMetadata {
                 .collect(Collectors.toSet());
     }
 
-    /** Of the last command that took effect here. */
+    /** Returns the log index of the last command applied by this process. */
     public long appliedIndex() {
         return metadata.status().appliedIndex();
     }
@@ -59,7 +59,7 @@ public final class BlockingMetadata {
         return await(stage, limit);
     }
 
-    /** Throws what the stage failed with, or UNAVAILABLE once the limit has passed: the outcome is then unknown. */
+    /** Rethrows the stage's failure. A timeout throws UNAVAILABLE, and the outcome is then unknown. */
     public <T> T await(CompletionStage<T> stage, Duration within) {
         try {
             return stage.toCompletableFuture().get(within.toMillis(), TimeUnit.MILLISECONDS);
@@ -70,12 +70,12 @@ public final class BlockingMetadata {
             if (e.getCause() instanceof Error cause) {
                 throw cause;
             }
-            throw new FlareException(Fault.INTERNAL, "a call failed: " + e.getCause(), e);
+            throw new FlareException(Fault.INTERNAL, "Call failed: " + e.getCause(), e);
         } catch (TimeoutException e) {
-            throw new FlareException(Fault.UNAVAILABLE, "no answer within " + Durations.format(within), e);
+            throw new FlareException(Fault.UNAVAILABLE, "No response within " + Durations.format(within), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FlareException(Fault.UNAVAILABLE, "interrupted while waiting for an answer", e);
+            throw new FlareException(Fault.UNAVAILABLE, "Interrupted while waiting for a response", e);
         }
     }
 }

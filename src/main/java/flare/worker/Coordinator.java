@@ -18,9 +18,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Runs the coordinator's workers while this process leads the Raft group, made anew for each term it leads in, and those
- * few that every API process runs. Noticing late is harmless: commands are fenced by the term, and what data nodes are
- * asked to do was committed before.
+ * Starts and stops background workers. Most run only on the Raft leader and are recreated for each term; a few run in
+ * every API process. Detecting a leader change late is harmless, because commands are fenced by the term and requests
+ * to data nodes are only sent for work that is already committed.
  */
 public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
 
@@ -30,12 +30,12 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
         NOW
     }
 
-    /** A look reads a local field; sessions and nodes wait for it after an election. */
+    /** Short, because session expiry and node monitoring wait for it after an election. A poll is cheap. */
     private static final Duration LOOK_EVERY = Duration.ofMillis(200);
 
     /**
-     * @param always run here whether this process leads or not
-     * @param leading makes the workers of one term
+     * @param always creates the workers that run whether or not this process is the leader
+     * @param leading creates the workers for one term as leader
      */
     public record Duties(Supplier<List<Worker>> always, LongFunction<List<Worker>> leading, WorkerActor.Pace pace) {}
 
@@ -87,7 +87,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
     }
 
     private void lead(long leadingTerm) {
-        getContext().getLog().info("Coordinating in term {}", leadingTerm);
+        getContext().getLog().info("Starting background workers as Raft leader in term {}", leadingTerm);
         for (Worker worker : duties.leading().apply(leadingTerm)) {
             running.add(spawn(worker));
         }

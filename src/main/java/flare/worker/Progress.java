@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * One worker's report.
+ * A worker's progress report.
  *
- * @param left units known to be left, -1 where nobody knows
- * @param perSecond units done a second, lately
- * @param estimatedEnd at that rate; empty when unknown, and while it waits
- * @param note what it is at or waits for, or its last failure; may be empty
- * @param alarm what an operator must look at
+ * @param left remaining units of work, or -1 if unknown
+ * @param perSecond recent rate in units per second
+ * @param estimatedEnd time remaining at that rate; empty if unknown or if the worker is not busy
+ * @param note the current activity, the reason for waiting, or the last failure; may be empty
+ * @param alarm a problem that needs an operator's attention
  */
 public record Progress(
         String worker,
@@ -26,13 +26,13 @@ public record Progress(
         BUSY,
         IDLE,
         DONE,
-        /** The last step failed; it is tried again. */
+        /** The last step failed and will be retried. */
         FAILING,
-        /** This process does not lead. */
+        /** This process is not the Raft leader. */
         STOPPED
     }
 
-    /** What a worker that has rested for long seems to do a second still. */
+    /** The smoothed rate of an idle worker never reaches zero, so rates below this are treated as zero. */
     private static final double FADED_PER_SECOND = 1e-3;
 
     static Progress of(String worker, State state, Worker.Tally tally, double perSecond, String note) {

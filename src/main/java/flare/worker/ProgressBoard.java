@@ -20,7 +20,7 @@ public final class ProgressBoard {
         this.metrics = metrics;
     }
 
-    /** By worker's name. All are STOPPED in a process that does not lead. */
+    /** Returns the reports sorted by worker name. Leader-only workers are STOPPED on other processes. */
     public List<Progress> reports() {
         return reports.values().stream()
                 .sorted(Comparator.comparing(Progress::worker))
@@ -32,16 +32,16 @@ public final class ProgressBoard {
         reports.put(worker, progress);
         if (measured.add(worker)) {
             gauge("flare.repair.done", "Units of background work done in this term", worker, Progress::done);
-            gauge("flare.repair.left", "Units of background work left, -1 if unknown", worker, Progress::left);
-            gauge("flare.repair.rate", "Units of background work a second", worker, Progress::perSecond);
+            gauge("flare.repair.left", "Units of background work remaining, -1 if unknown", worker, Progress::left);
+            gauge("flare.repair.rate", "Units of background work per second", worker, Progress::perSecond);
             gauge(
                     "flare.repair.seconds.left",
-                    "Seconds until it is done at that rate, -1 if unknown",
+                    "Estimated seconds remaining at the current rate, -1 if unknown",
                     worker,
                     p -> p.estimatedEnd().map(end -> (double) end.toSeconds()).orElse(-1.0));
             gauge(
                     "flare.repair.alarm",
-                    "1 while an operator must look",
+                    "1 while the worker needs an operator's attention",
                     worker,
                     p -> p.alarm().map(text -> 1.0).orElse(0.0));
         }

@@ -4,44 +4,41 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A background job, done in bounded steps for one coordinator's term. A step blocks its thread; steps of one worker never
- * overlap, though they may run on different threads.
+ * A background job that runs in bounded steps. A step blocks its thread. The steps of one worker never overlap, but
+ * they may run on different threads.
  */
 public interface Worker {
 
-    /** Short and stable: the label of its metrics. */
+    /** Returns a short, stable name, which is used as a metric label. */
     String name();
 
-    /**
-     * Does one bounded piece of work. A failure thrown is a bad day: it is reported, and the step tried again after a
-     * pause.
-     */
+    /** Does one bounded piece of work. If it throws, the failure is reported and the step is retried later. */
     Step step();
 
-    /** Where the work stands, as of the last step. */
+    /** Returns the worker's statistics as of the last step. */
     Tally tally();
 
-    /** What to do after a step. */
+    /** The result of a step, which determines when the next step runs. */
     sealed interface Step {
 
-        /** There is more: go on as soon as the throttle lets {@code bytesMoved} through. */
+        /** More work remains. The next step runs as soon as the rate limit allows for {@code bytesMoved}. */
         record Busy(long bytesMoved) implements Step {}
 
-        /** There is more: go on after the pause, by which the worker keeps a rate of its own. */
+        /** More work remains. The worker limits its own rate, and the next step runs after the pause. */
         record Paced(Duration pause) implements Step {}
 
-        /** Nothing to do now: look again after the pause. */
+        /** There is no work now. The worker checks again after the pause. */
         record Idle(Duration pause) implements Step {}
 
-        /** Nothing to do ever again in this term. */
+        /** There is no more work in this term. */
         record Done() implements Step {}
     }
 
     /**
-     * @param done units of work since the term began
-     * @param left units known to be left, -1 where nobody knows
-     * @param note what it is at or waits for, one line; may be empty
-     * @param alarm what an operator must look at
+     * @param done units of work completed since the term began
+     * @param left remaining units of work, or -1 if unknown
+     * @param note one line on the current activity or the reason for waiting; may be empty
+     * @param alarm a problem that needs an operator's attention
      */
     record Tally(long done, long left, String note, Optional<String> alarm) {
 

@@ -22,9 +22,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one worker: one step at a time, on the dispatcher for blocking work; after a step that moved bytes it waits until
- * the rate allows the next, counted from the step's own start. Publishes a report after each step. Stopping it lets a step under way end by itself: what it
- * still orders is fenced by its term.
+ * Runs one worker, one step at a time, on the blocking dispatcher, and publishes a report after each step. Steps that
+ * move bytes are rate-limited. Stopping the actor does not interrupt a running step, which is safe because the step's
+ * commands are fenced by its term.
  */
 public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
 
@@ -37,12 +37,12 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private record Ended(@Nullable Step step, @Nullable Throwable failure, Tally tally) implements Command {}
 
     /**
-     * @param bytesPerSecond what steps may move
-     * @param retry pause after a failed step
+     * @param bytesPerSecond rate limit for the bytes that steps move
+     * @param retry backoff after a failed step
      */
     public record Pace(long bytesPerSecond, Duration retry) {
 
-        /** What a step that took so long has not used up itself of the time that its bytes take. */
+        /** Returns the delay needed to stay within the rate limit, less the time that the step itself took. */
         public Duration restAfter(Step.Busy step, long tookNanos) {
             Duration rest = Duration.ofNanos((long) (1e9 * step.bytesMoved() / bytesPerSecond))
                     .minusNanos(tookNanos);
@@ -50,10 +50,10 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
         }
     }
 
-    /** How much a new measurement of the rate counts against those before. */
+    /** Weight of the latest sample in the exponential moving average of the rate. */
     private static final double SMOOTHING = 0.2;
 
-    /** The metadata is out of reach for a moment at each start and election, which is no news. */
+    /** Shorter metadata outages are not logged, because one occurs at every startup and election. */
     private static final Duration UNTOLD_OUTAGE = Duration.ofSeconds(10);
 
     private final TimerScheduler<Command> timers;
@@ -66,7 +66,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private long lastDone;
     private long lastNanos;
     private long startedNanos;
-    /** When the first of the steps began that have failed in a row. */
+    /** Start time of the first of the current run of consecutive failed steps. */
     private OptionalLong failingSinceNanos = OptionalLong.empty();
 
     private WorkerActor(
@@ -106,7 +106,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
 
     private Behavior<Command> step() {
         startedNanos = nanoTime.getAsLong();
-        // The tally is taken in the step's own thread: a worker's fields belong to it.
+        // Read the statistics in the step's thread, because workers are not thread-safe.
         getContext()
                 .pipeToSelf(
                         CompletableFuture.supplyAsync(this::stepOnce, blocking),
@@ -147,16 +147,20 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
         return this;
     }
 
-    /** Without a leader each step fails, of which a stack trace says nothing. */
+    /** Logs a failed step. UNAVAILABLE is expected while there is no leader, so it gets no stack trace. */
     private void tell(@Nullable Throwable failure) {
         if (failure instanceof FlareException known && known.fault() == Fault.UNAVAILABLE) {
             if (nanoTime.getAsLong() - failingSinceNanos.orElseThrow() >= UNTOLD_OUTAGE.toNanos()) {
                 getContext()
                         .getLog()
-                        .warn(LogMarkers.REPEATING, "A step of {} failed: {}", worker.name(), known.getMessage());
+                        .warn(
+                                LogMarkers.REPEATING,
+                                "Worker {} failed and will retry: {}",
+                                worker.name(),
+                                known.getMessage());
             }
         } else {
-            getContext().getLog().warn("A step of {} failed", worker.name(), failure);
+            getContext().getLog().warn("Worker {} failed and will retry", worker.name(), failure);
         }
     }
 

@@ -1,4 +1,4 @@
-/** What workers are made of: the coordinator that runs them where the leader is, their progress and their orders. */
+/** Framework for background workers: scheduling on the Raft leader, rate limits, pausing and progress reports. */
 @NullMarked
 package flare.worker;
 

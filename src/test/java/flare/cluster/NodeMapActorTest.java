@@ -135,14 +135,15 @@ class NodeMapActorTest {
         tick();
         assertThat(candidates()).containsExactly(candidate(ONE, false));
         NodeView view = map.find(ONE.id()).orElseThrow();
-        assertThat(view.reason()).isEqualTo("its disk failed");
+        assertThat(view.reason()).isEqualTo("disk failed");
         assertThat(view.answers()).isTrue();
         assertThat(view.diskFailed()).isTrue();
         list(with(ONE, NodeState.DRAINING));
         Awaitility.await()
                 .untilAsserted(() -> assertThat(map.find(ONE.id()).orElseThrow().reason())
-                        .startsWith("its disk failed; its copies are being made elsewhere, and once it has none:"
-                                + " 'flare node lost 1', then 'flare node remove 1'"));
+                        .startsWith(
+                                "disk failed; its copies are being rebuilt on other nodes; when it has no copies left, run"
+                                        + " 'flare node lost 1', then 'flare node remove 1'"));
         fail(ONE);
         for (int i = 0; i < 3; i++) {
             tick();
@@ -160,7 +161,7 @@ class NodeMapActorTest {
         tick();
         assertThat(candidates()).containsExactly(candidate(ONE, false));
         NodeView view = map.find(ONE.id()).orElseThrow();
-        assertThat(view.reason()).contains("another node, " + stranger);
+        assertThat(view.reason()).contains("a different node responds", "found " + stranger);
         assertThat(view.answers()).isFalse();
     }
 

@@ -41,8 +41,8 @@ class UpgradeWorkerTest {
         pass(23);
         assertThat(level()).isEqualTo(1);
         assertThat(worker.tally().note())
-                .isEqualTo("all API processes support feature level 2, which ends the way back to older versions in"
-                        + " 60 min, or at once by 'flare settings set feature-level=2'");
+                .isEqualTo("all API processes support feature level 2; the upgrade becomes irreversible in"
+                        + " 60 min, or immediately with 'flare settings set feature-level=2'");
         assertThatThrownBy(() -> ask.submit(OF_LEVEL_2))
                 .hasMessageContaining("needs feature level 2 and the cluster is of level 1");
 

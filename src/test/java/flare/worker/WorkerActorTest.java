@@ -56,7 +56,7 @@ class WorkerActorTest {
             return steps.receiveSeveralMessages(3);
         });
 
-        LoggingTestKit.warn("A step of heal failed")
+        LoggingTestKit.warn("Worker heal failed")
                 .withCheckExcess(false)
                 .expect(
                         kit.system(),

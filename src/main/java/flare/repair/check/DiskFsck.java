@@ -24,19 +24,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Compares what the metadata records with what disks have, both ways: copies that are recorded and not there, copies that are
- * there and nothing says may be. Records and every node's inventory are in one order, so all are walked through together, a
- * page at a time, while clients go on.
+ * Compares the chunk records with the disks in both directions, finding recorded copies that are missing and stored
+ * copies that are not recorded. The records and each node's inventory are sorted the same way, so they are merged page
+ * by page while the cluster keeps serving clients.
  *
- * <p>An inventory is never of one moment with the records. What looks missing is asked for at its node, then its record is read
- * again; what looks spare is explained by a linearizable read, then asked for at its node. Only what is wrong both times is told.
- * Names are compared: the bytes of all copies are scrub's to read.
+ * <p>An inventory and the records are never read at the same instant, so a discrepancy is reported only if a second
+ * check confirms it. An apparently missing copy is requested from its node, and then its record is read again. An
+ * apparently unrecorded copy is looked up with a linearizable read, and then requested from its node. Only ids are
+ * compared; verifying the contents of all copies is the job of scrub.
  *
- * <p>One that repairs has the other copies of a chunk read where one is missing, and that one made again if any of them is good.
+ * <p>In repair mode, a missing copy is rebuilt if another copy of the chunk is verified to be good.
  */
 public final class DiskFsck {
 
-    /** As of the metadata's check: who has more looks at the kinds, not at each. */
+    /** Maximum number of findings listed, as in the metadata check. Further findings are only counted. */
     private static final int MAX_KEPT = 1_000;
 
     private static final int TRIES = 30;
@@ -72,9 +73,9 @@ public final class DiskFsck {
     private final LostChunks lostChunks = new LostChunks();
 
     /**
-     * @param repair of one that repairs
-     * @param referents of chunks that are lost
-     * @param batch chunks a page
+     * @param repair present in repair mode
+     * @param referents finds the objects that use lost chunks
+     * @param batch chunks per page
      */
     public DiskFsck(
             BlockingMetadata ask,
@@ -92,8 +93,8 @@ public final class DiskFsck {
     }
 
     /**
-     * Looks at the next chunks, and in the last step at what refers to those that are lost; false when there was nothing
-     * left to do. Blocks. Throws UNAVAILABLE once the metadata has not answered for long.
+     * Checks the next page of chunks or, in the last step, finds the objects that use lost chunks. Returns false if the
+     * check had already finished. Blocks. Throws UNAVAILABLE if the metadata stays unavailable for long.
      */
     public boolean step() {
         if (ended) {
@@ -133,7 +134,9 @@ public final class DiskFsck {
         List<String> notAsked = new ArrayList<>();
         walks.forEach(walk -> walk.failure().ifPresent(notAsked::add));
         if (unanswered > 0) {
-            notAsked.add(unanswered + " copies that no inventory has were asked for in vain");
+            notAsked.add(
+                    unanswered + " copies are missing from their node's inventory, and the node did not respond to a "
+                            + "second check");
         }
         lostChunks.failure().ifPresent(notAsked::add);
         return notAsked;
@@ -150,7 +153,7 @@ public final class DiskFsck {
         begun = true;
     }
 
-    /** What is known of a chunk's copies. */
+    /** The observed state of a chunk's copies. */
     private static final class SeenChunk {
         private final ChunkRecord chunk;
         private int seen;
@@ -207,7 +210,7 @@ public final class DiskFsck {
         }
     }
 
-    /** For copies that the node's inventory lacks: they may have come, or have been moved away, since it was read. */
+    /** Rechecks copies missing from the node's inventory, which may have been written or moved since it was read. */
     private void lookAgain(NodeId node, Map<ChunkId, SeenChunk> unseen) {
         Map<ChunkId, Verdict> verdicts = verify(
                 node,
@@ -247,8 +250,8 @@ public final class DiskFsck {
                 .filter(standing -> standing == CopyStatus.IN_FLIGHT)
                 .count();
         statuses.values().removeIf(DiskFsck::isExplained);
-        // Those that were deleted since the inventory was read are nothing to tell; what is not answered for stays.
-        // Any length will do: it is asked whether there is a copy, not whether it is the one that is recorded.
+        // Ignore copies that were deleted after the inventory was read, but keep those whose node does not respond.
+        // Only existence matters here, so the length and checksum are dummy values.
         Map<ChunkId, Verdict> there = verify(
                 node,
                 statuses.keySet().stream()
@@ -259,20 +262,21 @@ public final class DiskFsck {
             switch (standing) {
                 case ORPHAN -> {
                     orphans++;
-                    tell("chunk " + chunk + ": nothing refers to it, and node " + node + " has a copy");
+                    tell("chunk " + chunk + ": orphan copy on node " + node + " (nothing refers to the chunk)");
                 }
                 case UNLOCATED -> {
                     unlocated++;
                     Optional.ofNullable(page.get(chunk)).ifPresent(sight -> sight.spare.add(node));
-                    tell("chunk " + chunk + ": node " + node + " has a copy, and its record does not name that");
+                    tell("chunk " + chunk + ": node " + node + " has a copy that is not in the chunk's record");
                 }
                 case UNKNOWN_SESSION -> {
                     foreign++;
                     tell("chunk " + chunk + ": node " + node
-                            + " has a copy of a session that was never issued: a foreign disk, or metadata was lost");
+                            + " has a copy from an unknown session; the disk belongs to another cluster, or "
+                            + "metadata was lost");
                 }
                 case LOCATED, PENDING, FREED, IN_FLIGHT ->
-                    throw new IllegalStateException(standing + " needs no explanation");
+                    throw new IllegalStateException("Unexpected copy status " + standing);
             }
         });
     }
@@ -310,12 +314,12 @@ public final class DiskFsck {
             repaired += outcome.repaired();
             some.stream()
                     .filter(sight -> !sight.isGone() && outcome.damaged().contains(sight.chunk.id()))
-                    .forEach(sight -> lose(sight, "no copy is good, node " + sight.gone + " has none"));
+                    .forEach(sight -> lose(sight, "no copy is good; missing on nodes " + sight.gone));
         }
     }
 
     private void count(SeenChunk sight) {
-        // A dead blob's copies are being freed: nobody needs them.
+        // A dead blob's chunk lists no nodes, because its copies are being freed.
         List<NodeId> recorded = sight.chunk.nodes();
         chunks++;
         copies += recorded.size();
@@ -326,14 +330,15 @@ public final class DiskFsck {
         if (sight.isGone()) {
             lose(
                     sight,
-                    "none of its nodes " + recorded + " has a copy"
+                    "missing on all of its nodes " + recorded
                             + (sight.spare.isEmpty()
                                     ? ""
-                                    : ", but " + sight.spare + " has one, which the orphan sweep makes count again"));
+                                    : ", but nodes " + sight.spare
+                                            + " have an unrecorded copy, which the orphan sweep will adopt"));
             return;
         }
         doubtful += sight.seen == 0 ? 1 : 0;
-        sight.gone.forEach(node -> tell("chunk " + sight.chunk.id() + ": node " + node + " lacks its copy"));
+        sight.gone.forEach(node -> tell("chunk " + sight.chunk.id() + ": the copy on node " + node + " is missing"));
     }
 
     private void lose(SeenChunk sight, String why) {
@@ -352,7 +357,7 @@ public final class DiskFsck {
         return patiently(() -> ask.read(query));
     }
 
-    /** A change of leaders is waited for: hours of work may lie behind. */
+    /** Retries through a leader change, so that hours of progress are not lost. */
     private static <R> R patiently(Supplier<R> work) {
         for (int tries = 1; ; tries++) {
             try {

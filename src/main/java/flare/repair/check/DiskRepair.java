@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Has copies made again that a comparison found missing: the other ones are read, no faster than healing reads, and where one of them
- * is good the missing one's location is dropped, which has healing replace it.
+ * Repairs the missing copies that {@link DiskFsck} found. Verifies the other copies at the repair rate and, if one is
+ * good, removes the missing copy from the record so that healing replaces it.
  */
 public final class DiskRepair {
 
-    /** Chunks whose copies are read at once. */
+    /** Number of chunks that are verified concurrently. */
     static final int AT_ONCE = 8;
 
     private final BlockingMetadata ask;
@@ -35,15 +35,15 @@ public final class DiskRepair {
     }
 
     /**
-     * @param repaired missing copies that are not recorded any more
-     * @param damaged chunks of which no copy is good
+     * @param repaired missing copies that were removed from their records
+     * @param damaged chunks without a good copy
      */
     record Outcome(int repaired, Set<ChunkId> damaged) {}
 
     /**
-     * May be done again where it failed half-way.
+     * Repairs the chunks. Safe to retry after a partial failure.
      *
-     * @param missing the nodes that lack their copy, of each chunk
+     * @param missing for each chunk, the nodes whose copy is missing
      */
     Outcome repair(Map<ChunkRecord, List<NodeId>> missing) {
         long bytes = 0;

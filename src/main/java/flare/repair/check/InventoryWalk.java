@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One node's inventory, read on as far as it is asked for, a page at a time. It ends where the node no longer answers. */
+/** Iterates over one node's inventory, fetching pages on demand. Ends early if the node stops responding. */
 final class InventoryWalk {
 
     private final BlockingMetadata ask;
@@ -27,14 +27,17 @@ final class InventoryWalk {
     private boolean ended;
     private Optional<String> failure = Optional.empty();
 
-    /** @param node empty for one that can't be asked */
+    /** @param node empty if the node cannot be contacted */
     InventoryWalk(BlockingMetadata ask, Query.NodeUsage usage, Optional<DataNode> node, int batch) {
         this.ask = ask;
         this.usage = usage;
         this.node = node.orElse(null);
         this.batch = batch;
         if (node.isEmpty()) {
-            fail(usage.node().state() == NodeState.LOST ? "it is lost" : "it is not known here yet");
+            fail(
+                    usage.node().state() == NodeState.LOST
+                            ? "the node is LOST"
+                            : "this process does not know the node yet");
         }
     }
 
@@ -42,12 +45,12 @@ final class InventoryWalk {
         return usage.node().id();
     }
 
-    /** Why the node's copies from here on are not known. */
+    /** Returns the reason why the rest of the inventory could not be read. */
     Optional<String> failure() {
         return failure;
     }
 
-    /** The next ids, a page at most, none of them behind {@code last}; empty once there are no more such. */
+    /** Returns at most one page of ids up to and including {@code last}, or an empty list if there are no more. */
     List<ChunkId> next(Optional<ChunkId> last) {
         if (read.isEmpty() && !ended) {
             readOn();
@@ -69,9 +72,7 @@ final class InventoryWalk {
             ended = page.size() < batch;
             after = page.isEmpty() ? after : Optional.of(page.get(page.size() - 1));
         } catch (DataNodeException | FlareException e) {
-            fail(after.map(chunk -> "not looked at behind chunk " + chunk + ": ")
-                            .orElse("")
-                    + e.getMessage());
+            fail(after.map(chunk -> "not checked after chunk " + chunk + ": ").orElse("") + e.getMessage());
         }
     }
 

@@ -11,17 +11,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Chunks that a comparison found lost, and in the end what has bytes in them. */
+/** Collects the lost chunks that {@link DiskFsck} finds, and looks up the objects that use them. */
 public final class LostChunks {
 
-    /** Of which it is told what refers to them. */
+    /** Maximum number of lost chunks whose objects are looked up. */
     private static final int MAX_KEPT = 100_000;
 
     private static final int MAX_REFERENTS = 1_000;
-    /** It walks over all objects. */
+    /** The timeout is long because the search scans all objects. */
     private static final Duration LIMIT = Duration.ofHours(1);
 
-    /** What has bytes in any of the chunks, up to a limit. */
+    /** Finds up to {@code limit} objects or parts that have data in any of the chunks. */
     public interface ReferentSearch {
         CompletionStage<List<Referent>> of(Set<ChunkId> chunks, int limit);
     }
@@ -36,7 +36,7 @@ public final class LostChunks {
         }
     }
 
-    /** Blocks. That it fails takes nothing from what was found before, perhaps in hours. */
+    /** Blocks. A failure is recorded instead of thrown, so that the results of a long check are not lost. */
     void findReferents(BlockingMetadata ask, ReferentSearch search) {
         if (chunks.isEmpty()) {
             return;
@@ -44,7 +44,7 @@ public final class LostChunks {
         try {
             referents = ask.await(search.of(chunks, MAX_REFERENTS), LIMIT);
         } catch (FlareException e) {
-            failure = Optional.of("which objects have bytes in lost chunks: " + e.getMessage());
+            failure = Optional.of("cannot determine which objects use the lost chunks: " + e.getMessage());
         }
     }
 
@@ -52,7 +52,7 @@ public final class LostChunks {
         return referents;
     }
 
-    /** Why it is not known what refers to them. */
+    /** Returns the reason why the search failed, if it did. */
     Optional<String> failure() {
         return failure;
     }

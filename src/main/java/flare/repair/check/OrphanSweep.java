@@ -29,39 +29,39 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds chunks on data nodes that nothing refers to and nothing can any more, and turns them into FREED copies, which
- * reclaim deletes (I14). Page by page of a node's inventory: inventory first, then a linearizable question. A pass counts
- * the orphans of all nodes before it walks once more over those that have some and frees them, so that too many are
- * noticed before the first is freed, and none need be remembered. An orphan stays one, and apply judges each again. What a
- * node may have kept that was LOST for a time is known by number, and not taken for too many.
+ * Finds orphans, which are copies that nothing refers to or can ever refer to again, and marks them FREED so that
+ * reclaim deletes them (I14). Each page of a node's inventory is read first and then classified by a linearizable
+ * query.
  *
- * <p>A copy of a chunk that is counted on, on a node that its record does not name, may be one that is missed elsewhere: see
- * {@link UnlocatedCopies}.
+ * <p>A pass first counts the orphans on all nodes, and then scans the affected nodes again to free them. This detects
+ * an excessive number before any is freed, without keeping them in memory. An orphan stays an orphan, and the state
+ * machine checks each one again. Copies left behind on a node that was LOST are expected and don't count toward the
+ * limit. Unrecorded copies of live chunks go to {@link UnlocatedCopies}.
  *
- * <p>A chunk of a session never issued, or too many orphans in a pass, stops the sweep until an operator's word: that is
- * what a foreign disk or lost metadata looks like.
+ * <p>A chunk from an unknown session, or too many orphans in one pass, indicates a foreign disk or lost metadata. The
+ * sweep then stops until an operator resumes it.
  */
 public final class OrphanSweep implements Worker {
 
-    /** What one pass over all nodes found. */
+    /** The results of one pass over all nodes. */
     record Findings(long checked, long orphans, long inFlight, List<String> skippedNodes) {
 
         private String sentence() {
             return "last pass: " + orphans + " orphans among " + checked + " chunks, " + inFlight + " being written"
-                    + (skippedNodes.isEmpty() ? "" : "; not looked at: " + String.join(", ", skippedNodes));
+                    + (skippedNodes.isEmpty() ? "" : "; skipped: " + String.join(", ", skippedNodes));
         }
     }
 
-    /** Times that a node is asked for a page: with very many chunks the first takes minutes, longer than one call may. */
+    /** Attempts per inventory page. On a large node the first page takes minutes, longer than the call timeout. */
     static final int MAX_UNANSWERED = 40;
 
-    /** How far a walk is on one node. */
+    /** Scan progress on one node. */
     private static final class Visit {
         final Query.NodeUsage usage;
         Optional<ChunkId> after = Optional.empty();
-        /** Orphans yet to come that it may have kept while it was LOST. */
+        /** Number of orphans still expected because the node was LOST for a time. */
         long expected;
-        /** Times in a row that it gave no answer. */
+        /** Number of consecutive timeouts. */
         int unanswered;
 
         Visit(Query.NodeUsage usage) {
@@ -97,7 +97,7 @@ public final class OrphanSweep implements Worker {
     private Optional<Findings> lastPass = Optional.empty();
     private long nextPassNanos;
     private Optional<String> alarm = Optional.empty();
-    /** The last order given when the alarm was first looked at: only a later one can be about it. */
+    /** The last start command seen when the alarm was raised. Only a later command can acknowledge the alarm. */
     private OptionalLong orderBefore = OptionalLong.empty();
 
     private long freed;
@@ -116,7 +116,7 @@ public final class OrphanSweep implements Worker {
         this.settings = settings;
         this.nanoTime = nanoTime;
         this.term = term;
-        // The first pass begins at once: orphans are left by crashes, and a crash is what most elections follow.
+        // Start the first pass immediately, because crashes leave orphans and most elections follow a crash.
         this.nextPassNanos = nanoTime.getAsLong();
     }
 
@@ -136,12 +136,11 @@ public final class OrphanSweep implements Worker {
         return sweepPage(node);
     }
 
-    /** Of the last complete pass; empty before the first. */
+    /** Returns the results of the last complete pass, if any. */
     Optional<Findings> lastPass() {
         return lastPass;
     }
 
-    /** Whether no pass is under way. */
     boolean passEnded() {
         return node == null && nodesLeft.isEmpty();
     }
@@ -150,12 +149,12 @@ public final class OrphanSweep implements Worker {
         return alarm;
     }
 
-    /** Ends the pause before the next pass. */
+    /** Makes the next pass start without delay. */
     public void passNow() {
         nextPassNanos = nanoTime.getAsLong();
     }
 
-    /** An operator's start, given since it stopped, begins a pass anew that takes any number of orphans. */
+    /** Waits for an operator to restart the stopped sweep, then starts a pass without a limit on orphans. */
     private Step awaitOrder() {
         long order = ask.read(new Query.GetWorker(RepairOrders.ORPHAN_SWEEP)).started();
         if (orderBefore.isEmpty()) {
@@ -223,7 +222,7 @@ public final class OrphanSweep implements Worker {
             return askLater(swept, e);
         }
         if (dataNode.isEmpty()) {
-            skip("node " + swept.node() + " is not known here");
+            skip("node " + swept.node() + " is unknown to this process");
             return new Step.Busy(0);
         }
         swept.unanswered = 0;
@@ -249,7 +248,7 @@ public final class OrphanSweep implements Worker {
         return new Step.Busy(bytes);
     }
 
-    /** Of one page. */
+    /** The candidates on one inventory page. */
     private record Found(List<ChunkId> orphans, List<ChunkId> unlocated) {}
 
     private Found orphans(Visit swept, List<ChunkId> page) {
@@ -266,7 +265,7 @@ public final class OrphanSweep implements Worker {
                 case IN_FLIGHT -> inFlight += freeing ? 0 : 1;
                 case UNKNOWN_SESSION ->
                     stop("node " + swept.node() + " has chunk " + page.get(i)
-                            + " of a session that was never issued: a foreign disk, or metadata was lost");
+                            + " from an unknown session; the disk belongs to another cluster, or metadata was lost");
                 case LOCATED, PENDING, FREED -> {}
             }
         }
@@ -274,8 +273,8 @@ public final class OrphanSweep implements Worker {
     }
 
     /**
-     * Frees the spare ones of a few before it looks at more: they are spare while others are good, and a page may take
-     * minutes. Answers the bytes read.
+     * Adopts or frees unrecorded copies and returns the bytes read. Works in small batches, because a copy is redundant
+     * only while the other copies are good, and verifying a whole page can take minutes.
      */
     private long judge(Visit swept, List<ChunkId> copies) {
         Set<NodeId> silent = new HashSet<>();
@@ -290,7 +289,7 @@ public final class OrphanSweep implements Worker {
         return bytes;
     }
 
-    /** Counts orphans, or frees them where the count of the whole pass allows it. */
+    /** Counts the orphans in the first phase and frees them in the second. Stops the sweep if there are too many. */
     private void take(Visit swept, List<ChunkId> found) {
         if (found.isEmpty()) {
             return;
@@ -300,8 +299,8 @@ public final class OrphanSweep implements Worker {
         long inPass = found.size() - expected + (freeing ? freedInPass : unexpected);
         long limit = Math.max(settings.orphanStopCount(), (long) (settings.orphanStopShare() * copies));
         if (!anyNumber && inPass > limit) {
-            stop("there are more than " + limit + " chunks that nothing refers to, the last of them on node "
-                    + swept.node() + "; 'flare repair resume --orphans' if they may go");
+            stop("found more than " + limit + " orphans, most recently on node " + swept.node()
+                    + "; if they can be deleted, run 'flare repair resume --orphans'");
         } else if (freeing) {
             freed += ask.submit(new Command.FreeOrphans(swept.node(), found, term))
                     .size();
@@ -322,7 +321,7 @@ public final class OrphanSweep implements Worker {
         nodesLeft.clear();
     }
 
-    /** After the other nodes; the inventory is gone on with meanwhile. */
+    /** Retries a slow node after the others. The node keeps building its inventory in the meantime. */
     private Step askLater(Visit slow, FlareException why) {
         boolean othersAreLeft = !nodesLeft.isEmpty();
         slow.unanswered++;
@@ -354,7 +353,7 @@ public final class OrphanSweep implements Worker {
         lastPass = Optional.of(new Findings(checked, orphans, inFlight, List.copyOf(skipped)));
     }
 
-    /** Copies that were missed elsewhere, and count again. */
+    /** Returns the number of unrecorded copies that were added to their chunks' records. */
     long adopted() {
         return adopted;
     }

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tells blobs that came after a moment from those that were there: those of sessions opened since, and of those then live
- * the ones past their write marks. So a walk over all chunks ends even where more is written than it can read.
+ * Identifies blobs that were created after a point in time: those of newer sessions, and those at or above the write
+ * mark of a session that was live then. Skipping them lets a scan finish even if clients write faster than it reads.
  */
 final class PassBounds {
 
     private final Map<Long, Long> writeMarks = new HashMap<>();
     private final long newestSession;
 
-    /** @param live sessions at that moment */
+    /** @param live the sessions that were live at that time */
     PassBounds(List<Query.SessionInfo> live) {
         live.forEach(session -> writeMarks.put(session.id(), session.writeMark()));
-        // A session's id is the log's index at its opening. With none live, nothing is known to be new.
+        // A session's id is the log index at which it was opened. Without live sessions, no blob counts as new.
         newestSession = live.stream().mapToLong(Query.SessionInfo::id).max().orElse(Long.MAX_VALUE);
     }
 

@@ -20,13 +20,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs reclaim and the orphan sweep in turn until a whole turn finds nothing to do and the nodes' trash is empty, or the
- * time is up. Waits between turns for what only time brings: read marks rise and aborted uploads are reported with the
- * sessions' renewals. Reads no more bytes a second than the workers may.
+ * On-demand reclaim. Alternates between reclaim and the orphan sweep until a round finds nothing and the nodes' trash
+ * is empty, or until the timeout. Pauses between rounds, because read marks advance and aborted uploads are reported
+ * only when sessions renew. Observes the same rate limit as the background workers.
  */
 public final class ReclaimNow {
 
-    /** @param pace whose retry is the pause between turns */
+    /** @param pace the rate limit; its retry backoff is used as the pause between rounds */
     public record Timing(LongSupplier nanoTime, Consumer<Duration> sleep, WorkerActor.Pace pace) {
 
         boolean isOver(long end) {
@@ -56,7 +56,7 @@ public final class ReclaimNow {
         while (true) {
             List<String> remains = turn(end);
             boolean stopped = sweep.alarm().isPresent();
-            // A turn that is cut off at its beginning would only hide what this one has found.
+            // Don't start a round that would time out immediately, because its report would replace this one.
             if (remains.isEmpty() || stopped || timing.isOver(end - pause.toNanos())) {
                 return new ReclaimReport(reclaim.tally().done(), orphans, remains);
             }
@@ -64,7 +64,7 @@ public final class ReclaimNow {
         }
     }
 
-    /** Answers what remains. */
+    /** Runs one round and returns descriptions of the remaining work. */
     private List<String> turn(long end) {
         drainReclaim(end);
         List<String> remains = new ArrayList<>(sweepOnce(end));
@@ -76,7 +76,7 @@ public final class ReclaimNow {
         return remains;
     }
 
-    /** The trash is there against mistakes; who asks for all room back asks for this, too. */
+    /** The trash protects against mistakes, but an operator who reclaims on demand wants that space too. */
     private List<String> emptyTrash() {
         List<String> remains = new ArrayList<>();
         for (Query.NodeUsage usage : ask.read(new Query.ListNodes())) {
@@ -85,17 +85,17 @@ public final class ReclaimNow {
                 try {
                     ask.await(node.get().emptyTrash());
                 } catch (DataNodeException | FlareException e) {
-                    remains.add("the trash of node " + usage.node().id() + ": " + e.getMessage());
+                    remains.add("cannot empty the trash of node " + usage.node().id() + ": " + e.getMessage());
                 }
             }
         }
         return remains;
     }
 
-    /** Under load there may always be more to take away. */
+    /** Runs reclaim until it is idle or the deadline passes. Under load it may never become idle. */
     private void drainReclaim(long end) {
         while (!(reclaim.step() instanceof Step.Idle) && !timing.isOver(end)) {
-            // Each step is bounded, and each but an idle one took something away.
+            // Each step is bounded, and every step that is not idle makes progress.
         }
     }
 
@@ -111,21 +111,21 @@ public final class ReclaimNow {
         if (!sweep.passEnded()) {
             return List.of(
                     step instanceof Step.Busy
-                            ? "the time was up before all nodes were swept"
-                            : "the inventory of a node takes long: not all are swept yet");
+                            ? "timed out before all nodes were swept"
+                            : "a node is slow to list its chunks, so not all nodes have been swept");
         }
         List<String> remains = new ArrayList<>();
         sweep.lastPass().ifPresent(pass -> {
             orphans += pass.orphans();
             pass.skippedNodes().forEach(node -> remains.add("not swept: " + node));
             if (pass.inFlight() > 0) {
-                remains.add(pass.inFlight() + " copies of uploads whose outcome is not known yet");
+                remains.add(pass.inFlight() + " copies belong to uploads whose outcome is not known yet");
             }
         });
         return remains;
     }
 
-    /** Where a step had copies read that no record names, it takes as long as the workers' would. */
+    /** Runs one sweep step, and applies the rate limit if the step verified unrecorded copies. */
     private Step sweepStep(long end) {
         long started = timing.nanoTime.getAsLong();
         Step step = sweep.step();
@@ -141,10 +141,10 @@ public final class ReclaimNow {
     private List<String> unreclaimed() {
         List<String> remains = new ArrayList<>();
         if (!ask.read(new Query.ListDeadBlobs(1)).isEmpty()) {
-            remains.add("blobs that nothing refers to any more");
+            remains.add("some unreferenced blobs have not been freed yet");
         }
         if (!ask.read(new Query.ListPending(1)).isEmpty()) {
-            remains.add("copies being made");
+            remains.add("some copies are still being created");
         }
         Query.Sessions sessions = ask.read(new Query.ListSessions());
         for (Query.NodeUsage usage : ask.read(new Query.ListNodes())) {
@@ -161,14 +161,15 @@ public final class ReclaimNow {
         Query.@Nullable SessionInfo oldest = sessions.live().stream()
                 .min(Comparator.comparingLong(Query.SessionInfo::readMark))
                 .orElse(null);
-        String copy = "chunk " + row.chunk() + " freed at " + row.index();
+        String copy = "chunk " + row.chunk() + " freed at log index " + row.index();
         if (oldest != null && row.index() >= oldest.readMark()) {
-            return copy + ": session " + oldest.id() + " may read at " + oldest.readMark();
+            return copy + ": session " + oldest.id() + " may still be reading it (read mark " + oldest.readMark() + ")";
         }
-        return copy + ": not confirmed by the node. " + reclaim.tally().note();
+        return copy + ": the node has not confirmed the deletion. "
+                + reclaim.tally().note();
     }
 
-    /** As a turn waits outside of tests. */
+    /** The production implementation of {@link Timing#sleep}. */
     public static void sleep(Duration pause) {
         try {
             Thread.sleep(pause.toMillis());

@@ -3,12 +3,11 @@ package flare.repair.check;
 import java.util.List;
 
 /**
- * What a "reclaim now and wait" achieved.
+ * The result of an on-demand reclaim.
  *
- * @param freedCopies copies deleted and confirmed
- * @param orphans copies that nothing referred to, found on the way
- * @param remains what is still to be given back, and why, one sentence each; empty: the disks hold what is referenced,
- *     exactly
+ * @param freedCopies copies whose deletion was confirmed
+ * @param orphans unreferenced copies that were found
+ * @param remains one sentence per item not yet reclaimed; empty if the disks hold only referenced data
  */
 public record ReclaimReport(long freedCopies, long orphans, List<String> remains) {
 

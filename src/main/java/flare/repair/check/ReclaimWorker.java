@@ -31,23 +31,23 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
- * Gives back the room of what nobody refers to: chunks of dead blobs become FREED, FREED copies are deleted once every
- * live session's read mark is past their index (I13), and their rows are cleared once the node has confirmed (I12). A node
- * that is down, or whose disk failed, keeps its rows; so do copies a reader may still need.
+ * Reclaims the space of unreferenced data. The copies of dead blobs become FREED. A FREED copy is deleted once every
+ * live session's read mark has passed its index (I13), and its row is cleared once the node confirms the deletion
+ * (I12). The rows of a node that is down or has a failed disk are kept.
  */
 public class ReclaimWorker implements Worker {
 
     private static final Duration HUNG_FOR = Duration.ofMinutes(1);
-    /** Of one that took time to say nothing, as a machine without power does. */
+    /** Backoff for a node whose calls fail slowly, as calls to a powered-off machine do. */
     private static final Duration SILENT_FOR = Duration.ofSeconds(15);
 
     /**
-     * What is deleted in this share of an interval goes together: each step looks past all rows that were cleared lately, and is
-     * an entry of the log or two.
+     * Deletions are batched for the interval divided by this, because each step has to skip all recently cleared rows
+     * and costs one or two log entries.
      */
     private static final int GATHERING = 10;
 
-    /** Others wait for the step's end. */
+    /** Time budget per node and step, because the other nodes wait for the step to end. */
     private static final Duration STEP = Duration.ofSeconds(1);
 
     private final BlockingMetadata ask;
@@ -55,19 +55,19 @@ public class ReclaimWorker implements Worker {
     private final RepairSettings settings;
     private final LongSupplier nanoTime;
     private final long term;
-    /** Where the listing of a node's rows goes on; absent: from the start. */
+    /** The position in each node's FREED rows. A node without an entry starts from the beginning. */
     private final Map<NodeId, ChunkId> cursors = new HashMap<>();
-    /** Nodes whose rows have all been seen in the walk under way: it ends when all have, or it would never rest. */
+    /** Nodes that the current scan has finished. Without this set, the scan would never end and pause. */
     private final Set<NodeId> walked = new HashSet<>();
     /**
-     * Nodes that confirmed nothing of what they were last asked for, and how often: such a one is asked for a single copy, each
-     * time another, since that one may be what is wrong.
+     * Consecutive failures of nodes that confirmed none of their last deletions. Such a node is asked to delete a
+     * single copy, and a different one each time, because that copy may be the cause.
      */
     private final Map<NodeId, Integer> unconfirming = new HashMap<>();
-    /** Until when nodes that let time run out are not asked again. */
+    /** End of the backoff for each node that timed out. */
     private final Map<NodeId, Long> restUntilNanos = new HashMap<>();
 
-    /** Rows seen and left in the current walk of each node. */
+    /** Number of rows per node that the current scan has seen but not cleared. */
     private final Map<NodeId, Integer> waiting = new HashMap<>();
 
     private List<BlobId> lastDead = List.of();
@@ -93,7 +93,7 @@ public class ReclaimWorker implements Worker {
     public Step step() {
         progress |= freeDeadBlobs();
         boolean more = false;
-        // Sessions first: a session opened after this read pins nothing that a row listed below could name (I13).
+        // Read the sessions first. A session opened after this read cannot pin any row listed below (I13).
         long below = freeableBelow(ask.read(new Query.ListSessions()));
         List<Deletion> deletions = new ArrayList<>();
         for (Query.NodeUsage usage : ask.read(new Query.ListNodes())) {
@@ -109,7 +109,7 @@ public class ReclaimWorker implements Worker {
             more |= goOn(deletion);
             silent.addAll(deletion.silent);
         }
-        note = silent.isEmpty() ? "" : "waits for nodes that delete nothing now: " + String.join("; ", silent);
+        note = silent.isEmpty() ? "" : "waiting for nodes that cannot delete now: " + String.join("; ", silent);
         if (more || (progress && lastDead.size() == settings.batch())) {
             return new Step.Busy(0);
         }
@@ -119,17 +119,17 @@ public class ReclaimWorker implements Worker {
         return goOn ? new Step.Paced(settings.interval().dividedBy(GATHERING)) : new Step.Idle(settings.interval());
     }
 
-    /** Copies freed at a lower index may go. */
+    /** Returns the log index below which FREED copies may be deleted. */
     protected long freeableBelow(Query.Sessions sessions) {
         return sessions.lowestReadMark();
     }
 
-    /** Whether that changed anything. */
+    /** Frees the chunks of a batch of dead blobs. Returns true if anything changed. */
     private boolean freeDeadBlobs() {
         List<BlobId> dead = ask.read(new Query.ListDeadBlobs(settings.batch()));
         boolean changed = !dead.equals(lastDead);
         lastDead = dead;
-        // They share an entry of the log, which each peer applies in one go: so they share the batch, too.
+        // The commands share one log entry, which is applied as a unit, so divide the batch size among them.
         int chunksEach = settings.batch() / Math.max(1, dead.size());
         List<CompletionStage<Boolean>> orders = new ArrayList<>();
         for (BlobId blob : dead) {
@@ -144,7 +144,7 @@ public class ReclaimWorker implements Worker {
         return changed;
     }
 
-    /** One page of a node's rows, and how far the node is with those that are due. */
+    /** One page of a node's FREED rows, and the progress of their deletion. */
     private static final class Deletion {
         final NodeInfo node;
         final List<Command.FreedCopy> rows;
@@ -167,13 +167,13 @@ public class ReclaimWorker implements Worker {
             this.listedNanos = listedNanos;
         }
 
-        /** Whether the node has confirmed any, and is asked for more. */
+        /** Collects the results of the calls. Returns true if the node confirmed at least one deletion. */
         boolean confirm(List<CompletableFuture<Boolean>> calls, int nextAtOnce) {
             int before = gone.size();
             for (int i = 0; i < calls.size(); i++) {
                 try {
-                    // Nothing that old is left there, also where something newer stands that restored metadata may not
-                    // know: the sweep judges it once no row bars it.
+                    // Either result means that the freed copy is gone. The node may hold a newer copy that restored
+                    // metadata doesn't know; the sweep handles that copy once the row is cleared.
                     var unused = calls.get(i).join();
                     gone.add(due.get(i));
                 } catch (CompletionException | CancellationException e) {
@@ -181,7 +181,7 @@ public class ReclaimWorker implements Worker {
                     hangs |= cause instanceof TimeoutException;
                     if (silent.isEmpty()) {
                         silent.add(
-                                hangs ? "node " + node.id() + " gives no answer" : String.valueOf(cause.getMessage()));
+                                hangs ? "node " + node.id() + " does not respond" : String.valueOf(cause.getMessage()));
                     }
                 }
             }
@@ -200,10 +200,10 @@ public class ReclaimWorker implements Worker {
         List<Command.FreedCopy> due =
                 rows.stream().filter(row -> row.index() < below).toList();
         if (node.state() == NodeState.LOST) {
-            // Nobody can confirm. Should the node come back, its files have no row and the sweep finds them as orphans.
+            // A LOST node cannot confirm. If it returns, its files have no rows, and the sweep finds them as orphans.
             deletion.gone.addAll(due);
         } else if (isHung(node.id())) {
-            deletion.silent.add("node " + node.id() + " gave no answer");
+            deletion.silent.add("node " + node.id() + " did not respond recently");
             unconfirming.putIfAbsent(node.id(), 0);
         } else if (dataNodes.find(node.id()).isPresent()) {
             deletion.due = due;
@@ -215,19 +215,19 @@ public class ReclaimWorker implements Worker {
                 deletion.atOnce = 1;
             }
         } else if (!due.isEmpty()) {
-            deletion.silent.add("node " + node.id() + " is not known here");
+            deletion.silent.add("node " + node.id() + " is unknown to this process");
             unconfirming.putIfAbsent(node.id(), 0);
         }
         return deletion;
     }
 
-    /** Lately: to ask it costs all others the time that it is waited for. */
+    /** Returns true if the node is in backoff after a timeout. Waiting for it would delay all other nodes. */
     private boolean isHung(NodeId node) {
         Long until = restUntilNanos.get(node);
         return until != null && nanoTime.getAsLong() - until < 0;
     }
 
-    /** On all nodes beside each other, and no longer than a slow one may hold up the others. */
+    /** Deletes on all nodes in parallel, with a time limit so that a slow node cannot hold up the others. */
     private void deleteOnAll(List<Deletion> deletions) {
         Duration limit = settings.callTimeout();
         List<CompletionStage<Void>> chains = deletions.stream()
@@ -236,7 +236,7 @@ public class ReclaimWorker implements Worker {
                     return deleteOn(one, limit.toNanos());
                 })
                 .toList();
-        // The last calls may begin just before the list is old.
+        // The last calls may start just before the list of rows expires.
         chains.forEach(chain -> ask.await(chain, limit.multipliedBy(3)));
         for (Deletion one : deletions) {
             if (one.unconfirmed) {
@@ -250,8 +250,8 @@ public class ReclaimWorker implements Worker {
     }
 
     /**
-     * Some copies at a time. Once the list is old no more of it goes: where this process was stopped for a while another leads,
-     * and a copy may have been found again and count since.
+     * Deletes a few copies at a time, and stops when the list of rows is stale. If this process was paused, a new
+     * leader may have adopted one of the copies in the meantime.
      */
     private CompletionStage<Void> deleteOn(Deletion one, long limitNanos) {
         Optional<DataNode> node = dataNodes.find(one.node.id());
@@ -289,7 +289,7 @@ public class ReclaimWorker implements Worker {
         cleared.forEach(ask::await);
     }
 
-    /** Answers whether there is more to do at once. */
+    /** Advances the node's cursor. Returns true if more work can be done immediately. */
     private boolean goOn(Deletion one) {
         NodeId node = one.node.id();
         boolean answering = !unconfirming.containsKey(node);
@@ -299,8 +299,7 @@ public class ReclaimWorker implements Worker {
         waiting.merge(node, left, (before, now) -> one.firstPage ? now : before + now);
         boolean lastPage = one.rows.size() < settings.batch();
         if (isBehind) {
-            // A slow one, which is asked for the rest in the next step: those that are done would wait for all its
-            // pages.
+            // Resume this slow node in the next step. Rescan the finished nodes too, so that they don't wait for it.
             if (seen > 0) {
                 cursors.put(node, one.rows.get(seen - 1).chunk());
             }

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks, after each start of a data node, for the copies that are recorded there. A disk that was put back from an image of its
- * present life starts like any other, and lacks what was written since: nothing else tells before somebody reads it, or a scrub
- * pass comes to it. What an upload that was open meanwhile had put there is left to scrubbing.
+ * Checks after each restart of a data node that the node still has its recorded copies. A disk restored from an image
+ * of its current incarnation starts normally but lacks everything written since, which would otherwise go unnoticed
+ * until a read or a scrub. Copies written by uploads that were in flight at the time are left to scrub.
  */
 public final class RestartCheck implements Worker {
 
@@ -32,14 +32,14 @@ public final class RestartCheck implements Worker {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestartCheck.class);
 
-    /** Until a start that left something open is looked at again, at first: that reads the records of all chunks. */
+    /** Initial backoff, in intervals, before an incomplete check is repeated. A check reads all chunk records. */
     static final int OPEN_INTERVALS = 150;
 
     /**
-     * Of a start that left something open.
+     * Backoff for an incomplete check.
      *
-     * @param until the look for new starts by which it is looked at again
-     * @param looks how many there are until then
+     * @param until the poll number at which the check is repeated
+     * @param looks the length of the backoff in polls
      */
     private record Wait(String start, long until, long looks) {}
 
@@ -52,18 +52,18 @@ public final class RestartCheck implements Worker {
     private final int batch;
     private final long term;
 
-    /** The process of each node that was looked at last; empty: none. */
+    /** The id of the last process that was checked for each node, or an empty string if none was. */
     private final Map<NodeId, String> checked = new HashMap<>();
 
     private final Map<NodeId, Wait> waits = new TreeMap<>();
-    /** Chunks without a good copy that were met as each node was looked at. */
+    /** Number of chunks without a good copy that each node's check found. */
     private final Map<NodeId, Long> damaged = new TreeMap<>();
 
     private long looks;
     private @Nullable StartWalk walk;
     private long done;
 
-    /** @param batch chunks a page */
+    /** @param batch chunks per page */
     public RestartCheck(
             BlockingMetadata ask, DataNodes dataNodes, BadCopyHandler judge, Duration interval, int batch, long term) {
         this.ask = ask;
@@ -98,7 +98,7 @@ public final class RestartCheck implements Worker {
         return new Step.Busy(0);
     }
 
-    /** The nodes that answer as a process which was not looked at, or not lately. */
+    /** Returns the nodes whose current process has not been checked completely and is not in backoff. */
     private Map<NodeId, Visit> started() {
         looks++;
         Map<NodeId, Called> called = new TreeMap<>();
@@ -115,12 +115,12 @@ public final class RestartCheck implements Worker {
         return started;
     }
 
-    /** Empty for one that does not answer: it may be about to start. */
+    /** Returns the node's process id, or empty if the node does not respond (it may be starting). */
     private Optional<String> startOf(CompletionStage<NodeHealth> health) {
         try {
             return Optional.of(ask.await(health).process().toString());
         } catch (RuntimeException e) {
-            LOG.debug("A node does not answer", e);
+            LOG.debug("A data node did not respond to the restart check", e);
             return Optional.empty();
         }
     }
@@ -135,7 +135,7 @@ public final class RestartCheck implements Worker {
         return ask.read(new Query.GetWorker(cursor(node))).cursor().position();
     }
 
-    /** One for each node; its name has letters only, a to j here for the digits. */
+    /** Returns the node's cursor name. Names may contain only letters, so digits are mapped to a to j. */
     private static String cursor(NodeId node) {
         StringBuilder letters = new StringBuilder(NAME + "-");
         node.toString().chars().forEach(digit -> letters.append((char) ('a' + digit - '0')));
@@ -159,8 +159,9 @@ public final class RestartCheck implements Worker {
             done += visit.bad;
             if (visit.bad > 0) {
                 LOG.warn(
-                        "After a start of node {} {} of its chunks had missing or corrupt copies, as where a disk is put back from an"
-                                + " image. {} of them have no good one; others are made again where another copy is good",
+                        "After node {} restarted, {} of its chunks had missing or corrupt copies, possibly "
+                                + "because its disk was restored from an image. {} of them have no good copy; the "
+                                + "others will be repaired from a good copy.",
                         node,
                         visit.bad,
                         visit.damaged);
@@ -178,14 +179,14 @@ public final class RestartCheck implements Worker {
         StartWalk now = walk;
         String note = "";
         if (now != null) {
-            note = "looks at what nodes " + now.visits().keySet() + " have since their start";
+            note = "checking the copies on restarted nodes " + now.visits().keySet();
         } else if (!waits.isEmpty()) {
-            note = "not all copies on nodes " + waits.keySet() + " could be judged: looked at again later";
+            note = "some copies on nodes " + waits.keySet() + " could not be checked or repaired; will retry later";
         }
         long without = damaged.values().stream().mapToLong(Long::longValue).sum();
         Optional<String> alarm = without == 0
                 ? Optional.empty()
-                : Optional.of(without + " chunks have no good copy since a node started: the log names them");
+                : Optional.of(without + " chunks have no good copy after a node restart; see the log for their ids");
         return new Tally(done, now == null ? waits.size() : now.visits().size(), note, alarm);
     }
 }

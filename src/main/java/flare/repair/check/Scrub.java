@@ -19,7 +19,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** The door to scrubbing: makes its worker, tells how far it is, orders it about. Both of the latter in any process. */
+/** Entry point for scrubbing: creates the worker, and reports on or controls it from any API process. */
 public final class Scrub {
 
     private final Metadata metadata;
@@ -58,14 +58,14 @@ public final class Scrub {
                 term);
     }
 
-    /** Unlike one that was not probed yet. */
+    /** A node that has not been probed yet is not considered down. */
     private boolean isDown(NodeId node) {
         return nodeMap.find(node)
                 .map(view -> view.health() == NodeView.Health.UNHEALTHY)
                 .orElse(false);
     }
 
-    /** How far it is, as it was last saved. */
+    /** Returns the last saved progress. */
     public CompletionStage<ScrubReport> report() {
         return metadata.read(new Query.GetWorker(ScrubWorker.NAME))
                 .thenCombine(
@@ -73,7 +73,7 @@ public final class Scrub {
                         (kept, nodes) -> ScrubReport.of(kept, nodes, pace, clock.millis()));
     }
 
-    /** The order is kept, whoever leads. */
+    /** Starts, pauses or resumes scrubbing. The command is stored in the metadata and survives leader changes. */
     public CompletionStage<ScrubReport> order(Command.WorkerAction order) {
         return CommitLimit.submitAdmin(metadata, new Command.ControlWorker(ScrubWorker.NAME, order))
                 .thenCompose(done -> report());

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 
-/** Figures of scrubbing: what this process did while it led. */
+/** Scrub metrics. They cover only the work that this process did as Raft leader. */
 final class ScrubMetrics {
 
     private final Counter copies;
@@ -17,16 +17,16 @@ final class ScrubMetrics {
 
     ScrubMetrics(MeterRegistry metrics) {
         copies = Counter.builder("flare.scrub.copies")
-                .description("Copies that were read and checked")
+                .description("Copies read and verified by scrub")
                 .register(metrics);
         bytes = Counter.builder("flare.scrub.bytes")
-                .description("Bytes of these copies")
+                .description("Bytes read and verified by scrub")
                 .register(metrics);
         corrupt = found(metrics, "corrupt");
         missing = found(metrics, "missing");
         damaged = found(metrics, "damaged");
         Gauge.builder("flare.scrub.last.pass.end", this, figures -> figures.lastPassSeconds)
-                .description("When the last pass over all copies ended, Unix time")
+                .description("End of the last complete scrub pass, Unix time")
                 .register(metrics);
     }
 

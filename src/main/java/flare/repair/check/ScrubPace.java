@@ -5,16 +5,16 @@ import flare.config.ScrubSettings;
 import flare.repair.copies.ScrubPass;
 import java.time.Duration;
 
-/** When passes begin and how fast they go: arithmetic on milliseconds of the clock, and bytes. */
+/** Computes the start time and the rate of scrub passes. Times are wall-clock milliseconds. */
 final class ScrubPace {
 
-    /** Share of the period in which a pass is meant to end: the rest is for what holds it up. */
+    /** Fraction of the period in which a pass should finish. The rest is a margin for delays. */
     static final double PLANNED_SHARE = 0.8;
-    /** Share of the period after which a pass follows one that left copies unjudged. */
+    /** Fraction of the period after which an incomplete pass is repeated. */
     static final double AGAIN_SHARE = 0.125;
-    /** How much faster than evenly a pass may go that was held up: what it lost should not come back as one storm. */
+    /** Maximum speedup of a delayed pass over the even rate, so that catching up does not overload the disks. */
     static final int MAX_CATCH_UP = 4;
-    /** What is recorded further ahead is of a clock that was wrong: it says nothing of when copies were read. */
+    /** Timestamps further in the future than this came from a wrong clock and are ignored. */
     private static final long MAX_AHEAD_MILLIS = Duration.ofHours(1).toMillis();
 
     private final ScrubSettings settings;
@@ -34,10 +34,10 @@ final class ScrubPace {
     }
 
     /**
-     * Bytes a second for the pass under way: as many as end it in time, and at least the floor. One ordered by an operator
-     * goes as fast as repair may.
+     * Returns the rate needed to finish the current pass in time, but at least the configured floor. A pass that an
+     * operator started runs at the full repair rate.
      *
-     * @param heldBytes of all copies there are
+     * @param heldBytes total size of all copies
      */
     long bytesPerSecond(ScrubState state, long heldBytes, long nowMillis) {
         if (state.byHand()) {
@@ -51,7 +51,7 @@ final class ScrubPace {
         return Math.max(settings.floor().bytes(), (long) Math.ceil(Math.max(evenly, needed)));
     }
 
-    /** After a quick pass the next one may not take its whole time, or copies at its end would wait for too long. */
+    /** Returns the deadline of the pass. After a fast pass it is earlier, so that no copy exceeds the period. */
     private long dueMillis(ScrubState state, long nowMillis) {
         long planned = state.pass().startedMillis() + plannedMillis();
         ScrubPass last = state.last();
@@ -60,7 +60,7 @@ final class ScrubPace {
                 : Math.min(planned, last.endedMillis() + periodMillis());
     }
 
-    /** When the pass after the last one begins by itself, in milliseconds; 0, thus now, before the first. */
+    /** Returns the scheduled start of the next pass, or 0 (immediately) if no pass has completed yet. */
     long nextMillis(ScrubState state) {
         ScrubPass last = state.last();
         if (last.startedMillis() == 0) {
@@ -74,12 +74,12 @@ final class ScrubPace {
         return settings.enabled() && (nowMillis >= nextMillis(state) || isAhead(state.last(), nowMillis));
     }
 
-    /** Whether the pass under way should have ended by now. */
+    /** Returns true if the current pass should have finished by now. */
     boolean isLate(ScrubState state, long nowMillis) {
         return nowMillis - state.pass().startedMillis() > plannedMillis();
     }
 
-    /** Whether some copies were not checked for longer than the period. */
+    /** Returns true if some copies have not been verified within the period. */
     boolean isOverdue(ScrubState state, long nowMillis) {
         long since = state.last().endedMillis() > 0 && !isAhead(state.last(), nowMillis)
                 ? state.last().endedMillis()

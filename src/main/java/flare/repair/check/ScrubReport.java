@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How far scrubbing is, as it was last saved: any process can tell.
+ * The last saved scrub progress. Any API process can produce it.
  *
- * @param byHand whether an operator ordered the pass
- * @param pass the one under way; empty between two
- * @param last the last one that ended; empty before the first
- * @param heldCopies that there are now, on nodes that are not lost
- * @param bytesPerSecond at which a pass goes now
- * @param next when the next pass begins by itself; empty while one is under way and where none does
+ * @param byHand true if an operator started the pass
+ * @param pass the current pass; empty between passes
+ * @param last the last completed pass, if any
+ * @param heldCopies current number of copies on nodes that are not LOST
+ * @param bytesPerSecond the current scrub rate
+ * @param next the scheduled start of the next pass; empty while a pass is running or if none is scheduled
  */
 public record ScrubReport(
         State state,
@@ -29,12 +29,12 @@ public record ScrubReport(
 
     public enum State {
         RUNNING,
-        /** Between two passes. */
+        /** Waiting for the next scheduled pass. */
         WAITING,
-        /** A pass is to begin, but did not yet. */
+        /** A pass was requested but has not started yet. */
         ORDERED,
         PAUSED,
-        /** Passes begin only when ordered. */
+        /** Scheduled passes are disabled. A pass runs only on request. */
         OFF
     }
 

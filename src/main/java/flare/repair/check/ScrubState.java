@@ -9,21 +9,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * How far scrubbing is: what is kept over restarts and changes of the leader.
+ * Scrub progress that is persisted across restarts and leader changes.
  *
- * @param running whether a pass is under way
- * @param byHand whether an operator ordered that pass
- * @param order the last order to start that a pass was begun for
- * @param after where the pass goes on; empty at its start
- * @param pass the one under way; otherwise the last one that was begun
- * @param last the last one that came to its end
+ * @param running true while a pass is running
+ * @param byHand true if an operator started that pass
+ * @param order the last start command for which a pass was started
+ * @param after the last chunk that the pass checked; empty at the start
+ * @param pass the most recently started pass
+ * @param last the last completed pass
  */
 record ScrubState(
         boolean running, boolean byHand, long order, Optional<ChunkId> after, ScrubPass pass, ScrubPass last) {
 
     private static final String LAST = "last-";
 
-    /** What a pass cut short found damaged stays known until the new one has been everywhere. */
+    /** Starts a pass. The damaged count of an interrupted pass is kept until the new pass completes. */
     ScrubState begin(long nowMillis, long newOrder) {
         ScrubPass known = running && pass.damaged() > last.damaged() ? last.withDamaged(pass.damaged()) : last;
         return new ScrubState(true, newOrder > order, newOrder, Optional.empty(), ScrubPass.begun(nowMillis), known);

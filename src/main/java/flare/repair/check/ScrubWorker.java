@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Walks over all chunks and has every node read and check its copies, at a rate that ends a pass within the period. An alarm
- * tells of chunks without a good one. How far it is is kept in the metadata, so that a pass goes on where another
- * coordinator left it; what was checked since the last save is checked again.
+ * Scans all chunks and has the data nodes verify their copies, at a rate that completes a pass within the period.
+ * Raises an alarm for chunks without a good copy. Progress is saved in the metadata, so a new coordinator resumes the
+ * pass from the last save.
  */
 final class ScrubWorker implements Worker {
 
@@ -38,7 +38,7 @@ final class ScrubWorker implements Worker {
     private static final Duration SAVE_EVERY = Duration.ofSeconds(10);
     private static final int MAX_EXAMPLES = 5;
 
-    /** @param millis the wall clock: a pass outlives this process, and its monotonic clock */
+    /** @param millis the wall clock, needed because a pass can outlive this process and its monotonic clock */
     record Clocks(LongSupplier nanoTime, LongSupplier millis) {}
 
     private final BlockingMetadata ask;
@@ -92,7 +92,7 @@ final class ScrubWorker implements Worker {
             bounds = Optional.empty();
             damaged.clear();
             save(now);
-            LOG.info("A scrub pass begins{}", ordered ? ", as ordered" : "");
+            LOG.info("Starting a scrub pass{}", ordered ? " at an operator's request" : "");
         }
         state = now;
         boolean wanted = now.running() && !kept.paused() && (pace.isEnabled() || now.byHand());
@@ -106,9 +106,9 @@ final class ScrubWorker implements Worker {
         if (paused) {
             note = "paused";
         } else if (!pace.isEnabled()) {
-            note = "off: flare.scrub.enabled";
+            note = "disabled by flare.scrub.enabled";
         } else {
-            note = "next pass from " + Instant.ofEpochMilli(pace.nextMillis(now));
+            note = "next pass at " + Instant.ofEpochMilli(pace.nextMillis(now));
         }
         return new Step.Idle(pace.interval());
     }
@@ -117,13 +117,13 @@ final class ScrubWorker implements Worker {
         try {
             return checkSome(now);
         } catch (RuntimeException e) {
-            // What was taken from it was perhaps not judged: it is read again behind what was.
+            // Chunks taken from the page may not have been checked, so read it again from the last checked chunk.
             page.clear();
             throw e;
         }
     }
 
-    /** About as many bytes as the rate allows in a second: a pause is heard soon. */
+    /** Checks about one second's worth of bytes, so that a pause takes effect quickly. */
     private Step checkSome(ScrubState before) {
         ScrubState now = before;
         long beganNanos = clocks.nanoTime().getAsLong();
@@ -139,7 +139,7 @@ final class ScrubWorker implements Worker {
         }
         state = now;
         left = Math.max(0, held.copies - now.pass().copies());
-        note = "pass since " + Instant.ofEpochMilli(now.pass().startedMillis());
+        note = "pass started at " + Instant.ofEpochMilli(now.pass().startedMillis());
         boolean foundBad = found.corrupt() + found.missing() > 0;
         if (page.isEmpty() && lastPage) {
             end(now);
@@ -159,7 +159,8 @@ final class ScrubWorker implements Worker {
         lastPage = false;
         ScrubPass pass = ended.last();
         LOG.info(
-                "A scrub pass checked {} copies ({} bytes): {} corrupt, {} missing, {} unreachable; {} chunks have no good copy",
+                "Scrub pass finished: checked {} copies ({} bytes): {} corrupt, {} missing, {} unreachable;"
+                        + " {} chunks have no good copy",
                 pass.copies(),
                 pass.bytes(),
                 pass.corrupt(),
@@ -173,7 +174,7 @@ final class ScrubWorker implements Worker {
         savedNanos = clocks.nanoTime().getAsLong();
     }
 
-    /** What nodes hold that are to be asked. */
+    /** Totals for the nodes that are scrubbed, and the LOST nodes that are skipped. */
     private record Held(long bytes, long copies, Set<NodeId> lost) {}
 
     private Held held() {
@@ -191,7 +192,7 @@ final class ScrubWorker implements Worker {
         return new Held(bytes, copies, lost);
     }
 
-    /** The next chunks, of about as many bytes in all their copies; one at least, unless there are none left. */
+    /** Returns the next chunks whose copies total about {@code bytes}, and at least one unless none is left. */
     private List<ChunkRecord> take(ScrubState now, long bytes) {
         if (page.isEmpty()) {
             List<ChunkRecord> read = ask.read(new Query.ScanChunks(now.after(), pace.batch()));
@@ -208,7 +209,7 @@ final class ScrubWorker implements Worker {
         return taken;
     }
 
-    /** A pass that is late leaves out what came since it began, or it might never end. */
+    /** If the pass is late, filters out chunks written since it started. Otherwise it might never finish. */
     private List<ChunkRecord> unlessNew(ScrubState now, List<ChunkRecord> chunks, long nowMillis) {
         if (bounds.isEmpty()) {
             bounds = Optional.of(
@@ -241,12 +242,12 @@ final class ScrubWorker implements Worker {
     private Optional<String> alarm(ScrubState now, long nowMillis, boolean paused) {
         long without = Math.max(now.pass().damaged(), now.last().damaged());
         if (without > 0) {
-            String examples = damaged.isEmpty() ? "the log names them" : "such as " + damaged;
+            String examples = damaged.isEmpty() ? "see the log for their ids" : "for example " + damaged;
             return Optional.of(without + " chunks have no good copy (" + examples + ")");
         }
         damaged.clear();
         return pace.isOverdue(now, nowMillis)
-                ? Optional.of("not all copies were checked within " + Durations.format(pace.period())
+                ? Optional.of("not all copies were scrubbed within " + Durations.format(pace.period())
                         + (paused ? ": scrubbing is paused" : ""))
                 : Optional.empty();
     }

@@ -25,41 +25,41 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One comparison of all records with the names of the copies that some nodes have. What looks missing is read. */
+/** One scan that compares all chunk records with the inventories of restarted nodes and verifies any gaps. */
 final class StartWalk {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartWalk.class);
 
-    /** Chunks whose copies are read in one step. */
+    /** Number of chunks that are verified per step. */
     private static final int AT_ONCE = 8;
 
-    /** What is known of one node. */
+    /** The state of the check for one node. */
     static final class Visit {
 
         private final DataNode node;
-        /** The process that was asked. */
+        /** The id of the node's process that is being checked. */
         final String start;
 
-        /** Of the page at hand, the copies recorded there that the node has not named yet. */
+        /** Copies in the current page of records that have not appeared in the node's inventory yet. */
         private final NavigableSet<ChunkId> unmet = new TreeSet<>();
 
         private Optional<ChunkId> readTo = Optional.empty();
         private final Deque<ChunkRecord> unseen = new ArrayDeque<>();
-        /** Times in a row that it gave no answer. */
+        /** Number of consecutive timeouts. */
         private int unanswered;
 
         private boolean givenUp;
 
-        /** Whether some of its copies could not be judged, or are the last of their chunks and bad. */
+        /** True if some copies could not be checked, or are bad but were kept because no good copy is known. */
         boolean open;
 
-        /** Chunks of which a copy was missing or corrupt, there or elsewhere. */
+        /** Number of chunks with a missing or corrupt copy on any node. */
         long bad;
 
-        /** Chunks of these that have no good copy; each counts for one node. */
+        /** Number of those chunks that have no good copy. Each chunk is counted for only one node. */
         long damaged;
 
-        /** Whether some node did not answer for a copy: one more chunk may have none. */
+        /** True if a node did not respond for some copy, so more chunks may be damaged. */
         boolean doubtful;
 
         Visit(DataNode node, String start) {
@@ -84,7 +84,7 @@ final class StartWalk {
     private boolean atEnd;
     private List<ChunkRecord> page = List.of();
 
-    /** @param batch chunks a page */
+    /** @param batch chunks per page */
     StartWalk(BlockingMetadata ask, BadCopyHandler judge, Map<NodeId, Visit> visits, int batch) {
         this.ask = ask;
         this.judge = judge;
@@ -102,7 +102,7 @@ final class StartWalk {
                 && (atEnd || visits.values().stream().allMatch(visit -> visit.givenUp));
     }
 
-    /** One that throws is done again. */
+    /** Runs one step. A step that throws can be retried. */
     Worker.Step step(Duration retry) {
         for (Map.Entry<NodeId, Visit> visit : visits.entrySet()) {
             if (!visit.getValue().unseen.isEmpty()) {
@@ -139,7 +139,7 @@ final class StartWalk {
         after = atEnd ? after : Optional.of(page.get(page.size() - 1).id());
     }
 
-    /** Reads the node's names as far as the page goes; false if it has to be asked again. */
+    /** Reads the node's inventory up to the end of the page. Returns false if the call must be retried. */
     private boolean meet(Visit visit) {
         try {
             while (!visit.unmet.isEmpty()) {
@@ -154,11 +154,11 @@ final class StartWalk {
             }
             return true;
         } catch (DataNodeException e) {
-            LOG.debug("A node names no copies", e);
+            LOG.debug("A restarted node failed to list its copies", e);
             visit.giveUp();
             return true;
         } catch (FlareException e) {
-            LOG.debug("A node has not named its copies yet", e);
+            LOG.debug("A restarted node has not listed its copies yet", e);
             visit.unanswered++;
             if (visit.unanswered == OrphanSweep.MAX_UNANSWERED) {
                 visit.giveUp();
@@ -167,10 +167,10 @@ final class StartWalk {
         }
     }
 
-    /** Answers the bytes read. */
+    /** Verifies a few of the copies that the inventory lacks, and returns the bytes read. */
     private long judgeSome(NodeId id, Visit visit) {
         List<ChunkRecord> some = visit.unseen.stream().limit(AT_ONCE).toList();
-        // A node may name what it had some time ago: most of these are new then, and there.
+        // The inventory may be stale, in which case most of these copies are new and do exist.
         List<ChunkRecord> lacking = judge.lacking(id, some);
         Set<NodeId> lost = ask.lostNodes();
         long bytes = 0;
@@ -182,7 +182,7 @@ final class StartWalk {
             visit.doubtful |= found.unanswered() > 0;
             visit.open |= found.isIncomplete();
         }
-        // What it lacks was left out then, and counts again when it returns.
+        // A LOST node's missing copies were skipped above, so check them again in case the node returns.
         visit.open |= lost.contains(id);
         some.forEach(chunk -> visit.unseen.remove());
         return bytes;

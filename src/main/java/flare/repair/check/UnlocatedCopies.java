@@ -15,20 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies of chunks that are counted on, on a node that the chunks' records do not name. Restored metadata does not know what was
- * moved after the backup, a node that was LOST comes back with what it had, a write past its quorum leaves one more: what was
- * there before may be gone or bad by now, and then this copy is what is left. So it is spare only once as many others as
- * wanted have just been verified, all of their bytes (as for I15); else it is verified itself and recorded. One that
- * turns out bad, or can't be read now, is left alone.
+ * Handles copies of live chunks on nodes that the chunk's record does not list. They appear after a metadata restore,
+ * when a LOST node returns, or when a write completes after its quorum. Such a copy may be the last good one, so it is
+ * redundant only if the wanted number of other copies have just been fully verified (as in I15). Otherwise it is
+ * verified and added to the record. A copy that is bad or unreadable is left alone.
  */
 public final class UnlocatedCopies {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnlocatedCopies.class);
 
     /**
-     * @param spare those that may go
-     * @param adopted how many are recorded now
-     * @param bytes read to tell
+     * @param spare the redundant copies, which may be deleted
+     * @param adopted number of copies that were added to their records
+     * @param bytes bytes read for verification
      */
     record Sorted(List<ChunkId> spare, long adopted, long bytes) {}
 
@@ -43,13 +42,15 @@ public final class UnlocatedCopies {
     }
 
     /**
-     * @param copies a few: what is found of the first may not hold for long
-     * @param on the node that has them
-     * @param silent nodes that are not asked; one that gives no answer joins them: the next call could take as long
+     * Adopts the copies that are needed and returns the redundant ones.
+     *
+     * @param copies a small batch, because verification results soon become stale
+     * @param on the node that holds the copies
+     * @param silent nodes to skip; a node that does not respond is added, to avoid further timeouts
      */
     Sorted sort(List<ChunkId> copies, NodeId on, Set<NodeId> silent) {
         int wanted = ask.read(new Query.GetCluster())
-                .orElseThrow(() -> new IllegalStateException("the cluster has chunks and no settings"))
+                .orElseThrow(() -> new IllegalStateException("The cluster has chunks but no settings"))
                 .settings()
                 .wantedCopies();
         List<ChunkId> spare = new ArrayList<>();
@@ -74,7 +75,10 @@ public final class UnlocatedCopies {
         }
         long adopted = missed.isEmpty() ? 0 : ask.submit(new Command.AdoptCopies(on, missed, term));
         if (adopted > 0) {
-            LOG.info("{} copies on node {} that no record named count again: others of them are missed", adopted, on);
+            LOG.info(
+                    "Adopted {} unrecorded copies on node {} because their chunks had too few good copies",
+                    adopted,
+                    on);
         }
         return new Sorted(spare, adopted, bytes);
     }

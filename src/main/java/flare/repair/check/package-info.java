@@ -1,4 +1,4 @@
-/** Compares what the metadata records with what the disks have: reclaim, orphans, scrubbing, lost disks. */
+/** Reconciles the metadata with the disks: reclaim, orphan sweep, scrub, restart check and disk fsck. */
 @NullMarked
 package flare.repair.check;
 

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has nodes read their copies, and acts on what they say. A bad copy's location is dropped where another copy has just been
- * found good, and healing makes it anew; where none is, all locations stay.
+ * Verifies copies and handles the bad ones. A bad copy is removed from its chunk's record only if another copy has just
+ * been verified, and healing then rebuilds it. If no copy is good, the record is left unchanged.
  */
 public final class BadCopyHandler {
 
@@ -32,10 +32,10 @@ public final class BadCopyHandler {
         this.retirement = new CopyRemoval(ask);
     }
 
-    /** @param found of this chunk alone */
+    /** The verification result for one chunk. */
     public record Judged(ChunkId chunk, ScrubPass found) {}
 
-    /** @param lost nodes whose copies count as gone: healing replaces them */
+    /** Verifies the chunks' copies and drops bad ones. Skips {@code lost} nodes, whose copies healing replaces. */
     public List<Judged> judge(List<ChunkRecord> chunks, Set<NodeId> lost) {
         long checkedAt = ask.appliedIndex();
         List<ChunkRecord> answering =
@@ -47,7 +47,7 @@ public final class BadCopyHandler {
                 .toList();
     }
 
-    /** Those of which the node has no good copy, or says nothing. */
+    /** Returns the chunks for which the node has no good copy or does not respond. */
     public List<ChunkRecord> lacking(NodeId node, List<ChunkRecord> chunks) {
         Map<ChunkId, Map<NodeId, Verdict>> verdicts = verifier.verify(chunks.stream()
                 .map(chunk -> new ChunkRecord(chunk.id(), chunk.length(), chunk.crc32c(), List.of(node)))
@@ -80,11 +80,12 @@ public final class BadCopyHandler {
                     corrupt.contains(node) ? "corrupt" : "missing");
             kept += anyGood && isGone(chunk, node, checkedAt) ? 0 : 1;
         }
-        // One that has moved away since the record was read may be good where it is now.
+        // A copy that has moved since the record was read may be good in its new location.
         boolean isDamaged = !bad.isEmpty() && !anyGood && bad.size() == verdicts.size();
         if (isDamaged) {
             LOG.error(
-                    "Chunk {} has no good copy: corrupt on nodes {}, missing on nodes {}. What is left of it is kept",
+                    "Chunk {} has no good copy: corrupt on nodes {}, missing on nodes {}. The corrupt "
+                            + "copies are kept. Run 'flare fsck --disks' to list objects with lost chunks.",
                     chunk.id(),
                     corrupt,
                     missing);
@@ -101,7 +102,7 @@ public final class BadCopyHandler {
                 unanswered);
     }
 
-    /** Looks again where the chunk was given a copy since: perhaps this one, made anew. */
+    /** Drops a bad copy. If the chunk has gained a copy since the check, verifies this one again first. */
     private boolean isGone(ChunkRecord chunk, NodeId node, long checkedAt) {
         if (retirement.dropBad(chunk.id(), node, checkedAt)) {
             return true;
@@ -114,12 +115,12 @@ public final class BadCopyHandler {
         return now == Verdict.GOOD || (now.isKnown() && retirement.dropBad(chunk.id(), node, again));
     }
 
-    /** Whether the chunk's record, as it is now, has a copy there. */
+    /** Returns true if the chunk's current record lists a copy on the node. */
     public boolean isLocated(ChunkId chunk, NodeId node) {
         return ask.read(new Query.ExplainCopies(node, List.of(chunk))).equals(List.of(CopyStatus.LOCATED));
     }
 
-    /** Without those that were moved away or deleted while they were checked. */
+    /** Returns the nodes with the given verdict, except those whose copy was moved or deleted meanwhile. */
     private List<NodeId> located(ChunkRecord chunk, Map<NodeId, Verdict> verdicts, Verdict bad) {
         List<NodeId> found = new ArrayList<>();
         for (NodeId node : chunk.nodes()) {

@@ -18,16 +18,15 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Takes copies out of their chunks' records. A command may take effect long after it was
- * sent, and after others that were decided on since; so each says what it rests on, and apply refuses it where that no
- * longer holds.
+ * Removes copies from chunk records. A command can be applied long after it was sent, and after newer commands. Each
+ * command therefore states its preconditions, and the state machine rejects it if they no longer hold.
  */
 public final class CopyRemoval {
 
     /**
-     * A good copy that is not needed any more.
+     * A good copy that is no longer needed.
      *
-     * @param others the copies that stand for it
+     * @param others the nodes whose copies must still be recorded for this copy to be removed
      */
     public record Spare(ChunkId chunk, NodeId node, List<NodeId> others) {
 
@@ -35,7 +34,7 @@ public final class CopyRemoval {
             others = List.copyOf(others);
         }
 
-        /** Of the chunk as it was read, with a new copy beside. */
+        /** Returns the copy on {@code node}, which a new copy on {@code by} replaces. */
         public static Spare replaced(ChunkRecord chunk, NodeId node, NodeId by) {
             List<NodeId> others = new ArrayList<>(chunk.nodes());
             others.remove(node);
@@ -50,7 +49,7 @@ public final class CopyRemoval {
         this.ask = ask;
     }
 
-    /** As the coordinator of a term. Answers those that are gone. They share an entry of the log. */
+    /** Removes the copies in one log entry, fenced by the term. Returns those that were removed. */
     public List<Spare> drop(List<Spare> spares, long term) {
         Map<Spare, CompletionStage<Command.Done>> started = new LinkedHashMap<>();
         for (Spare spare : spares) {
@@ -63,18 +62,18 @@ public final class CopyRemoval {
     }
 
     /**
-     * Answers whether the location of a missing or corrupt copy is gone; apply keeps a chunk's last one (I12).
+     * Removes a missing or corrupt copy and returns true on success. A chunk's last copy is never removed (I12).
      *
-     * @param checkedAt {@link BlockingMetadata#appliedIndex} before the copy was looked at
+     * @param checkedAt {@link BlockingMetadata#appliedIndex} before the copy was verified
      */
     public boolean dropBad(ChunkId chunk, NodeId node, long checkedAt) {
         return isDropped(ask.start(new Command.DropCopy(chunk, node, OptionalLong.of(checkedAt))));
     }
 
     /**
-     * Clears the row of a copy that is to be deleted, which bars its node from a new one; answers whether it did. Only while
-     * nobody deletes it, since deletion is paused or reads under way keep it, perhaps for hours: else it is soon gone, and a
-     * deletion under way could take what is recorded next.
+     * Clears a FREED row that prevents the node from receiving a new copy, and returns true if it did. This is only
+     * done while the deletion is blocked, possibly for hours, by a pause or by reads in flight. Otherwise the row
+     * disappears soon anyway, and a deletion in flight could remove the new copy.
      */
     public boolean makeWay(ChunkId chunk, NodeId node) {
         Optional<Command.FreedCopy> row =

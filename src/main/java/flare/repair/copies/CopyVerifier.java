@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has data nodes read and check their copies: all nodes at once, each a few at a time. A node that does not answer in time is
- * not asked for the rest of the chunks at hand.
+ * Asks data nodes to read and verify their copies, on all nodes in parallel and a few at a time on each. After a node
+ * times out, its remaining copies in the batch are skipped.
  */
 public final class CopyVerifier {
 
@@ -33,9 +33,9 @@ public final class CopyVerifier {
         GOOD,
         CORRUPT,
         MISSING,
-        /** The node answered, but nothing is known of this copy: it was busy, or could not read one file. */
+        /** The node responded but could not check this copy, because it was busy or could not read the file. */
         UNANSWERED,
-        /** The node gave no answer, and would give none for another copy. */
+        /** The node did not respond, so its other copies cannot be checked either. */
         SILENT;
 
         public boolean isKnown() {
@@ -61,8 +61,8 @@ public final class CopyVerifier {
 
     /**
      * @param mayAnswer false for nodes that are known to be down
-     * @param perNode checks under way on one node
-     * @param limit on one check
+     * @param perNode maximum number of concurrent checks per node
+     * @param limit timeout for one check
      */
     public CopyVerifier(DataNodes dataNodes, Predicate<NodeId> mayAnswer, int perNode, Duration limit) {
         this.dataNodes = dataNodes;
@@ -71,7 +71,7 @@ public final class CopyVerifier {
         this.limit = limit;
     }
 
-    /** Of each chunk, by id, what its nodes say; never fails. Waits. */
+    /** Returns the verdict for every copy of each chunk. Blocks, and never throws. */
     public Map<ChunkId, Map<NodeId, Verdict>> verify(List<ChunkRecord> chunks) {
         Map<ChunkId, Map<NodeId, Verdict>> verdicts = new TreeMap<>();
         Map<NodeId, List<Question>> byNode = new HashMap<>();

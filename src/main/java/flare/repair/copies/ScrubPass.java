@@ -4,17 +4,17 @@ import flare.metadata.WorkerCursor;
 import java.util.Map;
 
 /**
- * What one walk over all chunks found so far, or found.
+ * The results of one scrub pass, which may still be running.
  *
- * @param startedMillis 0 before the first pass ever
- * @param endedMillis 0 while it is under way
- * @param copies that answered, whatever they answered
- * @param bytes of these
- * @param corrupt copies that were not what the record says
- * @param missing copies that were not there
- * @param kept of the corrupt and missing ones, those whose location stays, since no other copy was known to be good
- * @param damaged chunks of which every copy is corrupt or missing
- * @param unanswered copies whose node did not answer
+ * @param startedMillis 0 if no pass has ever started
+ * @param endedMillis 0 while the pass is running
+ * @param copies copies that were checked, whatever the result
+ * @param bytes total size of the checked copies
+ * @param corrupt copies that did not match their record
+ * @param missing copies that were not found
+ * @param kept corrupt or missing copies that remain recorded because no other copy was known to be good
+ * @param damaged chunks whose copies are all corrupt or missing
+ * @param unanswered copies whose node did not respond
  */
 public record ScrubPass(
         long startedMillis,
@@ -41,7 +41,7 @@ public record ScrubPass(
         return new ScrubPass(startedMillis, endedMillis, copies, bytes, corrupt, missing, kept, chunks, unanswered);
     }
 
-    /** With what a few chunks more added; {@code found} has no times. */
+    /** Adds the counts of {@code found} and ignores its timestamps. */
     public ScrubPass plus(ScrubPass found) {
         return new ScrubPass(
                 startedMillis,
@@ -55,7 +55,7 @@ public record ScrubPass(
                 unanswered + found.unanswered);
     }
 
-    /** Whether some copies were not judged: then the next pass should not be far. */
+    /** Returns true if some copies were left unresolved, in which case the next pass starts early. */
     public boolean isIncomplete() {
         return unanswered > 0 || kept > 0;
     }

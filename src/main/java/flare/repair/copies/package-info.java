@@ -1,4 +1,4 @@
-/** Single copies: has nodes verify them, judges what they answer, and takes them out of their chunks' records. */
+/** Operations on individual copies: verifying them and removing them from chunk records. */
 @NullMarked
 package flare.repair.copies;
 

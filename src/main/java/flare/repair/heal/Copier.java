@@ -38,21 +38,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes one more copy of each of a few chunks at once. PENDING is committed before a pull starts; the target pulls from
- * one source after the other until one gives the recorded bytes; then the location is committed, else the PENDING row
- * becomes FREED (I12, I15). A source that itself says its copy is missing or bad is dropped, but only once another one
- * gave a good copy.
+ * Creates one additional copy for each chunk in a batch. A PENDING row is committed before the pull starts. The target
+ * tries one source after another until it gets the recorded bytes. On success the location is committed; otherwise the
+ * PENDING row becomes FREED (I12, I15). A source that reports its own copy as missing or corrupt is dropped from the
+ * record, but only after another source has supplied a good copy.
  */
 public final class Copier {
 
     private static final Logger LOG = LoggerFactory.getLogger(Copier.class);
 
     /**
-     * What became of one chunk.
+     * The outcome for one chunk.
      *
-     * @param target the node of the new copy; empty if none was made
-     * @param failed sources that did not give the bytes, before one did
-     * @param why no copy was made; empty if one was
+     * @param target the node of the new copy; empty if none was created
+     * @param failed sources that failed before one succeeded
+     * @param why the reason if no copy was created; otherwise empty
      */
     record Result(ChunkRecord chunk, Optional<NodeId> target, List<NodeId> failed, String why) {
 
@@ -64,7 +64,7 @@ public final class Copier {
             return target.isPresent();
         }
 
-        /** The node's copy if the new one may stand for it: not where another of the old ones has just turned out bad. */
+        /** Returns the node's copy if the new copy can replace it, which requires that no other source failed. */
         Optional<Spare> spare(NodeId node) {
             return target.filter(made -> failed.stream().allMatch(node::equals))
                     .map(made -> Spare.replaced(chunk, node, made));
@@ -72,10 +72,10 @@ public final class Copier {
     }
 
     /**
-     * In which order copies are read.
+     * Determines the order in which sources are tried.
      *
-     * @param healthy nodes that answer, and whose copies count
-     * @param leaving nodes that are read after the others: their disks may be slow, or dying
+     * @param healthy true for nodes that respond and are not LOST
+     * @param leaving true for nodes that are tried last, because their disks may be slow or failing
      */
     public record Sources(Predicate<NodeId> healthy, Predicate<NodeId> leaving) {}
 
@@ -85,7 +85,7 @@ public final class Copier {
 
     private record Committing(Order order, Pulled pulled, CompletionStage<Command.Done> commit) {}
 
-    /** @param receipt empty if the node is not known */
+    /** @param receipt empty if the node is unknown */
     private record Verification(ChunkRecord chunk, NodeId node, Optional<CompletionStage<CopyReceipt>> receipt) {}
 
     private final BlockingMetadata ask;
@@ -117,7 +117,7 @@ public final class Copier {
         this.term = term;
     }
 
-    /** @param nodes the node map, for the sources' identities and addresses */
+    /** Copies each chunk to a node chosen by placement. {@code nodes} supplies the sources' ids and addresses. */
     List<Result> copy(List<ChunkRecord> chunks, Map<NodeId, NodeInfo> nodes) {
         List<Planned> planned = new ArrayList<>();
         for (ChunkRecord chunk : chunks) {
@@ -126,11 +126,7 @@ public final class Copier {
         return copyAll(planned, refused -> planElsewhere(refused, nodes), nodes);
     }
 
-    /**
-     * To the nodes named; the old copies stay.
-     *
-     * @param nodes as in {@link #copy}
-     */
+    /** Copies each chunk to the given node and keeps the old copies. */
     List<Result> copyTo(Map<ChunkRecord, NodeId> targets, Map<NodeId, NodeInfo> nodes) {
         List<Planned> planned = new ArrayList<>();
         targets.forEach((chunk, target) ->
@@ -139,8 +135,9 @@ public final class Copier {
     }
 
     /**
-     * The plans share an entry of the log, as do the commits: a log that syncs slowly is waited for three times, not three
-     * times for each chunk. What has begun is ended also where a plan's outcome is unknown; then that failure is thrown.
+     * Batches the plans into one log entry and the commits into another, so that a slow log is waited for three times
+     * per batch instead of three times per chunk. If a plan's outcome is unknown, the pulls that have started are
+     * finished before that failure is thrown.
      */
     private List<Result> copyAll(
             List<Planned> planned, Function<Planned, Optional<Order>> elsewhere, Map<NodeId, NodeInfo> nodes) {
@@ -154,7 +151,7 @@ public final class Copier {
                     CrashPoint.COPY_PLANNED.reached();
                     started.add(pulls.begin(order.get(), started, nodes));
                 } else {
-                    results.add(Result.failure(one.chunk, "no node can take a copy of chunk " + one.chunk.id()));
+                    results.add(Result.failure(one.chunk, "no node can accept a copy of chunk " + one.chunk.id()));
                 }
             } catch (FlareException e) {
                 unknown = Optional.of(e);
@@ -175,7 +172,7 @@ public final class Copier {
         return new Planned(chunk, target, target.map(to -> ask.start(new Command.PlanCopy(chunk.id(), to.id, term))));
     }
 
-    /** Empty if there is no node, or it takes no copy of this chunk now. */
+    /** Waits for the plan to commit. Returns empty if there is no target or the plan was rejected. */
     private Optional<Order> order(Planned planned) {
         if (planned.target.isEmpty() || planned.generation.isEmpty()) {
             return Optional.empty();
@@ -189,7 +186,10 @@ public final class Copier {
                 throw e;
             }
             LOG.debug(
-                    "No copy of chunk {} on node {}: {}", planned.chunk.id(), planned.target.get().id, e.getMessage());
+                    "Cannot plan a copy of chunk {} on node {}: {}",
+                    planned.chunk.id(),
+                    planned.target.get().id,
+                    e.getMessage());
             return Optional.empty();
         }
     }
@@ -197,7 +197,7 @@ public final class Copier {
     private Optional<Order> planElsewhere(Planned refused, Map<NodeId, NodeInfo> nodes) {
         Set<NodeId> excluded = new LinkedHashSet<>();
         Optional<Target> last = refused.target;
-        // Each turn excludes one node more, so it ends.
+        // The loop terminates because each iteration excludes one more node.
         while (last.isPresent()) {
             excluded.add(last.get().id);
             last = target(refused.chunk, excluded, nodes);
@@ -206,7 +206,7 @@ public final class Copier {
                 return order;
             }
         }
-        // Nothing but a copy that waits to be deleted may be in the way, and it may wait for hours, or for an operator.
+        // The only obstacle may be a FREED copy, whose deletion can be blocked for hours or until an operator acts.
         return excluded.stream()
                 .filter(node -> retirement.makeWay(refused.chunk.id(), node))
                 .findFirst()
@@ -215,7 +215,7 @@ public final class Copier {
 
     private Optional<Target> target(ChunkRecord chunk, Set<NodeId> refused, Map<NodeId, NodeInfo> nodes) {
         Set<NodeId> staying = new HashSet<>(chunk.nodes());
-        // Their copies go once the new one is made, which may take their place in the zone.
+        // Copies on leaving nodes will be dropped, so the new copy may be placed in the same zone.
         staying.removeIf(node -> Evacuation.leaves(nodes.get(node)));
         Set<NodeId> avoided = new HashSet<>(chunk.nodes());
         avoided.addAll(refused);
@@ -282,25 +282,25 @@ public final class Copier {
     }
 
     private Result unrecorded(Order order, List<NodeId> failed, RuntimeException why) {
-        // One that is gone would be waited for with each of the step's chunks: later steps ask it.
+        // Leave an unresponsive target to a later step, or every chunk in this step would wait for a timeout.
         return pullTargets.answers(order.target())
                         && settle(order.chunk(), order.target(), order.generation()) == Settled.RECORDED
                 ? made(order, failed)
                 : Result.failure(order.chunk(), String.valueOf(why.getMessage()));
     }
 
-    /** What became of a plan. */
+    /** The outcome of resolving a PENDING row. */
     enum Settled {
         RECORDED,
         GIVEN_UP,
-        /** It stands until the target can be asked. */
+        /** The row stays PENDING until the target responds. */
         OPEN
     }
 
     /**
-     * Ends a plan whose copy was not recorded. What the target has may be good all the same: pulled too late to tell, or there
-     * before, of which no record knows since the node came back from being LOST or the metadata from a backup. It may be
-     * the last one, and what is given up is deleted.
+     * Resolves a PENDING row whose copy was not committed. The target is checked first because it may hold a good copy,
+     * from a pull that finished late or from before the node was LOST or the metadata was restored. That copy may be
+     * the last one, and abandoning the plan would delete it.
      */
     Settled settle(ChunkRecord chunk, NodeId target, long generation) {
         Verdict found = pullTargets.isHung(target) ? Verdict.SILENT : look(chunk, target);
@@ -312,7 +312,7 @@ public final class Copier {
                 ask.submit(new Command.CommitCopy(chunk.id(), target, generation));
                 return Settled.RECORDED;
             } catch (FlareException e) {
-                LOG.debug("Chunk {} on node {} is not recorded: {}", chunk.id(), target, e.getMessage());
+                LOG.debug("Cannot commit the copy of chunk {} on node {}: {}", chunk.id(), target, e.getMessage());
                 if (e.fault() != Fault.CONFLICT) {
                     return Settled.OPEN;
                 }
@@ -321,16 +321,16 @@ public final class Copier {
         return giveUp(chunk.id(), target, generation);
     }
 
-    /** Has the node delete what it may have of the chunk. */
+    /** Abandons the plan, so that reclaim deletes whatever the target has of the chunk. */
     Settled giveUp(ChunkId chunk, NodeId target, long generation) {
         try {
             ask.submit(new Command.AbandonCopy(chunk, target, generation));
         } catch (FlareException e) {
             if (e.fault() != Fault.CONFLICT) {
-                LOG.debug("Chunk {} on node {} was not given up: {}", chunk, target, e.getMessage());
+                LOG.debug("Cannot abandon the copy of chunk {} on node {}: {}", chunk, target, e.getMessage());
                 return Settled.OPEN;
             }
-            // The plan is gone: its commit took effect, though nobody was told.
+            // The PENDING row is gone, because its commit was applied and the response was lost.
         }
         return Settled.GIVEN_UP;
     }
@@ -341,11 +341,11 @@ public final class Copier {
         if (found != Verdict.MISSING && found != Verdict.CORRUPT) {
             return;
         }
-        LOG.warn("Copy of chunk {} on node {} is missing or bad: dropped", chunk.id(), source);
+        LOG.warn("Dropping the missing or corrupt copy of chunk {} on node {}", chunk.id(), source);
         retirement.dropBad(chunk.id(), source, checkedAt);
     }
 
-    /** What the node says of its copy, having read and checked every byte. */
+    /** Has the node read and verify every byte of its copy, and returns the verdict. */
     public Verdict look(ChunkRecord chunk, NodeId id) {
         Optional<DataNode> node = dataNodes.find(id);
         if (node.isEmpty()) {
@@ -354,14 +354,14 @@ public final class Copier {
         try {
             return ask.await(node.get().verify(chunk.id())).isOf(chunk) ? Verdict.GOOD : Verdict.CORRUPT;
         } catch (DataNodeException e) {
-            LOG.info("No good copy of chunk {} on node {}: {}", chunk.id(), id, e.getMessage());
+            LOG.info("Cannot verify the copy of chunk {} on node {}: {}", chunk.id(), id, e.getMessage());
             return Verdict.of(e);
         } catch (FlareException e) {
             return Verdict.SILENT;
         }
     }
 
-    /** Nodes that have just read and checked every byte of their copy of each chunk; all are asked at once. */
+    /** Verifies all copies of the chunks in parallel, and returns the nodes with a good copy of each chunk. */
     Map<ChunkId, Set<NodeId>> goodNodes(List<ChunkRecord> chunks) {
         List<Verification> asked = chunks.stream()
                 .flatMap(chunk -> chunk.nodes().stream().map(node -> verify(chunk, node)))
@@ -382,12 +382,12 @@ public final class Copier {
         try {
             return asked.receipt.isPresent() && ask.await(asked.receipt.get()).isOf(asked.chunk);
         } catch (DataNodeException | FlareException e) {
-            LOG.warn("No good copy of chunk {} on node {}: {}", asked.chunk.id(), asked.node, e.getMessage());
+            LOG.warn("Cannot verify the copy of chunk {} on node {}: {}", asked.chunk.id(), asked.node, e.getMessage());
             return false;
         }
     }
 
-    /** Answers those that are gone. */
+    /** Removes the copies from their records and returns those that were removed. */
     List<Spare> drop(List<Spare> spares) {
         return retirement.drop(spares, term);
     }

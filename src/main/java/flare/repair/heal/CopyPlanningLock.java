@@ -5,8 +5,8 @@ import flare.worker.Worker;
 import java.util.Optional;
 
 /**
- * Lets healing and rebalancing plan copies one at a time: each step ends the pulls it began, so a PENDING row that healing
- * finds is nobody's. Rebalancing waits while healing has work.
+ * Prevents healing and rebalancing from planning copies concurrently. Each step finishes the pulls that it started, so
+ * any PENDING row that healing finds has no owner. Healing has priority over rebalancing.
  */
 public final class CopyPlanningLock {
 
@@ -45,7 +45,7 @@ public final class CopyPlanningLock {
             @Override
             public Tally tally() {
                 Tally tally = worker.tally();
-                return waits ? new Tally(tally.done(), tally.left(), "waits for healing", Optional.empty()) : tally;
+                return waits ? new Tally(tally.done(), tally.left(), "waiting for healing", Optional.empty()) : tally;
             }
         };
     }

@@ -22,16 +22,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the copies off nodes that are LOST or DRAINING, walking over all chunks page by page while any such node has
- * copies: first those with a single copy elsewhere than on LOST nodes, then all. Each node that becomes LOST has it begin
- * anew. The old copy is dropped once a new one is verified and committed (I15): a node that comes back from being LOST in
- * the middle may have the last good one.
- * Where no node can take a copy, that of a LOST node goes on counting: it may come back when the others are gone, and a
- * copy that was dropped is deleted then.
+ * Moves copies off LOST and DRAINING nodes by scanning all chunks while any such node has copies. An urgent scan
+ * handles chunks with only one copy outside LOST nodes, and a full scan follows. A newly LOST node restarts the scan.
+ *
+ * <p>The old copy is dropped only after the new one is verified and committed (I15), because a LOST node that returns
+ * may hold the last good copy. For the same reason, a copy on a LOST node stays recorded if no node can accept a
+ * replacement: a dropped copy would be deleted when the node returns.
  */
 final class Evacuation {
 
-    /** Before the next walk when one found what it could not move. */
+    /** Minimum backoff, in intervals, after a scan that could not move some copies. */
     private static final int BLOCKED_INTERVALS = 5;
 
     private final BlockingMetadata ask;
@@ -45,7 +45,7 @@ final class Evacuation {
     private int failedInWalk;
     private int changedInWalk;
     private String obstacle = "";
-    /** Nodes that were missed as sources: once one is back, a walk in vain may be worth another. */
+    /** Source nodes that did not respond. The backoff ends when one of them returns. */
     private final Set<NodeId> missed = new HashSet<>();
 
     Evacuation(BlockingMetadata ask, Copier copier, RepairSettings settings, LongSupplier nanoTime) {
@@ -55,19 +55,19 @@ final class Evacuation {
         this.rest = new WalkBackoff<>(settings.interval().multipliedBy(BLOCKED_INTERVALS), nanoTime);
     }
 
-    /** What a walk goes by. */
+    /** The state of the nodes that a scan is based on. */
     private record Standing(Map<NodeId, NodeInfo> nodes, HealTargets prospects) {}
 
     /**
-     * @param bytes moved
+     * @param bytes bytes moved
      * @param changed copies dropped
-     * @param more whether the walk is not at its end
+     * @param more true if the scan has not finished
      */
     record Moved(long bytes, int changed, boolean more) {
         static final Moved NOTHING = new Moved(0, 0, false);
     }
 
-    /** @param trimming whether copies beyond those wanted are being taken away, of which those on such nodes go first */
+    /** @param trimming true if healing is removing excess copies, which drops copies on leaving nodes first */
     Moved step(List<Query.NodeUsage> usages, HealTargets prospects, boolean trimming) {
         Map<NodeId, NodeInfo> nodes = new HashMap<>();
         usages.forEach(usage -> nodes.put(usage.node().id(), usage.node()));
@@ -80,11 +80,11 @@ final class Evacuation {
             return Moved.NOTHING;
         }
         if (!lostBefore.containsAll(lost)) {
-            // Chunks that the walk has passed may have a single copy now.
+            // Chunks that the scan has already passed may now have only one copy.
             beginWalk(true);
         }
         Standing standing = new Standing(nodes, prospects);
-        // One that went since changes nothing for what could not be moved.
+        // Only a node that has become available can unblock a copy, so other health changes don't end the backoff.
         boolean isBack = missed.stream().anyMatch(prospects.sources()::contains);
         if (!isBack && rest.lasts(begun -> begun.nodes.equals(nodes) && !prospects.offerMoreThan(begun.prospects))) {
             return Moved.NOTHING;
@@ -109,7 +109,7 @@ final class Evacuation {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether it is at those with a single copy elsewhere. */
+    /** Returns true during the scan for chunks with only one remaining copy. */
     boolean isUrgent() {
         return urgentOnly;
     }
@@ -120,7 +120,7 @@ final class Evacuation {
                 .orElse(Integer.MAX_VALUE);
     }
 
-    /** @param enough copies on nodes that stay: a chunk with so many needs no new one */
+    /** @param enough a chunk with this many copies on remaining nodes needs no new copy */
     private Moved walkOn(Standing standing, int enough) {
         Map<NodeId, NodeInfo> nodes = standing.nodes;
         List<ChunkRecord> page = ask.read(new Query.ScanChunks(after, settings.batch()));
@@ -140,7 +140,7 @@ final class Evacuation {
                 due.add(chunk);
                 portion.add(chunk);
                 if (portion.isFull()) {
-                    // The rest of the page is for the next step, behind the throttle.
+                    // Leave the rest of the page to the next step, so that the rate limit applies.
                     return move(due, nodes, true);
                 }
             }
@@ -149,7 +149,7 @@ final class Evacuation {
         return move(due, nodes, !atEnd || urgentOnly);
     }
 
-    /** Why copies stay where they are, of one of them; empty where none was found to. */
+    /** Returns one reason why a copy could not be moved, or an empty string. */
     String obstacle() {
         return obstacle;
     }
@@ -181,18 +181,18 @@ final class Evacuation {
         return !urgentOnly || (others <= 1 && others < copies);
     }
 
-    /** Why the chunk can't be moved as things are, without a try. */
+    /** Returns the reason if the chunk clearly cannot be moved now, so that no attempt is made. */
     private Optional<String> hopeless(ChunkRecord chunk, Standing standing) {
         List<NodeId> others = notLost(chunk, standing.nodes);
         if (others.isEmpty()) {
-            return Optional.of("chunk " + chunk.id() + " has no copy but on LOST nodes " + chunk.nodes());
+            return Optional.of("chunk " + chunk.id() + " has copies only on LOST nodes " + chunk.nodes());
         }
         if (others.stream().noneMatch(standing.prospects.sources()::contains)) {
             missed.addAll(others);
-            return Optional.of("no node with a copy of chunk " + chunk.id() + " answers");
+            return Optional.of("no node with a copy of chunk " + chunk.id() + " responds");
         }
         return chunk.nodes().containsAll(standing.prospects.targets())
-                ? Optional.of("no node can take a copy of chunk " + chunk.id())
+                ? Optional.of("no node can accept a copy of chunk " + chunk.id())
                 : Optional.empty();
     }
 
@@ -215,7 +215,7 @@ final class Evacuation {
         return new Moved(bytes, changed, more);
     }
 
-    /** One of the nodes it leaves, LOST ones first: another walk finds the rest. */
+    /** Returns one leaving node with a copy, preferring LOST nodes. A later scan handles any others. */
     private static Optional<NodeId> leaver(ChunkRecord chunk, Map<NodeId, NodeInfo> nodes) {
         return Stream.of(NodeState.LOST, NodeState.DRAINING)
                 .flatMap(state -> on(state, chunk, nodes).stream())

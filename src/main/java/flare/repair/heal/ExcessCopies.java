@@ -18,9 +18,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Takes away copies beyond those wanted: left by a coordinator that died between making a copy and dropping the one it
- * replaces, or made while another that counted as lost came back. Only once as many as wanted have just been verified
- * besides (I15).
+ * Removes excess copies, but only after the wanted number of other copies have just been verified (I15). Excess copies
+ * appear when a coordinator dies between creating a copy and dropping the old one, or when a LOST node returns after
+ * its copy was replaced.
  */
 final class ExcessCopies {
 
@@ -34,12 +34,12 @@ final class ExcessCopies {
         return item.chunk().nodes().size() > item.wanted();
     }
 
-    /** Why none of the chunk's copies is taken away. */
+    /** Returns the message for a chunk whose excess copies must be kept. */
     static String tooFewGood(ChunkRecord chunk) {
-        return "chunk " + chunk.id() + " has more copies than wanted, but not as many good ones";
+        return "chunk " + chunk.id() + " has excess copies, but too few of its copies are verified to be good";
     }
 
-    /** Answers those of the chunks that have no copy too many any more. All their copies are read at once. */
+    /** Verifies all copies in parallel and drops the excess. Returns the chunks that have no excess left. */
     Set<ChunkId> trim(List<RepairItem> items, Map<NodeId, NodeInfo> nodes, RebalancePlan plan) {
         Map<ChunkId, Set<NodeId>> good =
                 copier.goodNodes(items.stream().map(RepairItem::chunk).toList());
@@ -72,8 +72,8 @@ final class ExcessCopies {
     }
 
     /**
-     * Bad copies go first, then those on nodes that leave, then those that the plan can do without: it may put all that
-     * stay in one zone else. Empty if too few good ones would stay.
+     * Selects the copies to drop: bad copies first, then copies on leaving nodes, then those chosen by the plan (which
+     * keeps the rest spread across zones). Returns empty if too few good copies would remain.
      */
     private static Optional<List<NodeId>> spare(
             RepairItem item, Set<NodeId> good, Set<NodeId> leaving, RebalancePlan plan) {

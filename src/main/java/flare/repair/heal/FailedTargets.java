@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Nodes to which a copy of a chunk could not be pulled, twice in a row: another is tried then. One that a chunk's sources can't be reached
- * from is as good as any for the leader, and would be chosen again and again.
+ * Tracks targets that failed twice in a row to pull a chunk, so that another target is tried. A target that cannot
+ * reach the chunk's sources looks healthy to the leader and would otherwise be chosen every time.
  */
 final class FailedTargets {
 
     private static final int FAILURES = 2;
-    /** Past it the first ones are forgotten, and tried anew. */
+    /** Beyond this limit the oldest entries are evicted, and their targets are tried again. */
     private static final int MAX_CHUNKS = 10_000;
 
     private final Map<ChunkId, Map<NodeId, Integer>> failures = new LinkedHashMap<>();
@@ -34,7 +34,7 @@ final class FailedTargets {
                 .collect(Collectors.toSet());
     }
 
-    /** Once the chunk has its copy; or where no other node is left: then they have another turn. */
+    /** Clears the chunk's failures, after a successful copy or when no other target is left. */
     void forget(ChunkId chunk) {
         failures.remove(chunk);
     }

@@ -15,22 +15,22 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * The chunks that have not as many copies as wanted, fewest copies first. A pass goes over them page by page and tries each at
- * most once, so that those that can't be healed hold up no others, however many they are. Once it has healed for long enough
- * it goes back to the head, where chunks with fewer copies may have come meanwhile. At its end the queue rests for as long as
- * it takes to make looking at what can't be healed a small part of the work.
+ * Queue of the chunks that have too few or too many copies, fewest copies first. A pass reads them page by page and
+ * tries each at most once, so that unhealable chunks cannot block the others. After healing for long enough, the pass
+ * returns to the head of the queue, where more urgent chunks may have arrived. After a pass the queue backs off, so
+ * that scanning unhealable chunks stays a small part of the work.
  */
 final class HealQueue {
 
-    /** Chunks that failed lately, passed over for a while. Past it the next pass tries them again, but begins no sooner. */
+    /** Limit on recently failed chunks to skip. Beyond it, the whole next pass is delayed instead. */
     private static final int MAX_DEFERRED = 5_000;
 
     private static final int DEFER_INTERVALS = 5;
 
-    /** Looked at in one step, where none can be healed. */
+    /** Maximum number of rows scanned in one step while none of them can be healed. */
     private static final int MAX_ROWS = 10_000;
 
-    /** So many times as long as the way there took in vain, a pass heals before it goes back, and the queue rests. */
+    /** Healing time before returning to the head, and the backoff, as a multiple of the time wasted. */
     private static final int TIMES_LOST = 4;
 
     private final BlockingMetadata ask;
@@ -54,7 +54,7 @@ final class HealQueue {
         final HealTargets begunWith;
         Optional<RepairItem> after = Optional.empty();
         long handedOutNanos;
-        /** Of those handed out last, and when the last of them was done with. */
+        /** Number of chunks in the last batch that have been tried. */
         int tried;
 
         int failed;
@@ -72,10 +72,7 @@ final class HealQueue {
         }
     }
 
-    /**
-     * The next ones to heal in one step, all of them lacking copies or all with too many. None where the step's look found none,
-     * or the queue rests.
-     */
+    /** Returns the next batch, in which all chunks have either too few or too many copies. May be empty. */
     List<RepairItem> next(HealTargets prospects) {
         long now = nanoTime.getAsLong();
         deferredUntilNanos.values().removeIf(until -> now - until >= 0);
@@ -95,7 +92,6 @@ final class HealQueue {
         return due;
     }
 
-    /** Whether the last pass is over. */
     boolean isAtEnd() {
         return pass.ended;
     }
@@ -106,7 +102,7 @@ final class HealQueue {
         left--;
     }
 
-    /** One that was handed out could not be healed. */
+    /** Records that a chunk could not be healed, and skips it for a while. */
     void defer(ChunkRecord chunk, String why) {
         tried();
         pass.failed++;
@@ -118,13 +114,13 @@ final class HealQueue {
         passOver(why);
     }
 
-    /** Chunks that have not as many copies as wanted; an estimate where they are many. */
+    /** Returns the number of chunks with too few or too many copies. Large numbers are estimates. */
     long left() {
-        // One that lacked several copies is healed several times.
+        // The counter can go negative, because a chunk that lacks several copies is healed several times.
         return Math.max(0, left);
     }
 
-    /** Why a chunk was passed over; empty if none was in the last pass. */
+    /** Returns one reason why the last pass skipped a chunk, or an empty string. */
     String obstacle() {
         return obstacle;
     }
@@ -134,7 +130,7 @@ final class HealQueue {
         pass.triedNanos = nanoTime.getAsLong();
     }
 
-    /** Of the time that the last ones took, those that failed had their share in vain: a few among many count for little. */
+    /** Splits the time of the last batch into useful and wasted time, in proportion to the failures. */
     private void shareOutTime() {
         if (pass.tried > 0) {
             long nanos = pass.triedNanos - pass.handedOutNanos;
@@ -156,7 +152,7 @@ final class HealQueue {
         List<RepairItem> page = ask.read(new Query.ListRepairs(pass.after, settings.batch()));
         boolean isLast = page.size() < settings.batch();
         if (pass.after.isEmpty()) {
-            // A page that is not full is all there is; past it the count may be an estimate.
+            // A partial page is the whole queue. Otherwise use the counter, which may be an estimate.
             left = isLast
                     ? page.size()
                     : Math.max(page.size(), ask.read(new Query.GetCounts()).repairs());
@@ -172,7 +168,7 @@ final class HealQueue {
         return due;
     }
 
-    /** As many as one step heals; the cursor stands behind them. */
+    /** Selects the chunks for one step and advances the cursor past them. */
     private List<RepairItem> due(List<RepairItem> page, HealTargets prospects) {
         List<RepairItem> due = new ArrayList<>();
         StepBudget portion = new StepBudget(settings);
@@ -215,7 +211,7 @@ final class HealQueue {
         if (!pass.passedOver) {
             obstacle = "";
             if (pass.healed) {
-                // A chunk whose bad copy was dropped as it got a good one stands where the pass had been.
+                // Start another pass, because a chunk that gained a good copy and lost a bad one is behind the cursor.
                 pass = new Pass(prospects);
                 return;
             }

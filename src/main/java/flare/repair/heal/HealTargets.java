@@ -11,11 +11,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What the nodes can do for healing at one moment, so that what can't be healed is known without a try: each would cost log
- * entries, and time.
+ * A snapshot of the nodes available for healing. It identifies unhealable chunks without an attempt, which would cost
+ * time and log entries.
  *
- * @param sources nodes that answer, be it that their disk failed
- * @param targets nodes that may take copies
+ * @param sources nodes that respond, even if their disk has failed
+ * @param targets nodes that can accept copies
  */
 public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
 
@@ -26,7 +26,7 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
         targets = Set.copyOf(targets);
     }
 
-    /** How a process sees its nodes. */
+    /** This process's view of the nodes. */
     public record NodeChecks(Predicate<NodeId> answers, Predicate<NodeId> usable) {
 
         HealTargets of(Collection<NodeId> nodes) {
@@ -38,7 +38,7 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
         }
     }
 
-    /** Why the chunk can't get its wanted copies now; empty if it is worth a try. */
+    /** Returns the reason why the chunk cannot be healed now, or empty if it is worth trying. */
     Optional<String> obstacle(RepairItem item) {
         ChunkRecord chunk = item.chunk();
         Set<NodeId> answering = new HashSet<>(chunk.nodes());
@@ -47,14 +47,14 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
             return answering.size() < item.wanted() ? Optional.of(ExcessCopies.tooFewGood(chunk)) : Optional.empty();
         }
         if (answering.isEmpty()) {
-            return Optional.of("no node with a copy of chunk " + chunk.id() + " answers");
+            return Optional.of("no node with a copy of chunk " + chunk.id() + " responds");
         }
         return chunk.nodes().containsAll(targets)
-                ? Optional.of("no node can take a copy of chunk " + chunk.id())
+                ? Optional.of("no node can accept a copy of chunk " + chunk.id())
                 : Optional.empty();
     }
 
-    /** Whether a chunk that could not be healed then might be now. */
+    /** Returns true if a source or target has become available since the earlier snapshot. */
     boolean offerMoreThan(HealTargets before) {
         return !before.sources.containsAll(sources) || !before.targets.containsAll(targets);
     }

@@ -26,20 +26,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings chunks back to the copies they should have, fewest copies first, and takes copies off nodes that leave. The only
- * one that plans copies, and each step ends the pulls it began: a PENDING row found between two steps is a dead
- * coordinator's, or of a plan that was committed after its step had stopped waiting for it or whose target could not be asked,
- * and is ended first.
+ * Restores the wanted number of copies of each chunk, fewest copies first, and evacuates leaving nodes. No other worker
+ * plans copies concurrently, and each step finishes the pulls that it started. A PENDING row found between steps is
+ * therefore a leftover, from a dead coordinator, a late commit or an unreachable target, and is resolved first.
  */
 public final class HealWorker implements Worker {
 
-    /** At most: the sooner a copy is made again, the less can be lost, and a look costs a few small reads. */
+    /** Maximum poll interval. It is short because fast healing reduces the risk of data loss and polls are cheap. */
     private static final Duration LOOK_EVERY = Duration.ofMillis(300);
 
-    /** Of the time, a LOST node's chunks that have a single other copy get so many times as much as the queue. */
+    /** Urgent evacuation (chunks with one remaining copy) gets this many times as much time as the heal queue. */
     private static final int URGENT_SHARE = 4;
 
-    /** What one has had beyond its share and gives back, at most: it may have been the only one with work for days. */
+    /** Cap on the time that one task owes the other, because one may have been the only one busy for days. */
     private static final long MOST_AHEAD_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final BlockingMetadata ask;
@@ -54,7 +53,7 @@ public final class HealWorker implements Worker {
     private long leftoversDueNanos;
     private boolean evacuated;
     private long stepBeganNanos;
-    /** The time that nodes which leave have had beyond their share; below 0, that the queue has had. */
+    /** Time that evacuation has used beyond its share. Negative if the heal queue is ahead. */
     private long aheadNanos;
 
     private long done;
@@ -110,8 +109,8 @@ public final class HealWorker implements Worker {
     }
 
     /**
-     * Either may have work for days, and the other chunks with a single copy meanwhile. What is shared is time and not steps:
-     * one that only looks is soon over, one that waits for a node that hangs takes a minute.
+     * Alternates between evacuation and the heal queue, because either can be busy for days while the other has urgent
+     * chunks. Shares time instead of steps, because a step can take from milliseconds to a minute.
      */
     private boolean isTurnToEvacuate() {
         long now = nanoTime.getAsLong();
@@ -122,7 +121,7 @@ public final class HealWorker implements Worker {
         return aheadNanos < 0;
     }
 
-    /** Empty if there is nothing to do. */
+    /** Runs one step of the heal queue. Returns empty if there is nothing to do. */
     private Optional<Step> heal(List<Query.NodeUsage> usages, HealTargets prospects) {
         evacuated = false;
         List<Query.RepairItem> due = queue.next(prospects);
@@ -132,7 +131,7 @@ public final class HealWorker implements Worker {
         return Optional.of(new Step.Busy(ExcessCopies.isIn(due.get(0)) ? trim(due, usages) : copy(due, nodes(usages))));
     }
 
-    /** Empty if there is nothing to do. */
+    /** Runs one step of evacuation. Returns empty if there is nothing to do. */
     private Optional<Step> evacuate(List<Query.NodeUsage> usages, HealTargets prospects) {
         evacuated = true;
         Evacuation.Moved moved = evacuation.step(usages, prospects, !queue.isAtEnd());
@@ -145,7 +144,7 @@ public final class HealWorker implements Worker {
         return settings.interval().compareTo(LOOK_EVERY) < 0 ? settings.interval() : LOOK_EVERY;
     }
 
-    /** Answers whether any was ended. Those whose node can't be asked wait for it. */
+    /** Resolves leftover PENDING rows, except on unreachable nodes. Returns true if any was resolved. */
     private boolean endLeftovers(Map<NodeId, NodeInfo> nodes, HealTargets prospects) {
         long now = nanoTime.getAsLong();
         if (now - leftoversDueNanos < 0) {
@@ -162,7 +161,7 @@ public final class HealWorker implements Worker {
                     ended |= !silent.contains(row.node());
                 }
             }
-            // One silent node may have more of them than are read at once.
+            // Skip to the next node, because an unreachable node may have more than a page of rows.
             NodeId last = rows.get(rows.size() - 1).node();
             rows = ask.read(new Query.ListPending(new NodeId(last.value() + 1), settings.batch()));
         }
@@ -185,12 +184,12 @@ public final class HealWorker implements Worker {
                 : Copier.Settled.OPEN;
     }
 
-    /** Whether so many nodes LOST with copies, of all members, stop repair. */
+    /** Returns true if so many nodes with copies are LOST that healing must stop. */
     static boolean isMistake(long lost, long members) {
         return 3 * lost > members;
     }
 
-    /** Losing this many at once is more likely a mistake or a network than so many dead disks. */
+    /** Losing this many nodes at once is more likely a mistake or a network failure than dead disks. */
     private boolean tooManyLost(List<Query.NodeUsage> usages) {
         long lost = usages.stream()
                 .filter(usage -> usage.node().state() == NodeState.LOST && usage.copies() > 0)
@@ -200,13 +199,14 @@ public final class HealWorker implements Worker {
                 .count();
         alarm = isMistake(lost, members)
                 ? Optional.of(lost + " of " + members
-                        + " nodes are LOST with copies: more than a third stops repair. Start or"
-                        + " add nodes, or have it go on: 'flare node drain ID' of one that does not come back")
+                        + " nodes are LOST and still have copies; repair has stopped because that is more "
+                        + "than a third. Start or add nodes, or run 'flare node drain ID' for a node that "
+                        + "will not come back")
                 : Optional.empty();
         return alarm.isPresent();
     }
 
-    /** Answers the bytes moved. */
+    /** Creates the missing copies and returns the bytes moved. */
     private long copy(List<Query.RepairItem> due, Map<NodeId, NodeInfo> nodes) {
         long bytes = 0;
         List<ChunkRecord> chunks = due.stream().map(Query.RepairItem::chunk).toList();
@@ -222,7 +222,7 @@ public final class HealWorker implements Worker {
         return bytes;
     }
 
-    /** Answers the bytes read to verify what stays. */
+    /** Removes excess copies and returns the bytes read for verification. */
     private long trim(List<Query.RepairItem> due, List<Query.NodeUsage> usages) {
         Optional<ClusterState> cluster = ask.read(new Query.GetCluster());
         int wanted = cluster.map(state -> state.settings().wantedCopies()).orElse(Integer.MAX_VALUE);
@@ -241,8 +241,8 @@ public final class HealWorker implements Worker {
             } else if (sure.contains(item)) {
                 queue.defer(chunk, ExcessCopies.tooFewGood(chunk));
             } else {
-                // More copies are wanted again since, which its row does not say yet.
-                queue.defer(chunk, "chunk " + chunk.id() + " is about to want " + wanted + " copies");
+                // The copies setting has been raised, but the chunk's row has not been updated yet.
+                queue.defer(chunk, "chunk " + chunk.id() + " is waiting to be updated to " + wanted + " wanted copies");
             }
             bytes += sure.contains(item) ? chunk.length() * chunk.nodes().size() : 0;
         }
@@ -255,15 +255,16 @@ public final class HealWorker implements Worker {
         return nodes;
     }
 
-    /** Copies that it has had taken from nodes that leave. */
+    /** Returns the number of copies that were moved off leaving nodes in this term. */
     public long takenFromLeavers() {
         return takenFromLeavers;
     }
 
     @Override
     public Tally tally() {
-        String staying =
-                evacuation.obstacle().isEmpty() ? "" : "copies stay on nodes that leave: " + evacuation.obstacle();
+        String staying = evacuation.obstacle().isEmpty()
+                ? ""
+                : "cannot move some copies off LOST or DRAINING nodes: " + evacuation.obstacle();
         String note = Stream.of(queue.obstacle(), staying)
                 .filter(obstacle -> !obstacle.isEmpty())
                 .collect(Collectors.joining("; "));

@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Walks over all chunks after the wanted copies were changed and has each want as many: healing then makes what lacks, and
- * takes away what is too much. The walk begins anew with each change, and where a process wrote by the number before. It
- * goes on where another coordinator left it; to align a chunk twice does no harm.
+ * Applies a changed copies setting to all chunk records, after which healing adds or removes copies. The scan restarts
+ * after each change, and when a process has written with the old setting. A new coordinator resumes from the saved
+ * cursor. Updating a chunk twice is harmless.
  */
 public final class PolicyWorker implements Worker {
 
-    /** For which start the walk under way was begun, and the last one was ended. */
+    /** Cursor keys that hold the start request of the running scan and of the last completed scan. */
     private static final String WALKING = "walking";
 
     private static final String WALKED = "walked";
@@ -57,7 +57,7 @@ public final class PolicyWorker implements Worker {
         boolean begun = cursor.number(WALKING) == state.started();
         Optional<ChunkId> after = begun ? position(cursor) : Optional.empty();
         if (!begun || left < 0) {
-            // Also for the rest of a walk that another one began: more than it is, but nobody knows by how much.
+            // This overestimates when resuming another coordinator's scan, but the exact number is unknown.
             left = ask.read(new Query.GetCounts()).chunks();
         }
         List<ChunkRecord> page = ask.read(new Query.ScanChunks(after, batch));

@@ -14,27 +14,26 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends pulls whose target hangs: all healing waits for them. A target that is not healthy any more fails its pulls at once,
- * and one that is, but let a pull run out of time, gets none for a while: it could cost each of them as much.
+ * Fails pulls whose target hangs, because they block all healing. Pulls to a target that becomes unhealthy fail
+ * immediately. A healthy target that lets a pull time out gets no pulls for a while.
  */
 final class PullTargets {
 
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
-    /** So that a node that only seems healthy takes a fifth of the time at most. */
+    /** Backoff in timeouts, so that a hung node that looks healthy wastes at most a fifth of the time. */
     private static final int TIMEOUTS_AVOIDED = 4;
 
     private final Predicate<NodeId> healthy;
     private final Duration timeout;
     private final Set<NodeId> hung = ConcurrentHashMap.newKeySet();
 
-    /** @param timeout of one pull */
     PullTargets(Predicate<NodeId> healthy, Duration timeout) {
         this.healthy = healthy;
         this.timeout = timeout;
     }
 
-    /** Whether a pull of it ran out of time lately. */
+    /** Returns true if a pull to the node timed out recently. */
     boolean isHung(NodeId target) {
         return hung.contains(target);
     }
@@ -44,10 +43,11 @@ final class PullTargets {
     }
 
     static DataNodeException gone(NodeId target) {
-        return new DataNodeException(Kind.UNREACHABLE, "node " + target + " hangs or is gone: it is given no copies");
+        return new DataNodeException(
+                Kind.UNREACHABLE, "node " + target + " is hung or unreachable and receives no copies");
     }
 
-    /** The pull's outcome, or a failure once it can't be waited for any more. */
+    /** Returns the pull's result, or a failure if it times out or the target becomes unhealthy. */
     <T> CompletableFuture<T> limited(NodeId target, CompletionStage<T> pull) {
         CompletableFuture<T> limited =
                 pull.toCompletableFuture().copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -59,7 +59,7 @@ final class PullTargets {
         });
     }
 
-    /** Here, or in the call to the target, whose limit may end sooner. A source that hangs is the target's to tell. */
+    /** Detects a timeout here or in the call to the target. A hung source is reported by the target instead. */
     private static boolean ranOutOfTime(@Nullable Throwable failure) {
         return failure != null && (failure instanceof TimeoutException || ranOutOfTime(failure.getCause()));
     }

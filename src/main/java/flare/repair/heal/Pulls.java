@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has data nodes pull chunks from each other: a few at once, each from one source after the other until one gives the bytes. */
+/** Has data nodes pull chunks from each other, a few at a time. Each pull tries its sources in order. */
 final class Pulls {
 
     private static final Logger LOG = LoggerFactory.getLogger(Pulls.class);
 
-    /** A copy that was planned, and may be pulled. */
+    /** A copy whose PENDING row is committed, so that it may be pulled. */
     record Order(ChunkRecord chunk, NodeId target, DataNode node, long generation) {}
 
-    /** @param failed sources that were tried before one gave the bytes */
+    /** @param failed sources that failed before one succeeded */
     record Pulled(List<NodeId> failed) {}
 
     record Started(Order order, CompletionStage<Pulled> pull) {}
@@ -36,7 +36,7 @@ final class Pulls {
     private final Function<ChunkRecord, List<NodeId>> sources;
     private final RepairSettings settings;
 
-    /** @param sources of a chunk, best first, as they are when its pull begins */
+    /** @param sources returns a chunk's sources, best first; called when the pull starts */
     Pulls(PullTargets targets, Function<ChunkRecord, List<NodeId>> sources, RepairSettings settings) {
         this.targets = targets;
         this.sources = sources;
@@ -44,12 +44,11 @@ final class Pulls {
     }
 
     /**
-     * As many at once as the settings say, each begun when the one so many before it has ended; and no sooner after those
-     * before than twice the rate has it: chunks that go one after the other disturb clients less than as many at once and a
-     * pause. Twice, since the step has to end within its time.
+     * Schedules a pull within the configured parallelism. Pulls are spaced out because a steady flow disturbs clients
+     * less than bursts do. The spacing uses twice the repair rate, so that the step finishes in time.
      *
-     * @param before the step's earlier ones
-     * @param nodes the node map, for the sources' identities and addresses
+     * @param before the earlier pulls of this step
+     * @param nodes the node map, for the sources' ids and addresses
      */
     Started begin(Order order, List<Started> before, Map<NodeId, NodeInfo> nodes) {
         int previous = before.size() - settings.parallel();
@@ -78,7 +77,8 @@ final class Pulls {
         }
         if (left.isEmpty()) {
             return CompletableFuture.failedStage(new FlareException(
-                    Fault.DATA_DAMAGED, "none of nodes " + failed + " gave a good copy of chunk " + order.chunk.id()));
+                    Fault.DATA_DAMAGED,
+                    "none of the nodes " + failed + " supplied a good copy of chunk " + order.chunk.id()));
         }
         NodeId source = left.get(0);
         List<NodeId> failedToo = new ArrayList<>(failed);
@@ -89,11 +89,11 @@ final class Pulls {
                         return CompletableFuture.completedStage(new Pulled(failed));
                     }
                     LOG.warn(
-                            "Copy of chunk {} from node {} to node {} failed: {}",
+                            "Failed to copy chunk {} from node {} to node {}: {}",
                             order.chunk.id(),
                             source,
                             order.target,
-                            failure == null ? "its length or checksum differs from the record" : failure.toString());
+                            failure == null ? "the length or checksum does not match the record" : failure.toString());
                     return pull(order, left.subList(1, left.size()), failedToo, nodes);
                 })
                 .thenCompose(Function.identity());
@@ -101,7 +101,7 @@ final class Pulls {
 
     private static CompletionStage<CopyReceipt> pullFrom(Order order, @Nullable NodeInfo source) {
         if (source == null) {
-            return CompletableFuture.failedStage(new IllegalStateException("not in the node map"));
+            return CompletableFuture.failedStage(new IllegalStateException("The source is not in the node map"));
         }
         return order.node.pull(
                 order.chunk.id(),

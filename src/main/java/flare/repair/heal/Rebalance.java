@@ -20,15 +20,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** An operator's view of rebalancing. */
+/** Reports on rebalancing, and starts or cancels it. */
 public final class Rebalance {
 
-    /** What a walk was begun for, and what one was ended for: see {@link #wanted}. */
+    /** Cursor keys that hold the request ({@link #wanted}) of the last started and the last completed scan. */
     static final String WALKED = "walked";
 
     static final String BALANCED = "balanced";
 
-    /** How often nodes had come back when it was. */
+    /** Cursor key for the number of node returns that the last completed scan covered. */
     static final String RETURNS = "returns";
 
     private final Metadata metadata;
@@ -51,12 +51,12 @@ public final class Rebalance {
                 .thenApply(all -> report(standing.join(), returns.join(), strategy(cluster.join()), usages.join()));
     }
 
-    /** Moves copies until all stand well, also where nothing has changed since they last did. Answers at once. */
+    /** Requests a rebalance, even if nothing has changed since the last one. Does not wait for it. */
     public CompletionStage<RebalanceReport> start() {
         return order(Command.WorkerAction.START);
     }
 
-    /** Ends it after the copies under way; nothing is moved from then on until {@link #start}. */
+    /** Stops rebalancing after the copies in flight. Nothing more is moved until {@link #start} is called. */
     public CompletionStage<RebalanceReport> cancel() {
         return order(Command.WorkerAction.PAUSE);
     }
@@ -66,12 +66,12 @@ public final class Rebalance {
                 .thenCompose(done -> report());
     }
 
-    /** Grows with each start, of an operator or by a change of the nodes; never 0. */
+    /** Returns the number of the latest request, which grows with each start or node change and is never 0. */
     static long wanted(Query.WorkerState standing) {
         return standing.started() + 1;
     }
 
-    /** @param returns how often nodes have come back */
+    /** @param returns the number of times that a node has become usable again */
     public static boolean isBalanced(Query.WorkerState standing, long returns) {
         return standing.cursor().number(BALANCED) == wanted(standing)
                 && standing.cursor().number(RETURNS) == returns;
@@ -96,7 +96,7 @@ public final class Rebalance {
         return cluster.flatMap(state -> Strategy.spelled(state.settings().placementStrategy()));
     }
 
-    /** @param usable nodes that may take copies now */
+    /** @param usable true for nodes that can accept copies now */
     static RebalancePlan plan(Strategy strategy, List<Query.NodeUsage> usages, Predicate<NodeId> usable) {
         return new RebalancePlan(
                 strategy,

@@ -3,23 +3,23 @@ package flare.repair.heal;
 import flare.model.NodeId;
 import java.util.List;
 
-/** Where rebalancing stands, as the metadata has it: every API process can tell. */
+/** The rebalance status as stored in the metadata. Any API process can produce it. */
 public record RebalanceReport(State state, List<NodeFill> nodes) {
 
     public enum State {
-        /** Every copy stands where the node map wants it. */
+        /** Every copy is on a node where the placement strategy wants it. */
         BALANCED,
-        /** The nodes, their zones or weights have changed, or it was asked for: copies are moved, or will be after healing. */
+        /** Copies are being moved, or will be after healing, because of a node change or a request. */
         MOVING,
-        /** Until somebody asks for it again. */
+        /** Canceled until an operator starts it again. */
         CALLED_OFF
     }
 
     /**
-     * One ACTIVE node.
+     * The usage of one ACTIVE node.
      *
-     * @param bytes of its copies
-     * @param shareBytes what it should have by its weight
+     * @param bytes total size of the node's copies
+     * @param shareBytes the node's fair share according to its weight
      */
     public record NodeFill(NodeId node, long bytes, long shareBytes) {}
 

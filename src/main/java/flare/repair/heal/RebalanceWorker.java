@@ -28,23 +28,23 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Brings copies where the node map wants them, after it has changed: walks over all chunks until a walk finds none that
- * stands on a wrong node, and records that. A copy is dropped from its old node once the new one is verified and committed
- * (I15). Nothing but that record is kept: a walk that is cut off begins again, and finds what was moved where it belongs.
+ * Moves copies after the node map changes. Scans all chunks until a scan finds no misplaced copy, and then records that
+ * the cluster is balanced. The old copy is dropped after the new one is verified and committed (I15). The scan position
+ * is not saved, so an interrupted scan starts over and skips the copies that were already moved.
  */
 public final class RebalanceWorker implements Worker {
 
-    /** Before the next walk when one found what it could not move. */
+    /** Minimum backoff, in intervals, after a scan that could not move some copies. */
     private static final int BLOCKED_INTERVALS = 15;
 
-    /** Of healing that achieves nothing, until nodes that leave are waited for no longer. */
+    /** Number of intervals without evacuation progress after which rebalancing stops waiting for it. */
     private static final int STUCK_INTERVALS = 60;
 
     /**
-     * What it goes by.
+     * Inputs from the node map and from healing.
      *
-     * @param usable nodes that may take copies now
-     * @param evacuated copies that healing has taken from nodes that leave, in this term
+     * @param usable true for nodes that can accept copies now
+     * @param evacuated number of copies that healing has moved off leaving nodes in this term
      */
     public record Conditions(Predicate<NodeId> usable, LongSupplier evacuated) {}
 
@@ -61,7 +61,7 @@ public final class RebalanceWorker implements Worker {
     private long stuckSinceNanos;
     private long walkedFor;
     private long returns;
-    /** Some come back every few seconds, as one does whose disk is full and then not: looking at all chunks is work. */
+    /** Limits scans triggered by returning nodes, because a nearly full node can flap every few seconds. */
     private long nextReturnNanos;
 
     private Optional<ChunkId> after = Optional.empty();
@@ -105,14 +105,14 @@ public final class RebalanceWorker implements Worker {
             return idle("");
         }
         if (standing.paused()) {
-            return idle("called off; 'flare rebalance start' goes on");
+            return idle("canceled; run 'flare rebalance start' to continue");
         }
         List<Query.NodeUsage> leaving = usages.stream()
                 .filter(usage -> usage.copies() > 0 && usage.node().state() != NodeState.ACTIVE)
                 .toList();
         if (!areStuck(leaving, usages)) {
             NodeInfo node = leaving.get(0).node();
-            return idle("waits until node " + node.id() + ", which is " + node.state() + ", has no copies any more");
+            return idle("waiting until node " + node.id() + ", which is " + node.state() + ", has no copies left");
         }
         long returnsNow = ReturnWatch.returns(ask);
         boolean onlyReturns = Rebalance.isBalanced(standing, returns) && nanoTime.getAsLong() - nextReturnNanos < 0;
@@ -126,7 +126,7 @@ public final class RebalanceWorker implements Worker {
                 .collect(Collectors.toSet());
         long wanted = Rebalance.wanted(standing);
         if (walkedFor != wanted) {
-            // Said before the walk, so that a change of the nodes in its middle is not taken for an old one.
+            // Save before scanning, so that a node change during the scan counts as a new request.
             save(Map.of(Rebalance.WALKED, wanted));
             walkedFor = wanted;
             beginWalk();
@@ -134,12 +134,12 @@ public final class RebalanceWorker implements Worker {
             return new Step.Idle(settings.interval());
         }
         if (after.isEmpty()) {
-            // Of nodes that come back in its middle the next walk takes care: this one would never end while some flap.
+            // Nodes that return during this scan are left to the next one, or flapping nodes would make it endless.
             returns = returnsNow;
             rest.walkBegins(takers);
         }
         if (!leaving.isEmpty()) {
-            blocked = "node " + leaving.get(0).node().id() + " still has copies, which can't be moved now";
+            blocked = "node " + leaving.get(0).node().id() + " still has copies that cannot be moved now";
         }
         RebalancePlan plan = Rebalance.plan(strategy.get(), usages, takers::contains);
         long bytes = rest.working(() -> walk(plan, usages));
@@ -147,9 +147,8 @@ public final class RebalanceWorker implements Worker {
     }
 
     /**
-     * Whether healing has taken nothing from them for a while though they have copies, or there are none. The last copy of a chunk
-     * stays where it can't be read, until its object is deleted: all others must not wait for that, however busy healing is
-     * with it.
+     * Returns true if no node is leaving or evacuation has made no progress for a while. A chunk's last copy stays on
+     * an unreadable node until its object is deleted, and rebalancing must not wait for that.
      */
     private boolean areStuck(List<Query.NodeUsage> leaving, List<Query.NodeUsage> all) {
         long now = nanoTime.getAsLong();
@@ -184,7 +183,7 @@ public final class RebalanceWorker implements Worker {
         blocked = "";
     }
 
-    /** Answers the bytes moved. */
+    /** Scans one page and returns the bytes moved. */
     private long walk(RebalancePlan plan, List<Query.NodeUsage> usages) {
         atEnd = false;
         List<ChunkRecord> page = ask.read(new Query.ScanChunks(after, settings.batch()));
@@ -199,7 +198,7 @@ public final class RebalanceWorker implements Worker {
                 portion.add(chunk);
             });
             if (portion.isFull()) {
-                // The rest of the page is for the next step, behind the throttle.
+                // Leave the rest of the page to the next step, so that the rate limit applies.
                 return move(moves, usages);
             }
         }
@@ -209,7 +208,7 @@ public final class RebalanceWorker implements Worker {
 
     private Step endWalk(RebalancePlan plan, long bytes) {
         boolean moved = movedInWalk > 0;
-        // What could not be moved would be tried at once again, each time at the cost of a copy perhaps.
+        // Back off if a move failed, because each immediate retry could cost a full copy.
         String obstacle = blocked.isEmpty() && !moved
                 ? plan.obstacle(ReturnWatch.awaited(ask)).orElse("")
                 : blocked;
@@ -229,7 +228,7 @@ public final class RebalanceWorker implements Worker {
         return idle("");
     }
 
-    /** Answers the bytes moved. */
+    /** Executes the moves and returns the bytes moved. */
     private long move(List<Move> moves, List<Query.NodeUsage> usages) {
         Map<NodeId, NodeInfo> nodes = new HashMap<>();
         usages.forEach(usage -> nodes.put(usage.node().id(), usage.node()));
@@ -250,7 +249,7 @@ public final class RebalanceWorker implements Worker {
                 bytes += result.chunk().length();
             }
             if (old.isEmpty()) {
-                // Where a copy was made all the same the chunk has one too many: healing decides which is the worst.
+                // If a copy was created anyway, the chunk has one too many, and healing decides which to drop.
                 blocked = result.made()
                         ? "chunk " + result.chunk().id() + " could not be read on nodes " + result.failed()
                         : result.why();
@@ -267,7 +266,7 @@ public final class RebalanceWorker implements Worker {
         try {
             return copier.copyTo(targets, nodes);
         } catch (FlareException e) {
-            // The walk goes on behind these, and must not end as if they stood where they belong.
+            // The scan continues after these chunks, and must not report the cluster as balanced.
             blocked = String.valueOf(e.getMessage());
             throw e;
         }

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Counts how often a node could take copies again that could not for a while. What was written meanwhile may have two copies in one
- * zone, or on one machine, and no command tells of it: {@link RebalanceWorker} looks at all chunks once more.
+ * Counts the times that a node becomes usable again. Chunks written while it was unusable may have two copies in one
+ * zone or on one machine. No command records this, so the count triggers another scan by {@link RebalanceWorker}.
  */
 public final class ReturnWatch implements Worker {
 
@@ -27,7 +27,7 @@ public final class ReturnWatch implements Worker {
     private static final String RETURNS = "returns";
     private static final int MOST_AWAY = 500;
 
-    /** How the coordinator's process finds nodes; of some it may know neither. */
+    /** The coordinator's view of the nodes. Both predicates are false for a node that was not probed yet. */
     public record NodeChecks(Predicate<NodeId> usable, Predicate<NodeId> away) {}
 
     private final BlockingMetadata ask;
@@ -50,7 +50,7 @@ public final class ReturnWatch implements Worker {
         return standing.cursor().number(RETURNS);
     }
 
-    /** Nodes whose return will be counted. */
+    /** Returns a predicate for the nodes that are recorded as unusable, whose return will be counted. */
     static Predicate<NodeId> awaited(BlockingMetadata ask) {
         Set<String> away = away(ask.read(new Query.GetWorker(NAME)));
         return node -> away.contains(node.toString());
@@ -76,11 +76,11 @@ public final class ReturnWatch implements Worker {
             if (sight.usable.test(node)) {
                 isBack |= wasAway;
             } else if (wasAway || sight.away.test(node)) {
-                // Of one that is neither, what was seen last goes on.
+                // A node that has not been probed yet keeps its recorded state.
                 away.add(node.toString());
             }
         }
-        // More than that at once is no outage of nodes, and a cursor is short.
+        // The size of a cursor is limited, and no ordinary outage affects more nodes than this.
         away = away.stream().limit(MOST_AWAY).collect(Collectors.toCollection(TreeSet::new));
         if (isBack || !away.equals(before)) {
             WorkerCursor cursor =
@@ -90,7 +90,7 @@ public final class ReturnWatch implements Worker {
         return new Step.Idle(interval);
     }
 
-    /** The cursor's position names them. */
+    /** Returns the ids of the unusable nodes, which are stored in the cursor's position. */
     private static Set<String> away(Query.WorkerState standing) {
         String position = standing.cursor().position();
         return position.isEmpty() ? Set.of() : Set.of(position.split(" ", -1));

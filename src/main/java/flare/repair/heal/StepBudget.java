@@ -4,8 +4,8 @@ import flare.config.RepairSettings;
 import flare.model.ChunkRecord;
 
 /**
- * What one step moves: enough that the log's rounds, which a step's chunks share, cost little; not so much that a rate is
- * kept by bursts which those who read and write meanwhile feel.
+ * Limits how much one step moves. The limit is large enough to amortize the Raft round trips, which a step's chunks
+ * share, and small enough that clients don't notice bursts.
  */
 final class StepBudget {
 

@@ -7,11 +7,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The rest between two walks over all chunks where one had to leave something undone. Looking at many chunks is work: after a
- * walk in vain the rest is several times as long as the walk worked. A change of the nodes that matters to it ends it: another may have
- * been lost, or there is room now.
+ * Backoff between full chunk scans after a scan left work undone. Scans are expensive, so after a scan without progress
+ * the backoff is several times the scan's duration. A relevant node change ends the backoff early.
  *
- * @param <N> what the walk goes by of the nodes
+ * @param <N> the node state that the scan depends on
  */
 final class WalkBackoff<N> {
 
@@ -28,14 +27,14 @@ final class WalkBackoff<N> {
         this.nanoTime = nanoTime;
     }
 
-    /** No rest is left from the walk before. */
+    /** Records the start of a scan and clears any remaining backoff. */
     void walkBegins(N nodes) {
         begunWith = Optional.of(nodes);
         workedNanos = 0;
         untilNanos = nanoTime.getAsLong();
     }
 
-    /** Does a part of the walk, on its time. */
+    /** Runs part of the scan and adds its duration to the scan's total. */
     <T> T working(Supplier<T> part) {
         long began = nanoTime.getAsLong();
         T done = part.get();
@@ -43,18 +42,18 @@ final class WalkBackoff<N> {
         return done;
     }
 
-    /** The walk has left something undone. */
+    /** Starts the backoff after a scan that left work undone. */
     void begin(boolean inVain) {
         long nanos = inVain ? TIMES_WORKED * workedNanos : 0;
         untilNanos = nanoTime.getAsLong() + Math.max(nanos, least.toNanos());
     }
 
-    /** A node that changed since the walk began has chunks that it had passed. */
+    /** Returns true if the backoff is still running and the nodes have not changed since the scan started. */
     boolean lasts(N nodes) {
         return lasts(nodes::equals);
     }
 
-    /** @param asGood whether what the walk began with promised no less than there is now */
+    /** @param asGood tests whether the state at the start of the scan was at least as good as the current one */
     boolean lasts(Predicate<N> asGood) {
         return nanoTime.getAsLong() - untilNanos < 0 && begunWith.filter(asGood).isPresent();
     }

@@ -1,4 +1,4 @@
-/** Makes copies where they are lacking, and moves them: healing, draining, rebalancing, other numbers of copies. */
+/** Creates and moves copies: healing, draining, rebalancing and changes to the number of copies. */
 @NullMarked
 package flare.repair.heal;
 

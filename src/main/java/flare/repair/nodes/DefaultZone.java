@@ -9,11 +9,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The zone of a data node that is taken in without one: that of its machine, whose disks fail together. It is named after
- * the host, unless nodes are there already, which may have been given another: a new disk belongs to where the old one was.
+ * Chooses the zone for a data node that is added without one. The default is one zone per machine, because a machine's
+ * disks fail together. The zone is named after the host, unless the machine already has nodes: a new disk joins their
+ * zone.
  *
- * <p>Where several machines are without zones, as older versions left them, one more is, too. A zone of its own would have
- * to take a copy of every chunk, however small it is.
+ * <p>If several machines have no zone, as in clusters created by older versions, a new machine gets none either. In a
+ * zone of its own it would have to store a copy of every chunk, however small its disks are.
  */
 final class DefaultZone {
 
@@ -28,7 +29,7 @@ final class DefaultZone {
         }
         List<NodeInfo> others =
                 nodes.stream().filter(node -> node.state() != NodeState.REMOVED).toList();
-        // One of them may have moved here, and kept its zone.
+        // Use the most common zone, because a node may have moved to this machine and kept its old zone.
         Map<String, Long> neighbours = others.stream()
                 .filter(node -> Machine.of(node.url()).equals(machine))
                 .collect(Collectors.groupingBy(NodeInfo::zone, Collectors.counting()));

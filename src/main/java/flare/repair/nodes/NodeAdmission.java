@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Takes a data node into the node map, after asking it who it is. */
+/** Adds a data node to the node map after checking its identity. */
 public final class NodeAdmission {
 
     private final Metadata metadata;
@@ -31,9 +31,8 @@ public final class NodeAdmission {
     }
 
     /**
-     * UNAVAILABLE if nobody answers who knows the cluster's secret; CONFLICT for a node of another cluster, or a known one.
-     *
-     * @param zone empty for that of its machine
+     * Fails with UNAVAILABLE if no node with the cluster secret responds, and with CONFLICT if the node belongs to
+     * another cluster or is already registered. An empty zone selects the {@link DefaultZone}.
      */
     public CompletionStage<NodeId> admit(URI url, String zone, double weight) {
         CompletableFuture<Optional<ClusterState>> cluster =
@@ -62,8 +61,8 @@ public final class NodeAdmission {
         Throwable cause = FlareException.unwrap(failure);
         return new FlareException(
                 Fault.UNAVAILABLE,
-                "no data node with this cluster's secret answers at " + url + " (" + cause.getMessage()
-                        + "): start it with roles = [data] and the same cluster-secret",
+                "No data node with this cluster's secret responds at " + url + " (" + cause.getMessage()
+                        + "). Start it with roles = [data] and the same cluster-secret.",
                 failure);
     }
 
@@ -71,8 +70,8 @@ public final class NodeAdmission {
         if (health.clusterId().isPresent() && !health.clusterId().equals(cluster)) {
             throw new FlareException(
                     Fault.CONFLICT,
-                    url + " is a node of another cluster, " + health.clusterId().get()
-                            + ": it is added only with an empty directory");
+                    url + " belongs to another cluster (" + health.clusterId().get()
+                            + "). To add it to this cluster, start it with an empty directory.");
         }
     }
 
@@ -83,10 +82,11 @@ public final class NodeAdmission {
                 .ifPresent(node -> {
                     throw new FlareException(
                             Fault.CONFLICT,
-                            url + " is node " + node.id() + ", which is " + node.state()
+                            url + " is already registered as node " + node.id() + ", which is " + node.state()
                                     + (node.state() == NodeState.REMOVED
-                                            ? " for good: empty its directory and start it again, and it is a new one"
-                                            : ": 'flare node set " + node.id() + "' gives it another zone or weight"));
+                                            ? ". To add it as a new node, empty its directory and restart it."
+                                            : ". Use 'flare node set " + node.id()
+                                                    + "' to change its zone or weight."));
                 });
     }
 }

@@ -21,14 +21,14 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the recorded nodes and the cluster's placement strategy to this process's node map and placement, in every API
- * process. When the metadata can't be read, both stay as last heard: health goes on being probed.
+ * Polls the metadata for the registered nodes and the placement strategy, and passes them to this process's node map
+ * and placement actor. While the metadata is unavailable, both keep their last values and probing continues.
  */
 public final class NodeMapFeed extends AbstractBehavior<NodeMapFeed.Command> {
 
     public sealed interface Command {}
 
-    /** Reads now instead of at the next turn, after a change that was just made. */
+    /** Triggers an immediate poll, for example after a change to the nodes. */
     public enum Refresh implements Command {
         NOW
     }
@@ -37,7 +37,7 @@ public final class NodeMapFeed extends AbstractBehavior<NodeMapFeed.Command> {
 
     private record Cluster(Optional<ClusterState> cluster) implements Command {}
 
-    /** Whom to tell. */
+    /** The recipients of updates. */
     public record Targets(
             ActorRef<NodeMapActor.Command> nodeMap,
             ActorRef<PlacementActor.Command> placement,

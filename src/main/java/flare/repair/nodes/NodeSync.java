@@ -34,19 +34,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the node map in step with the nodes themselves: adds those named in the settings if new, never again once
- * REMOVED; records their starts and new addresses. The UUID is the identity, the address an attribute.
+ * Keeps the node map in sync with the data nodes. Adds configured nodes that are new (but never a REMOVED node), and
+ * records restarts and address changes. A node is identified by its UUID, not by its address.
  *
- * <p>Two kinds of node are not trusted with new copies: a restored disk, told by a start whose incarnation is not above the
- * recorded one, until an operator sets it ACTIVE again; and one whose UUID two processes answer with, as long as they do. One process
- * under two addresses, such as localhost and 127.0.0.1, is one node: its recorded address stays, or the first one counts.
+ * <p>Two kinds of node get no new copies. A restored disk, detected by a restart that does not increase the
+ * incarnation, is excluded until an operator sets it ACTIVE. A node whose UUID is used by two processes is excluded
+ * until one of them stops. One process with two addresses (such as localhost and 127.0.0.1) is one node, which keeps
+ * its registered address or else gets the first one.
  */
 public final class NodeSync implements Worker {
 
-    /** Of a node that nobody gave another. */
+    /** Default weight of a new node. */
     private static final double WEIGHT = 1.0;
 
-    /** Told which nodes must take no new copies, each with the reason; replaces what was told before. */
+    /** Receives the nodes that must not get new copies, with the reasons. Each call replaces the previous set. */
     @FunctionalInterface
     public interface Distrust {
         void publish(Map<NodeId, String> reasons);
@@ -60,7 +61,7 @@ public final class NodeSync implements Worker {
     private final Duration interval;
     private final Set<String> notes = new LinkedHashSet<>();
     private final Map<NodeId, String> distrusted = new HashMap<>();
-    /** Restored disks on LOST nodes that only an operator takes back. */
+    /** LOST nodes with a restored disk, which only an operator may reactivate. */
     private final Set<NodeId> heldBack = new HashSet<>();
 
     private final Map<NodeId, Start> starts = new HashMap<>();
@@ -106,32 +107,32 @@ public final class NodeSync implements Worker {
         return new Step.Idle(interval);
     }
 
-    /** Copies go from node to node: there a loopback address leads another machine to itself. */
+    /** Reports loopback addresses in a multi-machine cluster, where nodes cannot pull copies from them. */
     private void noteUnreachable(Collection<NodeInfo> nodes) {
         List<NodeInfo> there =
                 nodes.stream().filter(node -> node.state() != NodeState.REMOVED).toList();
         if (there.stream().anyMatch(node -> !Machine.of(node.url()).isLoopback())) {
             there.stream()
                     .filter(node -> Machine.of(node.url()).isLoopback())
-                    .forEach(node -> notes.add("node " + node.id() + " is recorded at " + node.url()
-                            + ", where other machines can't fetch copies: start its process with flare.bind = the address"
-                            + " at which they reach it"));
+                    .forEach(node -> notes.add("node " + node.id() + " is registered at " + node.url()
+                            + ", which other machines cannot reach; set flare.bind to an address that they "
+                            + "can reach and restart it"));
         }
     }
 
     private record Answer(URI url, long incarnation, UUID process) {}
 
     /**
-     * The last one that was seen of a node.
+     * The last observed start of a node.
      *
-     * @param restored whether it was one of a restored disk
+     * @param restored true if the node started from a restored disk
      */
     private record Start(UUID process, long incarnation, boolean restored) {}
 
     private Map<UUID, List<Answer>> probe(Set<URI> urls, Optional<UUID> cluster) {
         Map<URI, CompletionStage<NodeHealth>> calls = new HashMap<>();
         urls.forEach(url -> calls.put(url, call(url)));
-        // In the order in which they are named: the first one is to be node 1.
+        // Keep the configured order, so that the first node becomes node 1.
         Map<UUID, List<Answer>> answers = new LinkedHashMap<>();
         for (URI url : urls) {
             CompletionStage<NodeHealth> call = calls.get(url);
@@ -141,20 +142,20 @@ public final class NodeSync implements Worker {
             try {
                 NodeHealth health = ask.await(call);
                 if (health.clusterId().isPresent() && !health.clusterId().equals(cluster)) {
-                    notes.add(url + " answers as a node of another cluster, "
-                            + health.clusterId().get() + ": it is not taken");
+                    notes.add(url + " belongs to another cluster ("
+                            + health.clusterId().get() + ") and is ignored");
                     continue;
                 }
                 answers.computeIfAbsent(health.uuid(), uuid -> new ArrayList<>())
                         .add(new Answer(url, health.incarnation(), health.process()));
             } catch (RuntimeException e) {
-                notes.add(url + " does not answer: " + e.getMessage());
+                notes.add(url + " does not respond: " + e.getMessage());
             }
         }
         return answers;
     }
 
-    /** One that can't even be called, as with a port that is none, is no reason to ask no other. */
+    /** Converts a synchronous failure, such as an invalid port, so that the other nodes are still probed. */
     private CompletionStage<NodeHealth> call(URI url) {
         try {
             return identify.apply(url);
@@ -171,7 +172,7 @@ public final class NodeSync implements Worker {
         NodeInfo known = node;
         if (known == null) {
             if (twin.isPresent()) {
-                notes.add(duplicate(uuid, answer, twin.get()) + "; it is not added");
+                notes.add(duplicate(uuid, answer, twin.get()) + "; the node is not added");
                 return;
             }
             known = add(uuid, answer);
@@ -180,20 +181,20 @@ public final class NodeSync implements Worker {
             return;
         }
         if (known.state() == NodeState.REMOVED) {
-            notes.add("node " + known.id() + " at " + answer.url() + " was removed and is not added again");
+            notes.add("node " + known.id() + " at " + answer.url() + " was removed and will not be added again");
         } else if (twin.isPresent()) {
             distrust(known, duplicate(uuid, answer, twin.get()));
         } else {
             if (at.size() > 1) {
-                notes.add("node " + known.id() + " is named "
+                notes.add("node " + known.id() + " responds at "
                         + at.stream().map(one -> one.url().toString()).collect(Collectors.joining(" and "))
-                        + ": one process, taken at " + answer.url());
+                        + "; these are the same process, using " + answer.url());
             }
             update(known, answer);
         }
     }
 
-    /** The recorded address, unless that is loopback, where nobody else finds the node, and it has another one by now. */
+    /** Prefers the registered address, unless it is a loopback address and the node now also has another one. */
     private Answer preferred(List<Answer> at, @Nullable NodeInfo node) {
         List<Answer> found =
                 at.stream().filter(one -> !Machine.of(one.url()).isLoopback()).toList();
@@ -205,8 +206,7 @@ public final class NodeSync implements Worker {
     }
 
     private static String duplicate(UUID uuid, Answer one, Answer other) {
-        return "two addresses answer as node " + uuid + ", each with a process of its own: " + one.url() + " and "
-                + other.url();
+        return "two processes claim to be node " + uuid + ": " + one.url() + " and " + other.url();
     }
 
     private @Nullable NodeInfo add(UUID uuid, Answer answer) {
@@ -234,22 +234,22 @@ public final class NodeSync implements Worker {
                 ask.submit(new Command.UpdateNode(node.id(), answer.url(), answer.incarnation()));
                 changes++;
             } catch (FlareException e) {
-                notes.add("node " + node.id() + " could not be recorded: " + e.getMessage());
+                notes.add("cannot update the record of node " + node.id() + ": " + e.getMessage());
             }
         } else if (!answer.url().equals(node.url())) {
-            // A node that moves starts anew there. The same start at another address is a second name for it.
-            notes.add("node " + node.id() + " answers at " + answer.url() + " but not at the recorded " + node.url()
-                    + ": restart it to have the new address recorded");
+            // A node that moves is restarted. The same incarnation at another address is only an alias.
+            notes.add("node " + node.id() + " responds at " + answer.url() + " but not at its registered address "
+                    + node.url() + "; restart it to register the new address");
         }
         starts.put(node.id(), new Start(answer.process(), answer.incarnation(), restored));
     }
 
-    /** Other processes record starts, too: that one is recorded says nothing of it, so it is compared with the one before. */
+    /** Compares with the last start seen here, because another process may already have recorded this start. */
     private boolean isRestored(NodeInfo node, Answer answer) {
         Start before = starts.get(node.id());
         return before != null
                 && (before.process.equals(answer.process())
-                        // An operator has set it ACTIVE since.
+                        // The flag is cleared once an operator sets the node ACTIVE.
                         ? before.restored && node.state() != NodeState.ACTIVE
                         : answer.incarnation() <= before.incarnation);
     }
@@ -257,20 +257,20 @@ public final class NodeSync implements Worker {
     private void restored(NodeInfo node, Answer answer) {
         distrust(
                 node,
-                "restored disk: it started as incarnation " + answer.incarnation() + ", after " + node.incarnation()
-                        + " was recorded");
-        // An operator may have moved it while all were asked.
+                "restored disk: the node started with incarnation " + answer.incarnation() + ", but incarnation "
+                        + node.incarnation() + " was already recorded");
+        // Read the state again, because an operator may have changed it during the probes.
         NodeState state = nodes().stream()
                 .filter(now -> now.id().equals(node.id()))
                 .map(NodeInfo::state)
                 .findFirst()
                 .orElse(node.state());
         if (state == NodeState.ACTIVE) {
-            // Later starts will raise its incarnation past the record; the state holds until an operator acts.
+            // Later restarts will raise the incarnation past the record, but DRAINING lasts until an operator acts.
             ask.submit(new Command.SetNodeState(node.id(), NodeState.DRAINING));
             changes++;
         } else if (state == NodeState.LOST && !heldBack.contains(node.id())) {
-            // As an operator's mark: else it is taken back after a start or two, with copies that it has not.
+            // Mark it as an operator would, or a few restarts would reactivate it with copies that it doesn't have.
             ask.submit(new Command.MarkLost(node.id(), OptionalLong.empty()));
             heldBack.add(node.id());
             changes++;

@@ -26,29 +26,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the copies of ACTIVE nodes that fail made elsewhere: marks those LOST that have not answered this process for the set
- * time, and those DRAINING that have said for the set time that their disk failed, since it may still be read. Makes those
- * ACTIVE again that a coordinator had marked LOST and that have been healthy for a while, with one incarnation. All on this
- * process's monotonic clock, counted from its own election. Time in which it was stopped counts for no node, nor for silent ones does
- * time in which most nodes seem gone: then it is rather this process that is cut off. No more than a third of the members
- * is ever away by its hand, and the alarm tells of the rest.
+ * Failure detector for data nodes. Marks an ACTIVE node LOST if it has not responded for the configured time, or
+ * DRAINING if it has reported a failed disk for the configured time (the disk may still be readable). Reactivates a
+ * node that a coordinator marked LOST once it has been healthy for a while without restarting.
+ *
+ * <p>Time is measured on this process's monotonic clock, starting at its election. Time during which this process was
+ * paused is not counted. No node is marked LOST while most nodes are unreachable, because this process is then probably
+ * partitioned. At most a third of the nodes are taken out of service automatically; further failures raise an alarm.
  */
 public final class NodeWatch implements Worker {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
 
-    /** So much of a limit may pass between two looks at most; a look comes much sooner. */
+    /** A gap between checks of more than the timeout divided by this means that this process was paused. */
     private static final int BLIND_PART = 3;
 
     private static final int LOOKS_A_LIMIT = 10;
 
     /**
-     * What this process sees of the nodes.
+     * This process's view of the nodes.
      *
-     * @param answers whether the node itself answers, be it that its disk failed
-     * @param diskFailed whether it answers so
-     * @param healthy whatever its state
-     * @param trusted whether it is the one it claims to be
+     * @param answers true if the expected node responds, even if its disk has failed
+     * @param diskFailed true if the node responds and reports a failed disk
+     * @param healthy true if the node is healthy, regardless of its state
+     * @param trusted true if the node's identity is not in doubt
      */
     public record NodeChecks(
             Predicate<NodeId> answers,
@@ -67,13 +68,13 @@ public final class NodeWatch implements Worker {
     private final LongSupplier nanoTime;
     private final long term;
 
-    /** When each ACTIVE node was last seen, or began to count. */
+    /** The time at which each ACTIVE node last responded, or its timer was restarted. */
     private Map<NodeId, Long> seenNanos = new HashMap<>();
-    /** Since when each ACTIVE node has said at every look that its disk failed. */
+    /** The time since which each ACTIVE node has continuously reported a failed disk. */
     private Map<NodeId, Long> failedSinceNanos = new TreeMap<>();
-    /** LOST nodes that answer. */
+    /** LOST nodes that respond again. */
     private Map<NodeId, Answering> answering = new HashMap<>();
-    /** Why LOST nodes that answer do not return. */
+    /** The reasons why responding LOST nodes were not reactivated. */
     private final Map<NodeId, String> kept = new TreeMap<>();
 
     private final List<String> refusals = new ArrayList<>();
@@ -131,7 +132,7 @@ public final class NodeWatch implements Worker {
         return nodes.stream().filter(node -> node.state() == state).toList();
     }
 
-    /** One that is drained counts while it has copies: with all of them elsewhere, the next node's may be made, too. */
+    /** A draining node is out of service only while it has copies. After that, another node may be drained. */
     private boolean isAway(Query.NodeUsage usage) {
         NodeInfo node = usage.node();
         return node.state() == NodeState.LOST
@@ -150,7 +151,7 @@ public final class NodeWatch implements Worker {
         inCompanyNanos = alone ? inCompanyNanos : now;
         aloneNote = alone
                 ? Optional.of(silent.size() + " of " + active.size()
-                        + " nodes do not answer here, rather for the network's sake: none is marked LOST")
+                        + " nodes do not respond, which suggests a network partition; no node is marked LOST")
                 : Optional.empty();
         Map<NodeId, Long> latest = new HashMap<>();
         for (NodeInfo node : active) {
@@ -169,9 +170,12 @@ public final class NodeWatch implements Worker {
     }
 
     private void mark(NodeId node, Duration silentFor) {
-        String refused = "node " + node + " does not answer and is not marked LOST: ";
+        String refused = "node " + node + " does not respond but was not marked LOST: ";
         if (leaves(new Command.MarkLost(node, OptionalLong.of(term)), refused)) {
-            LOG.warn("Node {} is LOST: it has not answered for {}", node, Durations.format(silentFor));
+            LOG.warn(
+                    "Marked node {} LOST after no response for {}. Its copies will be rebuilt on other nodes.",
+                    node,
+                    Durations.format(silentFor));
             silentNanos.remove(node);
         }
     }
@@ -192,20 +196,24 @@ public final class NodeWatch implements Worker {
 
     private boolean drain(NodeId node, Duration failedFor) {
         String refused = "the disk of node " + node
-                + " failed and its copies are not made elsewhere until 'flare node drain " + node + "': ";
+                + " has failed, but its copies will not be rebuilt until you run 'flare node drain " + node + "': ";
         Command<Command.Done> order = new Command.DrainNode(node, term);
         boolean drained = leaves(order, refused);
         if (drained) {
-            LOG.warn("Node {} is DRAINING: its disk has been failed for {}", node, Durations.format(failedFor));
+            LOG.warn(
+                    "Marked node {} DRAINING after it reported a failed disk for {}. Its copies will be "
+                            + "rebuilt on other nodes.",
+                    node,
+                    Durations.format(failedFor));
         }
         return drained;
     }
 
-    /** Answers whether the order took effect. */
+    /** Submits a command that takes a node out of service. Returns true if it was applied. */
     private boolean leaves(Command<Command.Done> order, String refused) {
         if (3 * (away + 1) > members) {
-            refusals.add(refused + "with it " + (away + 1) + " of " + members
-                    + " nodes would be away, and more than a third is rather a mistake or the network");
+            refusals.add(refused + (away + 1) + " of " + members
+                    + " nodes would be out of service, and more than a third suggests a mistake or a network failure");
             return false;
         }
         try {
@@ -234,8 +242,7 @@ public final class NodeWatch implements Worker {
                     : before;
             if (now - since.sinceNanos > returnAfterNanos) {
                 takeBack(node);
-                // Refused, it is asked about again after as long, not at each look: each question is an entry of the
-                // log.
+                // If the command is rejected, wait a full period before retrying, because each try is a log entry.
                 since = new Answering(node.incarnation(), now);
             }
             latest.put(node.id(), since);
@@ -247,7 +254,7 @@ public final class NodeWatch implements Worker {
     private void takeBack(NodeInfo node) {
         try {
             ask.submit(new Command.ReturnNode(node.id(), node.incarnation(), term));
-            LOG.info("Node {} answers again and is ACTIVE", node.id());
+            LOG.info("Node {} is responding again and is now ACTIVE", node.id());
             kept.remove(node.id());
             done++;
         } catch (FlareException e) {
@@ -262,9 +269,9 @@ public final class NodeWatch implements Worker {
     public Tally tally() {
         List<String> notes = new ArrayList<>();
         aloneNote.ifPresent(notes::add);
-        silentNanos.forEach((node, nanos) -> notes.add("node " + node + " has not answered for "
+        silentNanos.forEach((node, nanos) -> notes.add("node " + node + " has not responded for "
                 + Duration.ofNanos(nanos).toSeconds() + " s"));
-        failedSinceNanos.forEach((node, since) -> notes.add("the disk of node " + node + " has been failed for "
+        failedSinceNanos.forEach((node, since) -> notes.add("node " + node + " has reported a failed disk for "
                 + Duration.ofNanos(lastLookNanos - since).toSeconds() + " s"));
         notes.addAll(kept.values());
         List<String> alarms = new ArrayList<>(refusals);

@@ -1,4 +1,4 @@
-/** Who the data nodes are: taken into the node map, found again at their addresses, called lost. */
+/** Data node membership: registration, address changes and failure detection. */
 @NullMarked
 package flare.repair.nodes;
 

@@ -344,11 +344,12 @@ class ClusterChecksTest {
         healthy(1, "");
         node(2, "", NodeState.ACTIVE, Optional.of("its disk failed"), new NodeAnswer(NOW, "failed", 0));
         assertThat(onlyBad(nodes()).wayOut())
-                .contains("'flare node drain 2'; once it has none: 'flare node lost 2', then 'flare node remove 2'");
+                .contains(
+                        "'flare node drain 2'; when it has no copies left, run 'flare node lost 2', then 'flare node remove 2'");
         nodes.remove(1);
         node(2, "", NodeState.DRAINING, Optional.of("its disk failed"), new NodeAnswer(NOW, "failed", 0));
         assertThat(onlyBad(nodes()).wayOut())
-                .startsWith("its copies are being made elsewhere; once it has none: 'flare node lost 2'");
+                .startsWith("its copies are being made elsewhere; when it has no copies left, run 'flare node lost 2'");
     }
 
     @ParameterizedTest

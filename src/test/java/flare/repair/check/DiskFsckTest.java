@@ -61,8 +61,8 @@ class DiskFsckTest {
         assertThat(report.lost()).isEqualTo(1);
         assertThat(report.first())
                 .containsExactly(
-                        "chunk " + new ChunkId(blob, 2) + ": node 1 lacks its copy",
-                        "chunk " + new ChunkId(blob, 6) + ": lost, none of its nodes [1, 2] has a copy");
+                        "chunk " + new ChunkId(blob, 2) + ": the copy on node 1 is missing",
+                        "chunk " + new ChunkId(blob, 6) + ": lost, missing on all of its nodes [1, 2]");
     }
 
     @Test
@@ -106,7 +106,7 @@ class DiskFsckTest {
         DiskReport report = compare();
         assertThat(report.lost()).isEqualTo(1);
         assertThat(report.unlocated()).isEqualTo(1);
-        assertThat(report.first()).anyMatch(line -> line.contains("but [3] has one"));
+        assertThat(report.first()).anyMatch(line -> line.contains("but nodes [3] have an unrecorded copy"));
     }
 
     @Test
@@ -117,7 +117,8 @@ class DiskFsckTest {
                 CompletableFuture.failedStage(new FlareException(Fault.SLOW_DOWN, "a check is under way"));
         DiskReport report = compare();
         assertThat(report.lost()).isEqualTo(1);
-        assertThat(report.notAsked()).containsExactly("which objects have bytes in lost chunks: a check is under way");
+        assertThat(report.notAsked())
+                .containsExactly("cannot determine which objects use the lost chunks: a check is under way");
     }
 
     @Test
@@ -135,8 +136,8 @@ class DiskFsckTest {
         assertThat(report.missing()).isZero();
         assertThat(report.first())
                 .hasSize(6)
-                .contains("chunk " + new ChunkId(cutOff, 4) + ": nothing refers to it, and node 2 has a copy")
-                .anyMatch(line -> line.startsWith("chunk " + foreign + ": node 3") && line.contains("never issued"));
+                .contains("chunk " + new ChunkId(cutOff, 4) + ": orphan copy on node 2 (nothing refers to the chunk)")
+                .anyMatch(line -> line.startsWith("chunk " + foreign + ": node 3") && line.contains("unknown session"));
     }
 
     @Test

@@ -170,7 +170,7 @@ class OrphanSweepTest {
         world.metadata.session().settle(cutOff);
         world.metadata.renew();
         World.untilIdle(sweep);
-        assertThat(sweep.alarm().orElseThrow()).contains("never issued").contains("node 1");
+        assertThat(sweep.alarm().orElseThrow()).contains("unknown session").contains("node 1");
         assertThat(sweep.tally().alarm()).isPresent();
         assertThat(world.freed(1)).isEmpty();
         world.nowNanos += World.SETTINGS.orphanInterval().toNanos() * 2;
@@ -186,7 +186,7 @@ class OrphanSweepTest {
         world.metadata.session().settle(cutOff);
         world.metadata.renew();
         World.untilIdle(sweep);
-        assertThat(sweep.alarm().orElseThrow()).contains("more than 20 chunks");
+        assertThat(sweep.alarm().orElseThrow()).contains("more than 20 orphans");
         assertThat(world.freed(1)).isEmpty();
         World.untilIdle(sweep);
         assertThat(world.freed(1)).isEmpty();
@@ -206,7 +206,7 @@ class OrphanSweepTest {
         }
         world.metadata.renew();
         World.untilIdle(sweep);
-        assertThat(sweep.alarm().orElseThrow()).contains("more than 20 chunks").contains("node 2");
+        assertThat(sweep.alarm().orElseThrow()).contains("more than 20 orphans").contains("node 2");
         assertThat(world.freed(1)).isEmpty();
         assertThat(world.freed(2)).isEmpty();
         world.resumeSweep();

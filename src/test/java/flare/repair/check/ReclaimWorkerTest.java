@@ -218,9 +218,9 @@ class ReclaimWorkerTest {
             ReclaimReport report = reclaimNow().run(Duration.ofMillis(1));
             assertThat(report.complete()).isFalse();
             assertThat(String.join("\n", report.remains()))
-                    .contains("1 copies of uploads whose outcome is not known yet")
+                    .contains("1 copies belong to uploads whose outcome is not known yet")
                     .contains("not swept: node 2")
-                    .contains("session " + pin.session() + " may read at");
+                    .contains("session " + pin.session() + " may still be reading it");
         }
     }
 
@@ -300,7 +300,7 @@ class ReclaimWorkerTest {
         ReclaimReport report = reclaimNow(large[0], World.SETTINGS.rate().bytes(), new ArrayList<>())
                 .run(Duration.ofMinutes(5));
         assertThat(pages).hasValue(5);
-        assertThat(report.remains()).containsExactly("the time was up before all nodes were swept");
+        assertThat(report.remains()).containsExactly("timed out before all nodes were swept");
     }
 
     @Test

@@ -158,11 +158,12 @@ class ScrubWorkerTest {
         assertThat(world.records().get(1).nodes()).containsExactly(new NodeId(1));
         assertThat(world.freed(1)).isEmpty();
         assertThat(scrub.tally().alarm().orElseThrow())
-                .isEqualTo("1 chunks have no good copy (such as [" + chunk(1) + "])");
+                .isEqualTo("1 chunks have no good copy (for example [" + chunk(1) + "])");
         assertThat(counted("flare.scrub.found", "kind", "damaged")).isEqualTo(1);
         elect();
         scrub.step();
-        assertThat(scrub.tally().alarm().orElseThrow()).contains("1 chunks have no good copy (the log names them)");
+        assertThat(scrub.tally().alarm().orElseThrow())
+                .contains("1 chunks have no good copy (see the log for their ids)");
         world.node(1).copies.put(chunk(1), new MemoryNode.Copy(0, CHUNK_BYTES, World.crc(chunk(1))));
         order(WorkerAction.START);
         untilIdle();
@@ -355,7 +356,7 @@ class ScrubWorkerTest {
         world.nowNanos += PERIOD.plusSeconds(1).toNanos();
         go();
         assertThat(scrub.tally().alarm().orElseThrow())
-                .isEqualTo("not all copies were checked within 7 d: scrubbing is paused");
+                .isEqualTo("not all copies were scrubbed within 7 d: scrubbing is paused");
         order(WorkerAction.RESUME);
         untilIdle();
         assertThat(scrub.tally().alarm()).isEmpty();

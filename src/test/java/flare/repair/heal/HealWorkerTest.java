@@ -98,7 +98,7 @@ class HealWorkerTest {
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(1), new NodeId(2));
         assertThat(world.ask.read(new Query.ListPending(1))).isEmpty();
-        assertThat(heal.tally().note()).contains("gave a good copy of chunk " + chunk);
+        assertThat(heal.tally().note()).contains("supplied a good copy of chunk " + chunk);
         assertThat(heal.tally().left()).isEqualTo(1);
     }
 
@@ -160,7 +160,7 @@ class HealWorkerTest {
         world.node(2).up = false;
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).hasSize(3);
-        assertThat(heal.tally().note()).contains("not as many good ones");
+        assertThat(heal.tally().note()).contains("too few of its copies are verified to be good");
         world.node(2).up = true;
         world.nowNanos += World.SETTINGS.interval().toNanos() * 5;
         World.untilIdle(heal);
@@ -222,7 +222,7 @@ class HealWorkerTest {
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).hasSize(4);
         assertThat(world.freed(2)).isEmpty();
-        assertThat(heal.tally().note()).startsWith("copies stay on nodes that leave: ");
+        assertThat(heal.tally().note()).startsWith("cannot move some copies off LOST or DRAINING nodes: ");
     }
 
     @Test
@@ -244,7 +244,8 @@ class HealWorkerTest {
         ChunkId chunk = world.records().get(0).id();
         assertThat(heal.tally().left()).isEqualTo(1);
         assertThat(heal.tally().note())
-                .isEqualTo("copies stay on nodes that leave: chunk " + chunk + " has no copy but on LOST nodes [2]");
+                .isEqualTo("cannot move some copies off LOST or DRAINING nodes: chunk " + chunk
+                        + " has copies only on LOST nodes [2]");
     }
 
     @ParameterizedTest
@@ -328,7 +329,8 @@ class HealWorkerTest {
         });
         World.untilIdle(blocked);
         assertThat(asked).hasSize(5);
-        assertThat(blocked.tally().note()).startsWith("copies stay on nodes that leave: no node can take a copy of");
+        assertThat(blocked.tally().note())
+                .startsWith("cannot move some copies off LOST or DRAINING nodes: no node can accept a copy of");
         world.nowNanos += Duration.ofMinutes(19).toNanos();
         World.untilIdle(blocked);
         assertThat(asked).hasSize(5);

@@ -73,7 +73,7 @@ class HungSourceTest {
 
             CompletableFuture<CopyReceipt> vain = targets.limited(TARGET, target.pull(CHUNK, order(HUNG, url, copy)));
             assertThat(vain.handle((pulled, failure) -> failure).join())
-                    .hasMessageContaining("no answer within")
+                    .hasMessageContaining("No response within")
                     .hasMessageContaining(url.toString());
             assertThat(targets.answers(TARGET)).isTrue();
             assertThat(targets.limited(TARGET, target.pull(CHUNK, order(good.uuid(), url, copy)))

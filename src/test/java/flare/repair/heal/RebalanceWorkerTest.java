@@ -81,7 +81,7 @@ class RebalanceWorkerTest {
         World.untilIdle(rebalance);
         long done = rebalance.tally().done();
         assertThat(done).isBetween(1L, 10L);
-        assertThat(rebalance.tally().note()).contains("called off", "flare rebalance start");
+        assertThat(rebalance.tally().note()).contains("canceled", "flare rebalance start");
 
         world.metadata.elect();
         Worker next = world.rebalance(world.metadata);
@@ -129,7 +129,7 @@ class RebalanceWorkerTest {
         world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
         World.untilIdle(rebalance);
         assertThat(rebalance.tally().done()).isZero();
-        assertThat(rebalance.tally().note()).contains("waits until node 2, which is DRAINING");
+        assertThat(rebalance.tally().note()).contains("waiting until node 2, which is DRAINING");
     }
 
     @Test
@@ -232,7 +232,7 @@ class RebalanceWorkerTest {
         assertThat(world.records())
                 .extracting(ChunkRecord::nodes)
                 .allMatch(nodes -> nodes.equals(Arrays.asList(new NodeId(1))));
-        assertThat(rebalance.tally().note()).contains("gave a good copy of chunk");
+        assertThat(rebalance.tally().note()).contains("supplied a good copy of chunk");
     }
 
     /** One of two old copies can't be read from where a new one would be, so both stay, and the new one is one too many. */
@@ -268,7 +268,7 @@ class RebalanceWorkerTest {
         elapse(pull.multipliedBy(4L * first).minusSeconds(1));
         World.untilIdle(rebalance);
         assertThat(pulls).isEqualTo(first);
-        assertThat(rebalance.tally().note()).contains("gave a good copy of chunk");
+        assertThat(rebalance.tally().note()).contains("supplied a good copy of chunk");
         elapse(Duration.ofSeconds(1));
         World.untilIdle(rebalance);
         int second = pulls;
@@ -293,7 +293,7 @@ class RebalanceWorkerTest {
         Worker second = turn.second(rebalance);
         world.put("key", 9, 2, 1);
         second.step();
-        assertThat(second.tally().note()).isEqualTo("waits for healing");
+        assertThat(second.tally().note()).isEqualTo("waiting for healing");
         World.untilIdle(heal);
         World.untilIdle(second);
         assertThat(second.tally().done()).isPositive();

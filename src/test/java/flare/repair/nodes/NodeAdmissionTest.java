@@ -65,7 +65,7 @@ class NodeAdmissionTest {
     void refusesANodeThatIsThere() {
         UUID known = world.ask.read(new Query.ListNodes()).get(1).node().uuid();
         answer = CompletableFuture.completedStage(health(known, Optional.empty()));
-        refused(Fault.CONFLICT, HERE + " is node 2, which is ACTIVE: 'flare node set 2'");
+        refused(Fault.CONFLICT, HERE + " is already registered as node 2, which is ACTIVE. Use 'flare node set 2'");
     }
 
     @Test
@@ -73,13 +73,16 @@ class NodeAdmissionTest {
         UUID known = world.ask.read(new Query.ListNodes()).get(1).node().uuid();
         world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.REMOVED));
         answer = CompletableFuture.completedStage(health(known, Optional.empty()));
-        refused(Fault.CONFLICT, HERE + " is node 2, which is REMOVED for good: empty its directory");
+        refused(
+                Fault.CONFLICT,
+                HERE
+                        + " is already registered as node 2, which is REMOVED. To add it as a new node, empty its directory");
     }
 
     @Test
     void refusesANodeOfAnotherCluster() {
         answer = CompletableFuture.completedStage(health(new UUID(9, 9), Optional.of(new UUID(8, 8))));
-        refused(Fault.CONFLICT, HERE + " is a node of another cluster, " + new UUID(8, 8));
+        refused(Fault.CONFLICT, HERE + " belongs to another cluster (" + new UUID(8, 8));
     }
 
     @Test
@@ -87,7 +90,7 @@ class NodeAdmissionTest {
         answer = CompletableFuture.failedStage(new ConnectException("Connection refused"));
         refused(
                 Fault.UNAVAILABLE,
-                "no data node with this cluster's secret answers at " + HERE + " (Connection refused)");
+                "No data node with this cluster's secret responds at " + HERE + " (Connection refused)");
     }
 
     private NodeId admit() {

@@ -54,7 +54,7 @@ class NodeSyncTest {
         named.add(HERE);
         sync.step();
         assertThat(nodes()).isEmpty();
-        assertThat(sync.tally().note()).contains("http://here:1 does not answer");
+        assertThat(sync.tally().note()).contains("http://here:1 does not respond");
         answer(HERE, NODE, 1);
         sync.step();
         assertThat(nodes()).hasSize(1);
@@ -66,7 +66,7 @@ class NodeSyncTest {
         answer(HERE, NODE, 1);
         sync.step();
         assertThat(node().url()).isEqualTo(HERE);
-        assertThat(sync.tally().note()).contains("http://nowhere does not answer: no port");
+        assertThat(sync.tally().note()).contains("http://nowhere does not respond: no port");
     }
 
     @Test
@@ -76,7 +76,7 @@ class NodeSyncTest {
                 HERE, new NodeHealth(NODE, Optional.of(new UUID(9, 9)), 1, NODE, 1, 1, DiskState.OK, 0, 0, 0, 0, ""));
         sync.step();
         assertThat(nodes()).isEmpty();
-        assertThat(sync.tally().note()).contains("http://here:1 answers as a node of another cluster");
+        assertThat(sync.tally().note()).contains("http://here:1 belongs to another cluster");
     }
 
     @Test
@@ -86,7 +86,7 @@ class NodeSyncTest {
         sync.step();
         assertThat(nodes()).hasSize(1);
         assertThat(node().state()).isEqualTo(NodeState.REMOVED);
-        assertThat(sync.tally().note()).contains("was removed and is not added again");
+        assertThat(sync.tally().note()).contains("was removed and will not be added again");
     }
 
     @Test
@@ -108,7 +108,7 @@ class NodeSyncTest {
         assertThat(node().state()).isEqualTo(NodeState.DRAINING);
         assertThat(node().incarnation()).isEqualTo(3);
         assertThat(distrusted.get(node().id()))
-                .contains("restored disk: it started as incarnation 2, after 3 was recorded");
+                .contains("restored disk: the node started with incarnation 2, but incarnation 3 was already recorded");
         assertThat(sync.tally().alarm()).isPresent();
         answer(HERE, NODE, 4);
         sync.step();
@@ -192,7 +192,7 @@ class NodeSyncTest {
         answer(THERE, NODE, 9, new UUID(8, 2));
         sync.step();
         assertThat(distrusted.get(node().id()))
-                .contains("two addresses")
+                .contains("two processes claim")
                 .contains("there")
                 .contains("here");
         assertThat(node().incarnation()).isEqualTo(3);
@@ -210,7 +210,7 @@ class NodeSyncTest {
         answer(THERE, NODE, 1, new UUID(8, 2));
         sync.step();
         assertThat(nodes()).isEmpty();
-        assertThat(sync.tally().note()).contains("it is not added");
+        assertThat(sync.tally().note()).contains("the node is not added");
     }
 
     @Test
@@ -221,7 +221,7 @@ class NodeSyncTest {
         sync.step();
         assertThat(node().url()).isEqualTo(HERE);
         assertThat(sync.tally().note())
-                .contains("http://here:1 and http://there:2: one process, taken at http://here:1");
+                .contains("http://here:1 and http://there:2; these are the same process, using http://here:1");
         assertThat(distrusted).isEmpty();
 
         named.remove(HERE);

@@ -45,7 +45,7 @@ class NodeWatchTest {
         down(2);
         pass(LOST_AFTER_SECONDS);
         assertThat(state(2)).isEqualTo(NodeState.ACTIVE);
-        assertThat(watch.tally().note()).isEqualTo("node 2 has not answered for 598 s");
+        assertThat(watch.tally().note()).isEqualTo("node 2 has not responded for 598 s");
         assertThat(watch.tally().left()).isEqualTo(1);
         pass(4);
         assertThat(state(2)).isEqualTo(NodeState.LOST);
@@ -94,7 +94,7 @@ class NodeWatchTest {
         assertThat(watch.tally().alarm()).isEmpty();
         pass(LOST_AFTER_SECONDS);
         assertThat(watch.tally().alarm())
-                .hasValueSatisfying(alarm -> assertThat(alarm).contains("4 of 6 nodes do not answer here"));
+                .hasValueSatisfying(alarm -> assertThat(alarm).contains("4 of 6 nodes do not respond"));
         up(1, 3, 4);
         pass(500);
         assertThat(watch.tally().alarm()).isEmpty();
@@ -110,8 +110,8 @@ class NodeWatchTest {
         pass(LOST_AFTER_SECONDS + 10);
         assertThat(lost()).isEqualTo(2);
         assertThat(watch.tally().alarm())
-                .hasValueSatisfying(alarm -> assertThat(alarm)
-                        .contains("node 3 does not answer and is not marked LOST: with it 3 of 6 nodes"));
+                .hasValueSatisfying(alarm ->
+                        assertThat(alarm).contains("node 3 does not respond but was not marked LOST: 3 of 6 nodes"));
         up(3);
         pass(2);
         assertThat(watch.tally().alarm()).isEmpty();
@@ -176,7 +176,7 @@ class NodeWatchTest {
         sicken(2);
         pass(DRAIN_AFTER_SECONDS);
         assertThat(state(2)).isEqualTo(NodeState.ACTIVE);
-        assertThat(watch.tally().note()).isEqualTo("the disk of node 2 has been failed for 58 s");
+        assertThat(watch.tally().note()).isEqualTo("node 2 has reported a failed disk for 58 s");
         assertThat(watch.tally().left()).isEqualTo(1);
         pass(4);
         assertThat(state(2)).isEqualTo(NodeState.DRAINING);
@@ -230,8 +230,8 @@ class NodeWatchTest {
         assertThat(state(3)).isEqualTo(NodeState.ACTIVE);
         assertThat(watch.tally().alarm())
                 .hasValue(
-                        "the disk of node 3 failed and its copies are not made elsewhere until 'flare node drain 3':"
-                                + " with it 3 of 6 nodes would be away, and more than a third is rather a mistake or the network");
+                        "the disk of node 3 has failed, but its copies will not be rebuilt until you run 'flare node drain 3':"
+                                + " 3 of 6 nodes would be out of service, and more than a third suggests a mistake or a network failure");
         down(4);
         pass(LOST_AFTER_SECONDS + 4);
         assertThat(state(4)).isEqualTo(NodeState.ACTIVE);
