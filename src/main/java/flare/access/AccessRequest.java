@@ -3,11 +3,11 @@ package flare.access;
 import java.util.Objects;
 
 /**
- * What is asked of policies and ACLs.
+ * A request to perform one action on one resource, as policies and ACLs see it.
  *
- * @param action as policies name it, {@code s3:GetObject}
- * @param resource as policies name it, {@code arn:aws:s3:::bucket/key}, where one is asked for
- * @param comesWithWrite whether it is asked for what an object is written with, its ACL or its tags
+ * @param action the action as policies name it, such as {@code s3:GetObject}
+ * @param resource an ARN, such as {@code arn:aws:s3:::bucket/key}
+ * @param comesWithWrite true if the action sets the ACL, tags or lock of an object that is being written
  */
 public record AccessRequest(
         Caller caller, String action, String resource, RequestContext facts, boolean comesWithWrite) {
@@ -17,10 +17,10 @@ public record AccessRequest(
     public AccessRequest {
         Objects.requireNonNull(caller);
         if (!Actions.isKnown(action)) {
-            throw new IllegalArgumentException("no action: " + action);
+            throw new IllegalArgumentException("Unknown action: " + action);
         }
         if (!resource.startsWith(ARN)) {
-            throw new IllegalArgumentException("no resource: " + resource);
+            throw new IllegalArgumentException("Not an S3 ARN: " + resource);
         }
         Objects.requireNonNull(facts);
     }
@@ -29,7 +29,7 @@ public record AccessRequest(
         this(caller, action, resource, facts, false);
     }
 
-    /** All that the service has. */
+    /** The resource for actions that do not refer to a specific bucket. */
     public static final String EVERYTHING = ARN + "*";
 
     public static String bucket(String name) {

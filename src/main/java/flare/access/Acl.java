@@ -7,8 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who was granted what on a bucket or an object. Kept as text: a canned one by its name, any other as {@code grants} and a
- * word per grant, a letter for what and then {@code *} for all, {@code +} for all who sign, or a canonical id, none for root.
+ * The access control list of a bucket or an object.
+ *
+ * <p>A canned ACL is stored as its name. Any other ACL is stored as {@code grants}, followed by one word per grant: the
+ * permission's letter, then {@code *} for all users, {@code +} for authenticated users, or a canonical id (empty for
+ * root).
  */
 public sealed interface Acl {
 
@@ -35,11 +38,11 @@ public sealed interface Acl {
         }
     }
 
-    /** Groups go before users, whom they came before. */
+    /** An explicit list of grants. Grants to groups are sorted before grants to users; otherwise the order is kept. */
     record Granted(List<Grant> list) implements Acl {
         public Granted {
             if (list.size() > MAX_GRANTS) {
-                throw new IllegalArgumentException("an ACL of " + list.size() + " grants");
+                throw new IllegalArgumentException("Too many grants in an ACL: " + list.size());
             }
             list = list.stream()
                     .sorted(Comparator.comparing(grant -> !grant.grantee().isPublic()))
@@ -70,15 +73,15 @@ public sealed interface Acl {
         }
     }
 
-    /** @param owner canonical id of whose it is; empty for root */
+    /** @param owner the canonical id of the resource's owner, or empty for root */
     List<Grant> grants(String owner, String bucketOwner);
 
-    /** Whether it grants something to anybody who comes by. */
+    /** Returns true if the ACL grants a permission to all users or to all authenticated users. */
     boolean isPublic();
 
     String text();
 
-    /** Reads {@link #text}; empty for what is none. */
+    /** Parses the output of {@link #text}. Returns empty if the text is invalid. */
     static Optional<Acl> parse(String text) {
         Optional<CannedAcl> canned = CannedAcl.of(text);
         if (canned.isPresent()) {

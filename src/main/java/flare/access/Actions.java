@@ -97,7 +97,7 @@ final class Actions {
     private static final Set<String> ON_POLICY =
             Set.of("s3:GetBucketPolicy", "s3:PutBucketPolicy", "s3:DeleteBucketPolicy");
 
-    /** Those of them that are asked for with an object's ARN; all others are with a bucket's. */
+    /** The actions that apply to an object's ARN. All other actions apply to a bucket's ARN. */
     private static final Set<String> OF_OBJECTS = Set.of(
             "s3:AbortMultipartUpload",
             "s3:BypassGovernanceRetention",
@@ -133,7 +133,7 @@ final class Actions {
             "s3:ReplicateTags",
             "s3:RestoreObject");
 
-    /** Actions that S3 or MinIO accept in bucket policies and that Flare never asks for, in lower case. */
+    /** Actions that S3 or MinIO accept in bucket policies but that Flare never checks, in lower case. */
     private static final Set<String> UNSUPPORTED = Set.of(
             "s3:forcedeletebucket",
             "s3:headbucket",
@@ -143,7 +143,7 @@ final class Actions {
             "s3:tagresource",
             "s3:untagresource");
 
-    /** Services that policies for S3 commonly name, too. Any other prefix may be a misspelled {@code s3}. */
+    /** Other services that S3 policies commonly name. Any other prefix may be a misspelled {@code s3}. */
     private static final Set<String> OTHER_SERVICES = Set.of(
             "account",
             "admin",
@@ -176,17 +176,17 @@ final class Actions {
         return UNSUPPORTED.contains(WildcardPattern.lowerCase(action));
     }
 
-    /** Whether the pattern, in lower case, is written for {@link PolicyEvaluator#ADMINISTER}: one for everything else is not. */
+    /** Returns true if the lower-case pattern targets {@link PolicyEvaluator#ADMINISTER}. A catch-all does not. */
     static boolean isAdministering(WildcardPattern pattern) {
         return means(pattern, PolicyEvaluator.ADMINISTER) && !means(pattern, SERVICE);
     }
 
-    /** Whether it shows or changes a bucket's policy: whoever may do that gives every right to anybody. */
+    /** Returns true if the action reads or changes a bucket policy. Changing it can grant any permission to anyone. */
     static boolean isOnPolicy(String action) {
         return ON_POLICY.contains(action);
     }
 
-    /** Whether it makes, removes or configures a bucket, as opposed to reading it or writing what is in it. */
+    /** Returns true if the action creates, deletes or configures a bucket. */
     static boolean changesBucket(String action) {
         return action.equals("s3:CreateBucket")
                 || action.startsWith("s3:DeleteBucket")
@@ -198,17 +198,17 @@ final class Actions {
         return KNOWN.contains(action) || action.equals(PolicyEvaluator.ADMINISTER);
     }
 
-    /** Whether there is one that it means. */
+    /** Returns true if the pattern matches at least one known S3 action. */
     static boolean isOneOf(WildcardPattern pattern) {
         return KNOWN.stream().anyMatch(action -> means(pattern, action));
     }
 
-    /** Whether it means one that is asked for with an object. */
+    /** Returns true if the pattern matches at least one object action. */
     static boolean isOfObjects(WildcardPattern pattern) {
         return OF_OBJECTS.stream().anyMatch(action -> means(pattern, action));
     }
 
-    /** Whether it means one that is asked for with a bucket. */
+    /** Returns true if the pattern matches at least one bucket action. */
     static boolean isOfBuckets(WildcardPattern pattern) {
         return KNOWN.stream().anyMatch(action -> !OF_OBJECTS.contains(action) && means(pattern, action));
     }

@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * What a bucket says of who may.
+ * The access control settings of a bucket.
  *
- * @param owner canonical id; empty for root
- * @param ownership empty: none was put
- * @param block empty: none was put
+ * @param owner the owner's canonical id, or empty for root
+ * @param ownership empty if the bucket has no ownership controls
+ * @param block empty if the bucket has no public access block
  */
 public record BucketAccess(
         BucketName name,
@@ -38,14 +38,14 @@ public record BucketAccess(
     }
 
     /**
-     * Throws {@link FlareException} with INTERNAL where a document can't be read: not knowing what it forbids, nobody may
-     * (GHSA-j548).
+     * Parses the bucket's access settings. Throws {@link FlareException} with INTERNAL if a document cannot be parsed,
+     * because that document might have denied the request (GHSA-j548).
      */
     public static BucketAccess of(BucketInfo bucket) {
         return of(bucket, EnumSet.allOf(DocumentKind.class));
     }
 
-    /** The same of these documents only, as if it had no other: what can't be read can be replaced. */
+    /** Parses only the given kinds of documents, so that an unparsable document of another kind can be replaced. */
     public static BucketAccess of(BucketInfo bucket, Set<DocumentKind> read) {
         return of(bucket, read, json -> Policy.ofBucket(json.bytes(), bucket.name()));
     }
@@ -80,7 +80,7 @@ public record BucketAccess(
 
     private static FlareException unreadable(DocumentKind kind, BucketName bucket, String why) {
         return new FlareException(
-                Fault.INTERNAL, "document " + kind + " of bucket " + bucket + " can't be understood: " + why);
+                Fault.INTERNAL, "Cannot parse the " + kind + " document of bucket " + bucket + ": " + why);
     }
 
     public Ownership ownershipOrDefault() {
@@ -95,7 +95,7 @@ public record BucketAccess(
         return ownershipOrDefault().hasAcls();
     }
 
-    /** Whether anybody who comes by may do something with it, by its policy or by its ACL. */
+    /** Returns true if the bucket's policy or ACL grants public access. */
     public boolean isPublic() {
         return policy.filter(Policy::isPublic).isPresent() || (hasAcls() && acl.isPublic());
     }

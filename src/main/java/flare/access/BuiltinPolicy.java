@@ -3,30 +3,30 @@ package flare.access;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Policies that can be given by a name. */
+/** Predefined policies that can be assigned to a user by name. */
 public enum BuiltinPolicy {
-    /** May do everything with every bucket, and administrate the server by the console: its nodes, users and settings. */
+    /** Full access to every bucket, and administration of nodes, users and settings through the console. */
     ADMIN("""
             {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": ["s3:*", "flare:Administer"],
              "Resource": "*"}]}
             """),
-    /** May make buckets and do everything with those that it owns. */
+    /** Allows creating buckets, and gives full access to the user's own buckets. */
     OWNER("""
             {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "s3:*", "Resource": "*",
              "Condition": {"StringEquals": {"s3:ResourceAccount": "${aws:PrincipalAccount}"}}}]}
             """),
-    /** May do everything with every bucket. */
+    /** Full access to every bucket. */
     READWRITE("""
             {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "s3:*", "Resource": "*"}]}
             """),
-    /** May list and read every bucket. */
+    /** Allows listing and reading every bucket. */
     READONLY("""
             {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Resource": "*", "Action": [
              "s3:ListAllMyBuckets", "s3:ListBucket", "s3:ListBucketVersions", "s3:GetBucketLocation",
              "s3:GetObject", "s3:GetObjectVersion", "s3:GetObjectAttributes", "s3:GetObjectVersionAttributes",
              "s3:GetObjectTagging", "s3:GetObjectVersionTagging"]}]}
             """),
-    /** May put objects into every bucket, and see none. */
+    /** Allows uploading to every bucket, but not listing or reading. */
     WRITEONLY("""
             {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Resource": "*", "Action": [
              "s3:PutObject", "s3:AbortMultipartUpload", "s3:ListMultipartUploadParts"]}]}
@@ -42,7 +42,7 @@ public enum BuiltinPolicy {
         return json;
     }
 
-    /** As commands call it. */
+    /** Returns the name used on the command line. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -4,7 +4,7 @@ import flare.access.Grantee.Group;
 import java.util.List;
 import java.util.Optional;
 
-/** ACLs that go by a name. */
+/** S3's predefined ACLs. */
 public enum CannedAcl {
     PRIVATE("private"),
     PUBLIC_READ("public-read"),
@@ -19,7 +19,7 @@ public enum CannedAcl {
         this.label = label;
     }
 
-    /** As clients call it. */
+    /** Returns the name used in the {@code x-amz-acl} header. */
     public String label() {
         return label;
     }

@@ -11,7 +11,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
-/** How a condition compares a fact with a value of the policy. What can't be compared is not so. */
+/** The comparison of a request's value with a policy's value. A value that cannot be parsed never matches. */
 enum Comparison {
     STRING_EQUALS,
     STRING_EQUALS_IGNORE_CASE,
@@ -34,10 +34,10 @@ enum Comparison {
 
     static final int ARN_COLONS = 5;
 
-    /** Of as many digits as a request has room for: one too long to be compared would get by every Deny. */
+    /** Matches any number of digits, because a number that is too long to compare would bypass every Deny. */
     private static final java.util.regex.Pattern NUMBER = java.util.regex.Pattern.compile("[+-]?[0-9]++(\\.[0-9]++)?");
 
-    /** A value of the policy, checked when it was read. */
+    /** A condition value from the policy, validated at parse time. */
     record Expected(WildcardPattern pattern, String text, Optional<AddressBlock> block) {
 
         boolean isTrue() {
@@ -49,7 +49,7 @@ enum Comparison {
         return this == STRING_EQUALS || this == STRING_EQUALS_IGNORE_CASE || this == STRING_LIKE || this == ARN_LIKE;
     }
 
-    /** Throws {@link MalformedPolicyException} for a value that this can't compare with. */
+    /** Parses a condition value. Throws {@link MalformedPolicyException} if it has the wrong type. */
     Expected expected(String value, boolean withVariables) {
         Wildcards wildcards = this == STRING_LIKE || this == ARN_LIKE ? Wildcards.YES : Wildcards.NO;
         WildcardPattern pattern = isOfText() && withVariables
@@ -58,20 +58,20 @@ enum Comparison {
         Optional<AddressBlock> block = Optional.empty();
         switch (this) {
             case STRING_EQUALS, STRING_EQUALS_IGNORE_CASE, STRING_LIKE -> {}
-            // With all of its colons spelled out, no wildcard can match across the parts of an ARN.
+            // Requiring every colon ensures that no wildcard can match across the parts of an ARN.
             case ARN_LIKE ->
                 require(
                         value.equals("*") || pattern.countLiteral(':') >= ARN_COLONS,
                         value,
-                        "ARN such as " + Principal.USER_ARN_PREFIX + "anna");
+                        "an ARN such as " + Principal.USER_ARN_PREFIX + "anna");
             case NUMERIC_EQUALS, NUMERIC_LESS, NUMERIC_LESS_OR_EQUAL, NUMERIC_GREATER, NUMERIC_GREATER_OR_EQUAL ->
-                require(number(value).isPresent(), value, "number");
+                require(number(value).isPresent(), value, "a number");
             case DATE_EQUALS, DATE_LESS, DATE_LESS_OR_EQUAL, DATE_GREATER, DATE_GREATER_OR_EQUAL ->
-                require(date(value).isPresent(), value, "date such as 2026-01-02T03:04:05Z");
+                require(date(value).isPresent(), value, "a date such as 2026-01-02T03:04:05Z");
             case BOOL, NULL -> require(bool(value).isPresent(), value, "true or false");
             case IP_ADDRESS -> {
                 block = block(value);
-                require(block.isPresent(), value, "address or block such as 10.0.0.0/8");
+                require(block.isPresent(), value, "an IP address or CIDR block such as 10.0.0.0/8");
             }
         }
         return new Expected(pattern, value, block);
@@ -79,7 +79,7 @@ enum Comparison {
 
     private static void require(boolean holds, String value, String wanted) {
         if (!holds) {
-            throw new MalformedPolicyException("'" + value + "' in a condition is no " + wanted);
+            throw new MalformedPolicyException("Invalid condition value '" + value + "': expected " + wanted);
         }
     }
 
@@ -97,7 +97,7 @@ enum Comparison {
                 AddressBlock.parseAddress(actual)
                         .filter(address -> expected.block().orElseThrow().contains(address))
                         .isPresent();
-            case NULL -> throw new IllegalStateException("Null compares no values");
+            case NULL -> throw new IllegalStateException("The Null operator does not compare values");
         };
     }
 
@@ -112,7 +112,7 @@ enum Comparison {
             case NUMERIC_LESS_OR_EQUAL, DATE_LESS_OR_EQUAL -> order <= 0;
             case NUMERIC_GREATER, DATE_GREATER -> order > 0;
             case NUMERIC_GREATER_OR_EQUAL, DATE_GREATER_OR_EQUAL -> order >= 0;
-            default -> throw new IllegalStateException(this + " has no order");
+            default -> throw new IllegalStateException(this + " is not an ordering comparison");
         };
     }
 
@@ -126,7 +126,7 @@ enum Comparison {
                 : text.equalsIgnoreCase("false") ? Optional.of(false) : Optional.empty();
     }
 
-    /** A day, a time with its zone, or seconds since 1970. */
+    /** Parses a date, a timestamp with a zone offset, or seconds since the epoch. */
     private static Optional<Instant> date(String text) {
         try {
             if (text.matches("-?[0-9]{1,11}")) {

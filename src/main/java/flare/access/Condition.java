@@ -9,10 +9,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * One line of a Condition: an operator, a key, and values of which one must hold; of a negated operator none may.
+ * One entry of a Condition element: an operator, a key and a list of values. It is true if any value matches or, with a
+ * negated operator, if none matches.
  *
- * @param ifExists holds where the key is not there
- * @see <a href="https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_condition_operators.html">Operators</a>
+ * @param ifExists true if the condition is also satisfied when the key is absent
+ * @see <a
+ *     href="https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_condition_operators.html">Operators</a>
  */
 record Condition(
         Comparison comparison,
@@ -22,18 +24,18 @@ record Condition(
         ConditionKey key,
         List<Comparison.Expected> values) {
 
-    /** Blocks of addresses wider than these are everybody's. */
+    /** Address blocks with a shorter prefix are considered public. */
     private static final int MIN_IPV4_BITS = 8;
 
     private static final int MIN_IPV6_BITS = 32;
-    /** Whatever else may look like an address was written by the requester. */
+    /** The only trusted address key. Any other value that looks like an address is supplied by the requester. */
     private static final String ADDRESS = "aws:sourceip";
 
     private static final String PRINCIPAL_ARN = "aws:principalarn";
     private static final Set<String> KEYS_OF_WHO =
             Set.of("aws:userid", "aws:username", "aws:principalaccount", PRINCIPAL_ARN);
 
-    /** Of a key with several values. */
+    /** The set operator for a key with multiple values. */
     enum Quantifier {
         NONE,
         ANY_VALUE,
@@ -71,20 +73,23 @@ record Condition(
                 .anyMatch(grantee -> isOneOf(grantee, facts));
     }
 
-    /** False for "none of ${key}" where the key is not there. */
+    /** Returns false for a negated string condition that uses a variable without a value. */
     boolean isResolved(RequestContext facts) {
         return !negated
                 || !comparison.isOfText()
                 || values.stream().allMatch(expected -> expected.pattern().isResolved(facts));
     }
 
-    /** Returns true if the condition's key, or a variable in its values, is such a key. */
+    /** Returns true if the condition's key, or a variable in its values, matches the predicate. */
     boolean uses(Predicate<ConditionKey> keys) {
         return keys.test(key)
                 || values.stream().anyMatch(expected -> expected.pattern().uses(keys));
     }
 
-    /** Rejects an {@code aws:PrincipalArn} that no user can have. A condition that was meant to exclude that user would exclude nobody. */
+    /**
+     * Rejects an {@code aws:PrincipalArn} that no user can have. Otherwise a condition that is meant to exclude a user
+     * would silently exclude no one.
+     */
     void requireMatchablePrincipals() {
         if (!key.text().equals(PRINCIPAL_ARN) || !comparison.isOfText()) {
             return;
@@ -98,7 +103,7 @@ record Condition(
                             .canBegin("user/");
             if (!namesUser || !expected.pattern().canBegin(Principal.USER_ARN_PREFIX)) {
                 throw new MalformedPolicyException("aws:PrincipalArn '" + expected.text()
-                        + "' matches no user of Flare: write " + Principal.USER_ARN_PREFIX + "NAME");
+                        + "' cannot match any Flare user. Use " + Principal.USER_ARN_PREFIX + "NAME");
             }
         }
     }
@@ -121,7 +126,7 @@ record Condition(
         return values.stream().anyMatch(expected -> comparison.holds(expected, actual, facts));
     }
 
-    /** Whether it lets through only requesters that are named, by themselves or by where they are. */
+    /** Returns true if the condition limits access to specific users or to narrow address ranges. */
     boolean namesWho() {
         if (negated || ifExists || quantifier == Quantifier.ALL_VALUES) {
             return false;

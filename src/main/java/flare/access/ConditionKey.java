@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A key that conditions and variables may name. One that is not known is refused when a policy is put: a condition on it would
- * never hold, and a Deny with it deny nothing.
+ * A key that conditions and policy variables can refer to. Policies with unknown keys are rejected, because a Deny that
+ * depends on such a key would never apply.
  *
- * @param text in lower case, but for the tag named behind a slash
+ * @param text the key in lower case, except for a tag name after the slash
  */
 record ConditionKey(String text) {
 
@@ -93,7 +93,7 @@ record ConditionKey(String text) {
         return KNOWN.contains(lower) ? Optional.of(new ConditionKey(lower)) : Optional.empty();
     }
 
-    /** Whether it speaks of an object that is there already. */
+    /** Returns true if the key refers to a tag of an existing object. */
     boolean isOfExistingObject() {
         return text.startsWith(EXISTING_TAG);
     }

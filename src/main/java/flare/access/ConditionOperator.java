@@ -4,7 +4,7 @@ import flare.access.Condition.Quantifier;
 import java.util.Map;
 import java.util.Optional;
 
-/** The words for operators, as policies write them: {@code ForAnyValue:StringNotLikeIfExists}. */
+/** A parsed condition operator, such as {@code ForAnyValue:StringNotLikeIfExists}. */
 record ConditionOperator(Comparison comparison, boolean negated, Quantifier quantifier, boolean ifExists) {
 
     private record Word(Comparison comparison, boolean negated) {}

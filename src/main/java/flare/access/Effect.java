@@ -1,6 +1,6 @@
 package flare.access;
 
-/** What policies say to a question. Ordered: the stronger word comes later. */
+/** The result of evaluating policies, in order of increasing precedence. */
 enum Effect {
     NOTHING,
     ALLOW,

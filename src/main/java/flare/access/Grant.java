@@ -2,7 +2,7 @@ package flare.access;
 
 import java.util.Objects;
 
-/** One line of an ACL. */
+/** One entry of an ACL. */
 public record Grant(Grantee grantee, Permission permission) {
 
     public Grant {

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The value of an {@code s3:x-amz-grant-*} condition key. Requests and policies may quote, space and order grantees as they like, so
- * both are normalized before they are compared: {@code id=…,uri=…}, sorted and without quotes.
+ * The value of an {@code s3:x-amz-grant-*} condition key. Requests and policies may differ in quoting, spacing and
+ * order, so both are normalized before they are compared: {@code id=…,uri=…}, sorted and without quotes.
  */
 public final class GrantList {
 
     private GrantList() {}
 
-    /** Returns the normalized list of the grantees that have exactly this permission; an empty string for none. */
+    /** Returns the normalized list of grantees with exactly this permission, or an empty string if there are none. */
     public static String of(List<Grant> grants, Permission permission, String rootId) {
         return normalize(grants.stream()
                 .filter(grant -> grant.permission() == permission)

@@ -2,17 +2,16 @@ package flare.access;
 
 import java.util.Optional;
 
-/** To whom an ACL grants. */
+/** The user or group that an ACL grants a permission to. */
 public sealed interface Grantee {
 
     boolean is(Caller caller);
 
-    /** Whether it is anybody who comes by. */
     default boolean isPublic() {
         return this instanceof Group;
     }
 
-    /** @param id canonical; empty for root */
+    /** @param id the canonical id, or empty for root */
     record User(String id) implements Grantee {
         @Override
         public boolean is(Caller caller) {

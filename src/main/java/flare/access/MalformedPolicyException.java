@@ -2,7 +2,7 @@ package flare.access;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a policy can't be, in words for who wrote it. */
+/** Reports an invalid policy. The message is written for the policy's author. */
 final class MalformedPolicyException extends RuntimeException {
 
     MalformedPolicyException(String message) {

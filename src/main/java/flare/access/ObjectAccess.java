@@ -6,9 +6,9 @@ import flare.model.ObjectInfo;
 import java.util.Map;
 
 /**
- * What an object says of who may.
+ * The access control settings of an object.
  *
- * @param owner canonical id; empty for root
+ * @param owner the owner's canonical id, or empty for root
  */
 public record ObjectAccess(String owner, Acl acl, Map<String, String> tags) {
 
@@ -16,7 +16,7 @@ public record ObjectAccess(String owner, Acl acl, Map<String, String> tags) {
         tags = Map.copyOf(tags);
     }
 
-    /** Throws {@link FlareException} with INTERNAL where its ACL can't be read. */
+    /** Throws {@link FlareException} with INTERNAL if the object's ACL cannot be parsed. */
     public static ObjectAccess of(ObjectInfo object) {
         return new ObjectAccess(
                 object.extras().owner().orElse(""),
@@ -25,7 +25,7 @@ public record ObjectAccess(String owner, Acl acl, Map<String, String> tags) {
                         .map(text -> Acl.parse(text)
                                 .orElseThrow(() -> new FlareException(
                                         Fault.INTERNAL,
-                                        "the ACL '" + text + "' of object " + object.key() + " can't be understood")))
+                                        "Cannot parse the ACL '" + text + "' of object " + object.key())))
                         .orElse(Acl.DEFAULT),
                 object.extras().tags());
     }

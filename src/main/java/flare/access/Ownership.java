@@ -3,16 +3,16 @@ package flare.access;
 import java.util.Optional;
 
 /**
- * Whose objects are, and whether ACLs count.
+ * A bucket's object ownership setting, which determines who owns new objects and whether ACLs apply.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/about-object-ownership.html">Object ownership</a>
  */
 public enum Ownership {
-    /** All objects are the bucket owner's; there are no ACLs. */
+    /** The bucket owner owns all objects, and ACLs are disabled. */
     BUCKET_OWNER_ENFORCED("BucketOwnerEnforced"),
-    /** The bucket owner's where they were put with {@code bucket-owner-full-control}. */
+    /** The bucket owner owns objects that are uploaded with {@code bucket-owner-full-control}. */
     BUCKET_OWNER_PREFERRED("BucketOwnerPreferred"),
-    /** Whose put them. What a bucket without ownership controls has. */
+    /** The uploader owns the object. This is the default for a bucket without ownership controls. */
     OBJECT_WRITER("ObjectWriter");
 
     private final String label;
@@ -38,7 +38,7 @@ public enum Ownership {
         return this != BUCKET_OWNER_ENFORCED;
     }
 
-    /** Whose an object is that this one writes with this ACL. */
+    /** Returns true if an object written with this ACL belongs to the bucket owner instead of the uploader. */
     public boolean isBucketOwners(Acl acl) {
         return this == BUCKET_OWNER_ENFORCED
                 || (this == BUCKET_OWNER_PREFERRED && acl.equals(new Acl.Canned(CannedAcl.BUCKET_OWNER_FULL_CONTROL)));

@@ -12,25 +12,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Policies as they were parsed for requests before, by the very bytes that they were parsed from: a policy that is put is other
- * bytes, so what is found here is never outdated. Bounded in those bytes.
+ * A cache of parsed policies, bounded by the total size of their JSON. The key is the JSON itself, so an entry can
+ * never be stale.
  */
 public final class ParsedPolicies {
 
     static final long MAX_BYTES = 4L << 20;
 
-    /** @param bucket empty: a user's */
+    /** @param bucket empty for a user policy */
     private record Source(Optional<BucketName> bucket, Document json) {}
 
     private final Map<Source, Policy> parsed = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
 
-    /** As {@link Policy#ofUser} reads it. */
+    /** Cached version of {@link Policy#ofUser}. */
     public Policy ofUser(Document json) {
         return parsed(new Source(Optional.empty(), json));
     }
 
-    /** As {@link BucketAccess#of} reads it. */
+    /** Cached version of {@link BucketAccess#of}. */
     public BucketAccess of(BucketInfo bucket) {
         return BucketAccess.of(
                 bucket,
@@ -38,7 +38,7 @@ public final class ParsedPolicies {
                 json -> parsed(new Source(Optional.of(bucket.name()), json)));
     }
 
-    /** What can't be parsed is not kept. Throws {@link FlareException}. */
+    /** Throws {@link FlareException} for an invalid policy. Failures are not cached. */
     private Policy parsed(Source source) {
         Policy known = parsed.get(source);
         if (known != null) {
@@ -48,7 +48,7 @@ public final class ParsedPolicies {
         Policy policy = source.bucket().isPresent()
                 ? Policy.ofBucket(json, source.bucket().get())
                 : Policy.ofUser(json);
-        // So much is in use that no order among it is worth keeping.
+        // The limit is rarely reached, so clearing the cache is simpler than tracking recent use.
         if (bytes.addAndGet(json.length) > MAX_BYTES) {
             parsed.clear();
             bytes.set(json.length);

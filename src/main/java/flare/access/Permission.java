@@ -2,7 +2,7 @@ package flare.access;
 
 import java.util.Optional;
 
-/** What an ACL grants. */
+/** A permission that an ACL can grant. */
 public enum Permission {
     READ('r'),
     WRITE('w'),

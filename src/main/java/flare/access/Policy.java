@@ -82,18 +82,18 @@ public final class Policy {
                         && statement.actions().match(WildcardPattern.lowerCase(action), RequestContext.NONE));
     }
 
-    /** Whether an answer may need the tags of the object. */
+    /** Returns true if evaluating the policy may require the object's tags. */
     boolean asksForTags() {
         return uses(ConditionKey::isOfExistingObject);
     }
 
-    /** Returns true if a condition or a variable names such a key. */
+    /** Returns true if a condition or a variable uses a key that matches the predicate. */
     boolean uses(Predicate<ConditionKey> keys) {
         return statements.stream().anyMatch(statement -> statement.uses(keys));
     }
 
     /**
-     * Whether it gives somebody something who is not named.
+     * Returns true if the policy grants access to unspecified principals.
      *
      * @see <a
      *     href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/access-control-block-public-access.html#access-control-block-public-access-policy-status">The
@@ -110,7 +110,7 @@ public final class Policy {
                 && statement.conditions().stream().noneMatch(Condition::namesWho);
     }
 
-    /** Names of the users that it speaks of. */
+    /** Returns the user names that appear as principals. */
     public Set<String> userNames() {
         Set<String> names = new TreeSet<>();
         statements.forEach(
@@ -118,7 +118,7 @@ public final class Policy {
         return names;
     }
 
-    /** Canonical ids of the users that it speaks of. */
+    /** Returns the canonical ids that appear as principals. */
     public Set<String> userIds() {
         Set<String> ids = new TreeSet<>();
         statements.forEach(

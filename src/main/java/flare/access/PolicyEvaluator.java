@@ -8,18 +8,18 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The one place where it is decided. Root may. Else a Deny that applies, of a user's policies or of the bucket's, decides;
- * then an Allow of either; then what ACLs grant. Nothing is allowed by itself, to a bucket's owner either.
+ * Makes every access decision. Root is always allowed. For other callers, a matching Deny in a user or bucket policy
+ * wins, then a matching Allow, then ACL grants. Everything else is denied, even for the bucket's owner.
  */
 public final class PolicyEvaluator {
 
     /**
-     * To see and change the server itself, by the console. S3 has no such action: who was allowed everything before it was there is
-     * not allowed this one, so an Allow counts only if it names it.
+     * The permission to view and change the server itself through the console. It is not an S3 action, so an Allow must
+     * name it explicitly: a wildcard policy that predates this action must not grant it.
      */
     public static final String ADMINISTER = "flare:Administer";
 
-    /** What each permission of a bucket's ACL lets do. */
+    /** The permission in a bucket's ACL that each action requires. */
     private static final Map<String, Permission> ON_BUCKET = Map.of(
             "s3:ListBucket", Permission.READ,
             "s3:ListBucketVersions", Permission.READ,
@@ -31,7 +31,7 @@ public final class PolicyEvaluator {
             "s3:GetBucketAcl", Permission.READ_ACP,
             "s3:PutBucketAcl", Permission.WRITE_ACP);
 
-    /** What each permission of an object's ACL lets do. */
+    /** The permission in an object's ACL that each action requires. */
     private static final Map<String, Permission> ON_OBJECT = Map.of(
             "s3:GetObject", Permission.READ,
             "s3:GetObjectVersion", Permission.READ,
@@ -43,13 +43,13 @@ public final class PolicyEvaluator {
     public enum Verdict {
         ALLOWED,
         DENIED,
-        /** It hangs on the object: ask again with it. */
+        /** The decision depends on the object's tags or ACL. Evaluate again with the object. */
         OBJECT_NEEDED
     }
 
     private PolicyEvaluator() {}
 
-    /** Of what concerns no bucket that is there: listing all of them, making one. */
+    /** Evaluates an action that involves no existing bucket, such as ListBuckets or CreateBucket. */
     public static Verdict of(AccessRequest question) {
         if (question.caller().isRoot()) {
             return Verdict.ALLOWED;
@@ -72,18 +72,21 @@ public final class PolicyEvaluator {
         return anyPolicy(caller, bucket, policy -> policy.uses(ConditionKey::isOfWriteSetting));
     }
 
-    /** Returns true if one of the caller's own policies allows the action on some resource, under some condition. */
+    /** Returns true if one of the user's own policies allows the action on some resource, under some condition. */
     public static boolean isEverAllowed(Caller user, String action) {
         return user.policies().stream().anyMatch(policy -> policy.hasAllowFor(action));
     }
 
-    /** Returns an example of each {@code s3:prefix} that the user's own policies name for the question's action and resource. */
+    /**
+     * Returns an example of each {@code s3:prefix} that the user's own policies name for the request's action and
+     * resource.
+     */
     public static Stream<String> namedPrefixes(Caller user, AccessRequest question) {
         ConditionKey prefix = new ConditionKey("s3:prefix");
         return user.policies().stream().flatMap(policy -> policy.examples(question, prefix));
     }
 
-    /** Of a bucket, or of what is in it whatever that is. */
+    /** Evaluates an action on a bucket, or on an object without reading that object. */
     public static Verdict of(AccessRequest question, BucketAccess bucket) {
         if (question.caller().isRoot()) {
             return Verdict.ALLOWED;
@@ -105,9 +108,9 @@ public final class PolicyEvaluator {
     }
 
     /**
-     * Of an object. ALLOWED or DENIED.
+     * Evaluates an action on an object. Never returns OBJECT_NEEDED.
      *
-     * @param object empty: there is none
+     * @param object empty if the object does not exist
      */
     public static Verdict of(AccessRequest question, BucketAccess bucket, Optional<ObjectAccess> object) {
         if (question.caller().isRoot()) {
@@ -128,8 +131,8 @@ public final class PolicyEvaluator {
     }
 
     /**
-     * What is open to all is what is in a bucket. The bucket itself (its policy, ACL, versioning and all other settings) is changed
-     * by signed requests only, whatever its policy or ACL says.
+     * Public access covers only a bucket's contents. Anonymous requests can never change the bucket's settings or read
+     * its policy, regardless of the policy or ACL.
      */
     private static boolean isForKnownCallersOnly(AccessRequest question) {
         return question.caller().isAnonymous()
@@ -166,7 +169,7 @@ public final class PolicyEvaluator {
         return effect == Effect.ALLOW && restricted ? Effect.NOTHING : effect;
     }
 
-    /** A bucket's ACL knows no finer right than WRITE: whoever has it says what an object is written with, as in S3. */
+    /** As in S3, WRITE in a bucket's ACL also allows setting the ACL, tags and lock of the object being written. */
     private static boolean isGrantedOnBucket(AccessRequest question, BucketAccess bucket) {
         Permission wanted = question.comesWithWrite() ? Permission.WRITE : ON_BUCKET.get(question.action());
         return wanted != null

@@ -15,12 +15,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Strict, bounded reading of a policy's JSON. Every method throws {@link MalformedPolicyException} for a value of another shape. */
+/**
+ * Strict, size-limited reader for policy JSON. Every method throws {@link MalformedPolicyException} for a value of the
+ * wrong type.
+ */
 final class PolicyJson {
 
     private static final int MAX_NESTING = 8;
 
-    /** The end of a Jackson message, which names its own classes and options. */
+    /** Matches the end of a Jackson message, which mentions Jackson's own classes and options. */
     private static final java.util.regex.Pattern PARSER_DETAILS =
             java.util.regex.Pattern.compile("(?s)( \\((not recognized|bound as|start marker|for )|, from `).*");
 
@@ -39,26 +42,26 @@ final class PolicyJson {
     static JsonNode read(byte[] json) {
         if (json.length > Policy.MAX_BYTES) {
             throw new MalformedPolicyException(
-                    "the policy has " + json.length + " bytes, at most " + Policy.MAX_BYTES + " are allowed");
+                    "The policy is too large: " + json.length + " bytes, but the maximum is " + Policy.MAX_BYTES);
         }
         JsonNode root;
         try {
             root = JSON.readTree(json);
         } catch (IOException e) {
             throw new MalformedPolicyException(
-                    "the policy is not valid JSON" + describe(e)
-                            + ". Check for trailing commas, comments, repeated fields and text around the document",
+                    "The policy is not valid JSON" + describe(e)
+                            + ". Check for trailing commas, comments, duplicate fields and text around the document",
                     e);
         }
         if (root == null || !root.isObject()) {
-            throw new MalformedPolicyException("a policy is a JSON object");
+            throw new MalformedPolicyException("The policy must be a JSON object");
         }
         return root;
     }
 
     static Set<Map.Entry<String, JsonNode>> object(JsonNode node, String name) {
         if (!node.isObject()) {
-            throw new MalformedPolicyException(name + " is a JSON object");
+            throw new MalformedPolicyException(name + " must be a JSON object");
         }
         return node.properties();
     }
@@ -66,7 +69,7 @@ final class PolicyJson {
     static void requireKnown(JsonNode object, Set<String> fields, String what) {
         for (Map.Entry<String, JsonNode> field : object.properties()) {
             if (!fields.contains(field.getKey())) {
-                throw new MalformedPolicyException("the field '" + field.getKey() + "' of " + what + " is not known");
+                throw new MalformedPolicyException("Unknown field '" + field.getKey() + "' in " + what);
             }
         }
     }
@@ -77,22 +80,22 @@ final class PolicyJson {
             return Optional.empty();
         }
         if (!node.isTextual()) {
-            throw new MalformedPolicyException(field + " is text");
+            throw new MalformedPolicyException(field + " must be a string");
         }
         return Optional.of(node.textValue());
     }
 
-    /** Returns a single value or a non-empty list of values. Numbers and booleans become text. */
+    /** Reads a single value or a non-empty list of values. Numbers and booleans are converted to strings. */
     static List<String> texts(JsonNode node, String field) {
         List<String> texts = new ArrayList<>();
         for (JsonNode one : node.isArray() ? node : List.of(node)) {
             if (!one.isValueNode() || one.isNull()) {
-                throw new MalformedPolicyException(field + " is text, or a list of texts");
+                throw new MalformedPolicyException(field + " must be a string or a list of strings");
             }
             texts.add(bounded(one.asText()));
         }
         if (texts.isEmpty()) {
-            throw new MalformedPolicyException(field + " is empty");
+            throw new MalformedPolicyException(field + " must not be empty");
         }
         return texts;
     }
@@ -109,8 +112,8 @@ final class PolicyJson {
 
     private static String bounded(String text) {
         if (text.length() > WildcardPattern.MAX_LENGTH) {
-            throw new MalformedPolicyException("a text of " + text.length() + " characters is longer than "
-                    + WildcardPattern.MAX_LENGTH + ": '" + text.substring(0, 32) + "…'");
+            throw new MalformedPolicyException("The value '" + text.substring(0, 32) + "…' is too long: "
+                    + text.length() + " characters, but the maximum is " + WildcardPattern.MAX_LENGTH);
         }
         return text;
     }

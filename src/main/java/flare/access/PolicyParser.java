@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Parses one policy. Input that is not understood never widens a permission: it is dropped, with a warning, only where it could
- * only have granted something (the Action or Resource of an Allow), and rejected by name everywhere else.
+ * Parses one policy. Unrecognized input must never widen a permission. It is dropped with a warning where it could only
+ * have granted access (the Action or Resource of an Allow), and rejected everywhere else.
  */
 final class PolicyParser {
 
@@ -38,7 +38,7 @@ final class PolicyParser {
             "NotResource",
             "Condition");
 
-    /** New input gets stricter checks than a stored policy, which locks everybody out if it fails to load. */
+    /** New policies get stricter checks. Stored ones do not, because a load failure would lock out their users. */
     enum Input {
         STORED,
         NEW
@@ -49,7 +49,7 @@ final class PolicyParser {
     private final Set<String> warnings = new LinkedHashSet<>();
     private boolean withVariables;
 
-    /** @param bucket empty for a user's policy */
+    /** @param bucket empty for a user policy */
     PolicyParser(Optional<BucketName> bucket, Input input) {
         this.bucket = bucket;
         this.input = input;
@@ -63,13 +63,13 @@ final class PolicyParser {
         withVariables = version.equals(VERSION_WITH_VARIABLES);
         if (!withVariables && !version.equals(OLD_VERSION)) {
             throw new MalformedPolicyException(
-                    "Version is " + VERSION_WITH_VARIABLES + " or " + OLD_VERSION + ", not '" + version + "'");
+                    "Invalid Version '" + version + "': expected " + VERSION_WITH_VARIABLES + " or " + OLD_VERSION);
         }
         PolicyJson.text(root, "Id");
         PolicyJson.text(root, "ID");
         JsonNode statements = root.path("Statement");
         if (!statements.isObject() && (!statements.isArray() || statements.isEmpty())) {
-            throw new MalformedPolicyException("Statement is a statement, or a list of one or more");
+            throw new MalformedPolicyException("Statement must be a JSON object or a non-empty list");
         }
         List<Statement> parsed = new ArrayList<>();
         int number = 0;
@@ -78,23 +78,25 @@ final class PolicyParser {
             try {
                 statement(statement).ifPresent(parsed::add);
             } catch (MalformedPolicyException e) {
-                throw new MalformedPolicyException("statement " + number + ": " + e.getMessage(), e);
+                throw new MalformedPolicyException("Statement " + number + ": " + e.getMessage(), e);
             }
         }
         return new Policy(parsed, List.copyOf(warnings));
     }
 
-    /** Returns empty for an Allow that is only about other services. Its resources and conditions are theirs, and are not read. */
+    /** Returns empty for an Allow that covers only other services. Its resources and conditions are not parsed. */
     private Optional<Statement> statement(JsonNode node) {
         if (!node.isObject()) {
-            throw new MalformedPolicyException("a statement is a JSON object");
+            throw new MalformedPolicyException("Each statement must be a JSON object");
         }
         PolicyJson.requireKnown(node, STATEMENT_FIELDS, "a statement");
         PolicyJson.text(node, "Sid");
         boolean allows = switch (PolicyJson.text(node, "Effect").orElse("")) {
             case "Allow" -> true;
             case "Deny" -> false;
-            default -> throw new MalformedPolicyException("Effect is Allow or Deny, not " + node.path("Effect"));
+            default ->
+                throw new MalformedPolicyException(
+                        "Invalid Effect " + node.path("Effect") + ": expected Allow or Deny");
         };
         Optional<Principals> principals = principals(node, allows);
         Patterns actions = actions(node, allows);
@@ -114,16 +116,17 @@ final class PolicyParser {
         boolean either = statement.has("Principal") != negated;
         if (bucket.isEmpty()) {
             if (negated || statement.has("Principal")) {
-                throw new MalformedPolicyException("a user's policy has no Principal: it is the user's");
+                throw new MalformedPolicyException(
+                        "A user policy must not have a Principal, because it always applies to its user");
             }
             return Optional.empty();
         }
         if (!either) {
-            throw new MalformedPolicyException("a statement has a Principal or a NotPrincipal");
+            throw new MalformedPolicyException("Exactly one of Principal and NotPrincipal is required");
         }
         if (negated && allows) {
             throw new MalformedPolicyException(
-                    "Allow with NotPrincipal would allow everybody else: name whom to allow");
+                    "Allow with NotPrincipal would grant access to everyone else. Use Principal instead");
         }
         return Optional.of(PrincipalParser.parse(statement.get(negated ? "NotPrincipal" : "Principal"), negated));
     }
@@ -146,8 +149,8 @@ final class PolicyParser {
             }
         }
         if (!rejected.isEmpty()) {
-            throw new MalformedPolicyException("Flare does not know the " + field + " " + String.join(", ", rejected)
-                    + (allows ? "" : " in a Deny") + ": correct the spelling or remove it");
+            throw new MalformedPolicyException("Unknown " + field + " " + String.join(", ", rejected)
+                    + (allows ? "" : " in a Deny") + ". Correct the spelling or remove it");
         }
         return new Patterns(patterns, negated);
     }
@@ -166,16 +169,15 @@ final class PolicyParser {
                 patterns.add(resource(field, resource));
                 if (!resource.equals("*") && !BUCKET_START.matcher(resource).lookingAt()) {
                     reportNeverMatching(
-                            field + " '" + resource + "' matches no bucket: a bucket's name consists of"
-                                    + " a-z, 0-9, '.' and '-', and follows " + RESOURCE_PREFIX + " directly",
+                            field + " '" + resource + "' cannot match any bucket: the bucket name must directly follow "
+                                    + RESOURCE_PREFIX + " and contain only a-z, 0-9, '.' and '-'",
                             allows == negated);
                 }
             } else if (allows && !negated && bucket.isEmpty() && resource.startsWith("arn:")) {
-                warnings.add("the resource '" + resource + "' does not begin with " + RESOURCE_PREFIX
+                warnings.add("Resource '" + resource + "' does not begin with " + RESOURCE_PREFIX
                         + ", so allowing it grants nothing");
             } else {
-                throw new MalformedPolicyException(
-                        field + " '" + resource + "' does not begin with " + RESOURCE_PREFIX);
+                throw new MalformedPolicyException(field + " '" + resource + "' must begin with " + RESOURCE_PREFIX);
             }
         }
         return new Patterns(patterns, negated);
@@ -187,7 +189,7 @@ final class PolicyParser {
                 ? WildcardPattern.withVariables(resource, Wildcards.YES)
                 : WildcardPattern.of(resource, Wildcards.YES);
         if (bucket.isPresent() && !isAbout(bucket.get(), pattern)) {
-            throw new MalformedPolicyException(field + " '" + resource + "' is not in the bucket " + bucket.get());
+            throw new MalformedPolicyException(field + " '" + resource + "' is not in bucket " + bucket.get());
         }
         return pattern;
     }
@@ -204,12 +206,12 @@ final class PolicyParser {
         }
         for (Map.Entry<String, JsonNode> entry : PolicyJson.object(statement.get("Condition"), "Condition")) {
             ConditionOperator operator = ConditionOperator.parse(entry.getKey())
-                    .orElseThrow(() -> new MalformedPolicyException(
-                            "the condition operator '" + entry.getKey() + "' is not known"));
+                    .orElseThrow(
+                            () -> new MalformedPolicyException("Unknown condition operator '" + entry.getKey() + "'"));
             Set<Map.Entry<String, JsonNode>> keys = PolicyJson.object(entry.getValue(), entry.getKey());
             if (keys.isEmpty() && input == Input.NEW) {
-                throw new MalformedPolicyException("the condition operator " + entry.getKey()
-                        + " has no key, so it would always be true: add a key or remove the operator");
+                throw new MalformedPolicyException("The condition operator " + entry.getKey()
+                        + " has no key, so it would always be true. Add a key or remove the operator");
             }
             for (Map.Entry<String, JsonNode> key : keys) {
                 Condition condition = condition(operator, key.getKey(), key.getValue());
@@ -219,7 +221,7 @@ final class PolicyParser {
                 condition
                         .impossibleValue()
                         .ifPresent(value -> reportNeverMatching(
-                                key.getKey() + " is never '" + value + "': its values are "
+                                key.getKey() + " can never be '" + value + "'. Valid values are "
                                         + String.join(", ", condition.key().possibleValues()),
                                 allows == condition.negated()));
                 conditions.add(condition);
@@ -230,7 +232,7 @@ final class PolicyParser {
 
     private Condition condition(ConditionOperator operator, String name, JsonNode values) {
         ConditionKey key = ConditionKey.known(name)
-                .orElseThrow(() -> new MalformedPolicyException("the condition key '" + name + "' is not known"));
+                .orElseThrow(() -> new MalformedPolicyException("Unknown condition key '" + name + "'"));
         Comparison comparison = operator.comparison();
         List<Comparison.Expected> expected = new ArrayList<>();
         for (String value : PolicyJson.texts(values, name)) {
@@ -241,7 +243,7 @@ final class PolicyParser {
         return new Condition(comparison, operator.negated(), operator.quantifier(), operator.ifExists(), key, expected);
     }
 
-    /** @param restricts true if a match would take a permission away, so that the mistake would leave it in place */
+    /** @param restricts true if a match would remove a permission, so that the mistake would leave access open */
     private void reportNeverMatching(String message, boolean restricts) {
         if (input == Input.STORED) {
             return;
@@ -252,31 +254,33 @@ final class PolicyParser {
         warnings.add(message);
     }
 
-    /** In the old version a variable is literal text, so a Deny with one would deny nothing. */
+    /** In policy version 2008-10-17 a variable is literal text, so a Deny that uses one would never apply. */
     private void requireVersionForVariables(String text) {
         if (input == Input.NEW && !withVariables && text.contains("${")) {
-            throw new MalformedPolicyException("the variable in '" + text + "' needs \"Version\": \""
-                    + VERSION_WITH_VARIABLES + "\": set it at the top of the policy");
+            throw new MalformedPolicyException("The variable in '" + text + "' requires \"Version\": \""
+                    + VERSION_WITH_VARIABLES + "\". Add it at the top of the policy");
         }
     }
 
-    /** S3 rejects such a bucket policy. IAM accepts such a user policy, and many published ones have a harmless Allow of this kind. */
+    /**
+     * Reports an action that applies to none of the resources. S3 rejects this in a bucket policy. IAM accepts it in a
+     * user policy, and many published policies contain a harmless Allow of this kind.
+     */
     private void reportIdleAction(WildcardPattern action, boolean allows) {
         String name = bucket.map(BucketName::value).orElse("BUCKET");
-        String message = "Action does not apply to any resource(s) in statement: '" + action
-                + "'. Actions on objects need " + AccessRequest.object(name, "*") + ", those on the bucket "
-                + AccessRequest.bucket(name);
+        String message = "Action does not apply to any resource(s) in statement: '" + action + "'. Object actions need "
+                + AccessRequest.object(name, "*") + ", and bucket actions need " + AccessRequest.bucket(name);
         if (!allows || bucket.isPresent()) {
             throw new MalformedPolicyException(message);
         }
         warnings.add(message);
     }
 
-    /** An empty list counts as absent, because RustFS exports both fields. */
+    /** Returns the name of the field that is present. An empty list counts as absent, because RustFS exports both. */
     private static String either(JsonNode statement, String one, String other) {
         if (isPresent(statement, one) == isPresent(statement, other)) {
             throw new MalformedPolicyException(
-                    "a statement has either " + one + " or " + other + ", with at least one value");
+                    "Exactly one of " + one + " and " + other + " is required, with at least one value");
         }
         return isPresent(statement, one) ? one : other;
     }

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 
 /**
- * Reads whom a statement is about: {@code "*"}, {@code {"AWS": …}} with ARNs of users and accounts or their ids, {@code
- * {"CanonicalUser": id}}. The account of an ARN may be empty; a user's is its canonical id.
+ * Parses the Principal element: {@code "*"}, {@code {"AWS": …}} with user ARNs, account ARNs or ids, or
+ * {@code {"CanonicalUser": id}}. A user's account id is its canonical id. The account part of an ARN may be empty.
  */
 final class PrincipalParser {
 
@@ -25,14 +25,14 @@ final class PrincipalParser {
             return new Principals(true, Set.of(), negated);
         }
         if (!node.isObject() || node.isEmpty()) {
-            throw new MalformedPolicyException("Principal is \"*\" or {\"AWS\": …}, not " + node);
+            throw new MalformedPolicyException("Invalid Principal " + node + ": expected \"*\" or {\"AWS\": …}");
         }
         boolean everybody = false;
         Set<Named> named = new HashSet<>();
         for (Map.Entry<String, JsonNode> entry : node.properties()) {
             boolean canonical = entry.getKey().equals("CanonicalUser");
             if (!canonical && !entry.getKey().equals("AWS")) {
-                throw new MalformedPolicyException("the principal '" + entry.getKey() + "' is not known");
+                throw new MalformedPolicyException("Unknown principal type '" + entry.getKey() + "'");
             }
             for (String text : PolicyJson.texts(entry.getValue(), entry.getKey())) {
                 if (!canonical && text.equals("*")) {
@@ -54,22 +54,22 @@ final class PrincipalParser {
             }
             if (!account.isEmpty()) {
                 throw new MalformedPolicyException(
-                        "the principal '" + text + "' names a user and an account: write arn:aws:iam:::user/"
-                                + arn.group("name") + ", or the canonical id alone");
+                        "The principal '" + text + "' contains both an account and a user. Use arn:aws:iam:::user/"
+                                + arn.group("name") + " or only the canonical id");
             }
             return new Named.User(userName(arn.group("name")));
         }
         if (ACCOUNT.matcher(text).matches()) {
             return new Named.Account(text);
         }
-        throw new MalformedPolicyException("the principal '" + text + "' is not known");
+        throw new MalformedPolicyException("Invalid principal '" + text + "'");
     }
 
     private static String userName(String name) {
         try {
             return new UserName(name).value();
         } catch (IllegalArgumentException e) {
-            throw new MalformedPolicyException("a principal is no user: " + e.getMessage(), e);
+            throw new MalformedPolicyException("Invalid principal: " + e.getMessage(), e);
         }
     }
 }

@@ -4,15 +4,15 @@ import flare.iam.Principal;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Whom a bucket's policy speaks of. Root stands above policies and is never asked. */
+/** The Principal or NotPrincipal element of a bucket policy statement. It is never evaluated for root. */
 record Principals(boolean everybody, Set<Named> named, boolean negated) {
 
-    /** Somebody in particular. */
+    /** A specific principal. */
     sealed interface Named {
-        /** By canonical id: a user is an account of its own. */
+        /** A user identified by canonical id. Each user is a separate account. */
         record Account(String id) implements Named {}
 
-        /** {@code arn:aws:iam:::user/name}: whoever has the name. */
+        /** A user identified by name, as in {@code arn:aws:iam:::user/name}. */
         record User(String name) implements Named {}
     }
 
@@ -28,7 +28,7 @@ record Principals(boolean everybody, Set<Named> named, boolean negated) {
         return everybody || isNamed(caller);
     }
 
-    /** Whether it speaks of this very caller, not of everybody or of all but some. */
+    /** Returns true if the caller is listed explicitly, not matched by a wildcard or by NotPrincipal. */
     boolean means(Caller caller) {
         return !negated && isNamed(caller);
     }

@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What of a bucket may not be public.
+ * A bucket's Block Public Access settings.
  *
- * @param acls refuse to put public ACLs
- * @param ignoredAcls what ACLs grant to groups does not count
- * @param policy refuse to put a public policy
- * @param restricted what a public policy allows counts for the bucket's owner only
+ * @param acls reject requests that set a public ACL
+ * @param ignoredAcls ignore ACL grants to groups
+ * @param policy reject requests that set a public policy
+ * @param restricted apply the Allow statements of a public policy only to the bucket's owner
  */
 public record PublicAccessBlock(boolean acls, boolean ignoredAcls, boolean policy, boolean restricted) {
 
@@ -25,7 +25,7 @@ public record PublicAccessBlock(boolean acls, boolean ignoredAcls, boolean polic
 
     public static final List<String> NAMES = List.of(ACLS, IGNORED_ACLS, POLICY, RESTRICTED);
 
-    /** As a bucket keeps it: the names of what is blocked. */
+    /** Returns the stored form, which lists the names of the enabled settings. */
     public String text() {
         List<String> names = new ArrayList<>();
         for (String name : NAMES) {
@@ -36,7 +36,7 @@ public record PublicAccessBlock(boolean acls, boolean ignoredAcls, boolean polic
         return String.join(" ", names);
     }
 
-    /** Whether what S3 calls so is blocked. */
+    /** Returns true if the setting with this S3 name is enabled. */
     public boolean is(String name) {
         return switch (name) {
             case ACLS -> acls;
@@ -52,7 +52,7 @@ public record PublicAccessBlock(boolean acls, boolean ignoredAcls, boolean polic
                 names.contains(ACLS), names.contains(IGNORED_ACLS), names.contains(POLICY), names.contains(RESTRICTED));
     }
 
-    /** Reads {@link #text}; empty for what is none. */
+    /** Parses the output of {@link #text}. Returns empty if the text is invalid. */
     public static Optional<PublicAccessBlock> parse(String text) {
         Set<String> names = text.isEmpty() ? Set.of() : new HashSet<>(List.of(text.split(" ", -1)));
         return NAMES.containsAll(names) ? Optional.of(of(names)) : Optional.empty();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What is known of a request, by condition key. Keys don't tell case, but for the tag named behind a slash. */
+/** The values of a request's condition keys. Keys are case-insensitive, except for a tag name after the slash. */
 public final class RequestContext {
 
     public static final RequestContext NONE = new RequestContext(Map.of());
@@ -19,12 +19,12 @@ public final class RequestContext {
         this.values = values;
     }
 
-    /** Empty: the key is not there. */
+    /** Returns the key's values, or an empty list if the key is absent. */
     List<String> all(ConditionKey key) {
         return values.getOrDefault(key.text(), List.of());
     }
 
-    /** The one value; of several there is none. */
+    /** Returns the key's value, or empty unless it has exactly one. */
     Optional<String> one(ConditionKey key) {
         List<String> all = all(key);
         return all.size() == 1 ? Optional.of(all.get(0)) : Optional.empty();
@@ -60,7 +60,7 @@ public final class RequestContext {
             this.values = values;
         }
 
-        /** @param key one that policies know: any other is a bug */
+        /** Throws {@link IllegalArgumentException} if the key is not a known condition key. */
         public Builder put(String key, String value) {
             return put(key, List.of(value));
         }

@@ -7,9 +7,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * One sentence of a policy. Who, what and on what are each said or said of all but these.
+ * One statement of a policy. Its principals, actions and resources can each be negated.
  *
- * @param principals empty in a user's policy, whose principal is the user
+ * @param principals empty in a user policy, where the principal is always the user
  */
 record Statement(
         boolean allows,
@@ -18,7 +18,7 @@ record Statement(
         Patterns resources,
         List<Condition> conditions) {
 
-    /** @param negated all but these */
+    /** @param negated true for NotAction and NotResource */
     record Patterns(List<WildcardPattern> patterns, boolean negated) {
 
         Patterns {
@@ -78,23 +78,24 @@ record Statement(
                 && (!allows || !question.action().equals(PolicyEvaluator.ADMINISTER) || names);
     }
 
-    /** A bucket that is open to all would be taken over by whoever finds it, if its policy were among what is open. */
+    /** Policy actions must be granted to a named principal, or anyone could take over a fully public bucket. */
     private boolean isForCaller(AccessRequest question) {
         return !Actions.isOnPolicy(question.action())
                 || principals.isEmpty()
                 || principals.get().means(question.caller());
     }
 
-    /** "All but ${key}" is nobody's right where the key is not there: it would be a right to all. */
+    /** An Allow for "everything except ${key}" must not apply if the key is absent, or it would allow everything. */
     private boolean isResolved(RequestContext facts) {
         return (!resources.negated() || resources.areResolved(facts))
                 && conditions.stream().allMatch(condition -> condition.isResolved(facts));
     }
 
     /**
-     * Returns the first action that can apply to none of the resources, such as {@code s3:DeleteObject} with only a bucket's ARN.
+     * Returns the first action that applies to none of the resources, such as {@code s3:DeleteObject} with only a
+     * bucket's ARN.
      *
-     * @param bucket empty for a user's policy, whose resources may name any bucket
+     * @param bucket empty for a user policy, whose resources may name any bucket
      */
     Optional<WildcardPattern> idleAction(Optional<BucketName> bucket) {
         if (actions.negated() || resources.negated() || resources.matchNothing()) {

@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Text of a policy: perhaps with {@code *} for any characters and {@code ?} for one, perhaps with variables {@code ${key}}
- * for facts of the request. What a variable stands for has no wildcards of its own.
+ * A string in a policy. It may contain the wildcards {@code *} (any characters) and {@code ?} (one character), and
+ * variables such as {@code ${key}}. The value of a variable is always matched literally.
  *
- * <p>Matching goes back to the last star only, so that its time is bounded by the product of the two lengths.
+ * <p>Matching backtracks only to the most recent {@code *}, so its time is bounded by the product of the two lengths.
  */
 final class WildcardPattern {
 
@@ -42,19 +42,19 @@ final class WildcardPattern {
         this.fixed = parts.size() == 1 && parts.get(0) instanceof Part.Fixed only ? only.tokens() : new int[0];
     }
 
-    /** Without variables. */
+    /** Creates a pattern without variables. */
     static WildcardPattern of(String text, Wildcards wildcards) {
         return new WildcardPattern(text, List.of(new Part.Fixed(tokens(text, wildcards))));
     }
 
-    /** Throws {@link MalformedPolicyException} for a variable that is none. */
+    /** Throws {@link MalformedPolicyException} for an invalid variable. */
     static WildcardPattern withVariables(String text, Wildcards wildcards) {
         List<Part> parts = new ArrayList<>();
         int at = 0;
         for (int open = text.indexOf("${"); open >= 0; open = text.indexOf("${", at)) {
             int close = text.indexOf('}', open);
             if (close < 0) {
-                throw new MalformedPolicyException("the variable in '" + text + "' has no end");
+                throw new MalformedPolicyException("The variable in '" + text + "' has no closing brace");
             }
             parts.add(new Part.Fixed(tokens(text.substring(at, open), wildcards)));
             parts.add(variable(text.substring(open + 2, close)));
@@ -74,13 +74,14 @@ final class WildcardPattern {
         if (comma >= 0) {
             String quoted = inner.substring(comma + 1).strip();
             if (quoted.length() < 2 || !quoted.startsWith("'") || !quoted.endsWith("'")) {
-                throw new MalformedPolicyException("the variable ${" + inner + "} has a default that is not quoted");
+                throw new MalformedPolicyException(
+                        "The default value in the variable ${" + inner + "} must be in single quotes");
             }
             otherwise = Optional.of(quoted.substring(1, quoted.length() - 1));
         }
         return new Part.Variable(
                 ConditionKey.known(name)
-                        .orElseThrow(() -> new MalformedPolicyException("the variable ${" + inner + "} is not known")),
+                        .orElseThrow(() -> new MalformedPolicyException("Unknown policy variable ${" + inner + "}")),
                 otherwise);
     }
 
@@ -91,7 +92,7 @@ final class WildcardPattern {
                 : points.map(c -> c == '*' ? ANY : c == '?' ? ONE : c).toArray();
     }
 
-    /** The same with letters in lower case, for what does not tell case. */
+    /** Returns a lower-case copy, for case-insensitive matching. */
     WildcardPattern lowerCase() {
         return new WildcardPattern(
                 source,
@@ -104,7 +105,7 @@ final class WildcardPattern {
                         .toList());
     }
 
-    /** False also where a variable stands for nothing. */
+    /** Returns false if the text does not match or a variable has no value. */
     boolean matches(String text, RequestContext facts) {
         if (parts.size() == 1) {
             return matches(fixed, text.codePoints().toArray());
@@ -113,7 +114,7 @@ final class WildcardPattern {
         return resolved.isPresent() && matches(resolved.get(), text.codePoints().toArray());
     }
 
-    /** What text it is, if it has no wildcards and all of its variables stand for something. */
+    /** Returns the text with variables substituted, or empty if it has a wildcard or a variable without a value. */
     Optional<String> text(RequestContext facts) {
         return resolved(facts)
                 .filter(tokens -> IntStream.of(tokens).allMatch(c -> c >= 0))
@@ -130,12 +131,12 @@ final class WildcardPattern {
                 .map(text -> new String(text, 0, text.length));
     }
 
-    /** Whether each variable stands for something. */
+    /** Returns true if every variable has a value. */
     boolean isResolved(RequestContext facts) {
         return parts.size() == 1 || resolved(facts).isPresent();
     }
 
-    /** Returns true if a variable names such a key. */
+    /** Returns true if a variable uses a key that matches the predicate. */
     boolean uses(Predicate<ConditionKey> keys) {
         return parts.stream().anyMatch(part -> part instanceof Part.Variable variable && keys.test(variable.key()));
     }
@@ -159,7 +160,7 @@ final class WildcardPattern {
                 .count();
     }
 
-    /** Whether it can match one text only, whatever the request. */
+    /** Returns true if the pattern has no wildcards and no variables. */
     boolean isFixed() {
         return parts.stream()
                 .allMatch(part -> part instanceof Part.Fixed known
@@ -207,7 +208,7 @@ final class WildcardPattern {
         return p == pattern.length;
     }
 
-    /** Whether it can match a text that begins so; a variable may stand for anything. */
+    /** Returns true if some matching text starts with the prefix. A variable may have any value. */
     boolean canBegin(String prefix) {
         for (boolean reached : behind(prefix)) {
             if (reached) {
@@ -217,13 +218,16 @@ final class WildcardPattern {
         return false;
     }
 
-    /** Whether it can match this text; a variable may stand for anything. */
+    /** Returns true if the text matches for some values of the variables. */
     boolean canBe(String text) {
         boolean[] behind = behind(text);
         return behind[behind.length - 1];
     }
 
-    /** Before which tokens a match can stand behind this text, and last, whether it can be at the end. */
+    /**
+     * Returns the token positions that a match can reach after consuming the text. The last element is the end of the
+     * pattern.
+     */
     private boolean[] behind(String text) {
         boolean[] at = new boolean[1];
         at[0] = true;
@@ -251,7 +255,7 @@ final class WildcardPattern {
         return at;
     }
 
-    /** With what can be reached without a character, since a star may stand for none. */
+    /** Adds the positions that are reachable without consuming input, because {@code *} can match the empty string. */
     private static boolean[] reached(List<Integer> tokens, boolean[] at) {
         boolean[] all = Arrays.copyOf(at, tokens.size() + 1);
         for (int i = 0; i < tokens.size(); i++) {

@@ -1,4 +1,4 @@
-/** Who may do what: policies, ACLs and what becomes of them. Pure: no clock, no store, no HTTP, no XML. */
+/** Parsing and evaluation of policies and ACLs. This package uses no clock, storage, HTTP or XML. */
 @NullMarked
 package flare.access;
 

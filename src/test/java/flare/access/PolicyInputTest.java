@@ -68,8 +68,8 @@ class PolicyInputTest {
         String arn = "Resource': 'arn:aws:s3:::" + name + "'}";
         byte[] deny = document("{'Effect': 'Deny', 'Action': 's3:DeleteObject', '" + arn);
 
-        rejected(deny, "matches no bucket");
-        rejected(document("{'Effect': 'Allow', 'Action': 's3:*', 'Not" + arn), "matches no bucket");
+        rejected(deny, "cannot match any bucket");
+        rejected(document("{'Effect': 'Allow', 'Action': 's3:*', 'Not" + arn), "cannot match any bucket");
         assertThat(Policy.ofUserToPut(document("{'Effect': 'Allow', 'Action': 's3:GetObject', '" + arn))
                         .warnings())
                 .singleElement()
@@ -154,35 +154,35 @@ class PolicyInputTest {
             value = {
                 "'Effect': 'Allow', 'NotAction': 's3:DeleteObjcet', 'Resource': '*' | s3:DeleteObjcet",
                 "'Effect': 'Allow', 'NotAction': ['s4:DeleteObject', 'DeleteBucket'], 'Resource': '*' | 's4:DeleteObject', 'DeleteBucket'",
-                "'Effect': 'Allow', 'NotAction': [], 'Resource': '*' | either Action or NotAction",
-                "'Effect': 'Allow', 'Action': [], 'NotAction': [], 'Resource': '*' | either Action or NotAction",
-                "'Effect': 'Allow', 'Action': 's3:*', 'NotAction': null, 'Resource': '*' | either Action or NotAction",
-                "'Effect': 'Allow', 'NotAction': null, 'Resource': '*' | NotAction is text",
-                "'Effect': 'Allow', 'NotAction': [['s3:*']], 'Resource': '*' | NotAction is text",
+                "'Effect': 'Allow', 'NotAction': [], 'Resource': '*' | Exactly one of Action and NotAction",
+                "'Effect': 'Allow', 'Action': [], 'NotAction': [], 'Resource': '*' | Exactly one of Action and NotAction",
+                "'Effect': 'Allow', 'Action': 's3:*', 'NotAction': null, 'Resource': '*' | Exactly one of Action and NotAction",
+                "'Effect': 'Allow', 'NotAction': null, 'Resource': '*' | NotAction must be a string",
+                "'Effect': 'Allow', 'NotAction': [['s3:*']], 'Resource': '*' | NotAction must be a string",
                 "'Effect': 'Allow', 'NotAction': '', 'Resource': '*' | NotAction ''",
                 "'Effect': 'Allow', 'Action': '*:GetObject', 'Resource': '*' | *:GetObject",
                 "'Effect': 'Allow', 'Action': true, 'Resource': '*' | 'true'",
-                "'Effect': 'Allow', 'Action': ['admin:*', 's3:*'] | either Resource or NotResource",
-                "'Effect': 'Allow', 'Action': 's3:*', 'NotResource': [] | either Resource or NotResource",
-                "'Effect': 'Allow', 'Action': 's3:*', 'NotResource': 'arn:aws:s3::photos/*' | does not begin with",
-                "'Effect': 'Allow', 'Action': 's3:*', 'Resource': 'photos/*' | does not begin with",
-                "'Effect': 'Deny', 'Action': 's3:*', 'Resource': 'arn:aws:s3::photos/*' | does not begin with",
-                "'Effect': 'Deny', 'Action': 's3:*' | either Resource or NotResource",
-                "'Effect': null, 'Action': 's3:*', 'Resource': '*' | Effect is text",
-                ALLOW_ALL + ", 'Condition': null | Condition is a JSON object",
-                ALLOW_ALL + ", 'Condition': [] | Condition is a JSON object",
-                ALLOW_ALL + ", 'Condition': {'StringEquals': null} | StringEquals is a JSON object",
-                ALLOW_ALL + ", 'Condition': {'StringNotEquals': {'s3:prefix': []}} | s3:prefix is empty",
-                ALLOW_ALL + ", 'Condition': {'StringNotEquals': {'s3:prefix': null}} | s3:prefix is text",
+                "'Effect': 'Allow', 'Action': ['admin:*', 's3:*'] | Exactly one of Resource and NotResource",
+                "'Effect': 'Allow', 'Action': 's3:*', 'NotResource': [] | Exactly one of Resource and NotResource",
+                "'Effect': 'Allow', 'Action': 's3:*', 'NotResource': 'arn:aws:s3::photos/*' | must begin with",
+                "'Effect': 'Allow', 'Action': 's3:*', 'Resource': 'photos/*' | must begin with",
+                "'Effect': 'Deny', 'Action': 's3:*', 'Resource': 'arn:aws:s3::photos/*' | must begin with",
+                "'Effect': 'Deny', 'Action': 's3:*' | Exactly one of Resource and NotResource",
+                "'Effect': null, 'Action': 's3:*', 'Resource': '*' | Effect must be a string",
+                ALLOW_ALL + ", 'Condition': null | Condition must be a JSON object",
+                ALLOW_ALL + ", 'Condition': [] | Condition must be a JSON object",
+                ALLOW_ALL + ", 'Condition': {'StringEquals': null} | StringEquals must be a JSON object",
+                ALLOW_ALL + ", 'Condition': {'StringNotEquals': {'s3:prefix': []}} | s3:prefix must not be empty",
+                ALLOW_ALL + ", 'Condition': {'StringNotEquals': {'s3:prefix': null}} | s3:prefix must be a string",
                 ALLOW_ALL + ", 'Condition': {'StringEquals': {'aws:SourceVpc': 'x'}} | aws:SourceVpc",
-                ALLOW_ALL + ", 'Condition': {'ArnLike': {'aws:PrincipalArn': 'anna'}} | is no ARN",
+                ALLOW_ALL + ", 'Condition': {'ArnLike': {'aws:PrincipalArn': 'anna'}} | expected an ARN",
                 ALLOW_ALL
-                        + ", 'Condition': {'ArnNotEquals': {'aws:PrincipalArn': 'arn:aws:iam::1:user/a'}} | matches no user",
+                        + ", 'Condition': {'ArnNotEquals': {'aws:PrincipalArn': 'arn:aws:iam::1:user/a'}} | cannot match any Flare user",
                 "'Effect': 'Deny', 'Action': '*', 'Resource': '*', 'Condition': {'ArnLike': {'aws:PrincipalArn': 'arn:aws:iam::*:role/a'}}"
-                        + " | matches no user"
+                        + " | cannot match any Flare user"
             })
     void rejectsWhatCouldWidenAPermission(String statement, String message) {
-        rejected(document("{" + ALLOW_ALL + "}, {" + statement + "}"), "statement 2: ", message);
+        rejected(document("{" + ALLOW_ALL + "}, {" + statement + "}"), "Statement 2: ", message);
     }
 
     @ParameterizedTest
