@@ -1,6 +1,6 @@
 package flare.sigv4;
 
-/** Names a key pair. Not a secret: it stands in every presigned URL. */
+/** An access key. It is not secret: it appears in every presigned URL. */
 public record AccessKeyId(String text) {
 
     public static final int MAX_LENGTH = 128;
@@ -8,7 +8,7 @@ public record AccessKeyId(String text) {
     public AccessKeyId {
         if (!isValid(text)) {
             throw new IllegalArgumentException(
-                    "an access key has 1 to " + MAX_LENGTH + " letters, digits and . _ - + @ =");
+                    "An access key must consist of 1 to " + MAX_LENGTH + " letters, digits and . _ - + @ =");
         }
     }
 

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The times of signatures: {@code 20130524T000000Z}, their day, and HTTP dates for clients that sign with Date only. */
+/**
+ * Parses and formats signature timestamps ({@code 20130524T000000Z}) and dates. Also parses HTTP dates, for clients
+ * that sign only the Date header.
+ */
 final class AmzDate {
 
     private static final int DAY_LENGTH = 8;
@@ -21,7 +24,7 @@ final class AmzDate {
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("uuuuMMdd", Locale.ROOT);
     private static final DateTimeFormatter HTTP = DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss", Locale.US);
-    /** What stands for GMT: HTTP's word for it, and those of mail (RFC 5322 section 3.3), which boto3 signs. */
+    /** Names for UTC: HTTP's GMT, and the email forms (RFC 5322 section 3.3) that boto3 signs. */
     private static final Pattern ZONE = Pattern.compile(" (GMT|UTC|[+-]0000)$");
 
     private AmzDate() {}
@@ -67,7 +70,7 @@ final class AmzDate {
         }
     }
 
-    /** IMF-fixdate only: no client signs with the two obsolete forms. */
+    /** Parses IMF-fixdate only, because no client signs the two obsolete HTTP date formats. */
     static Optional<Instant> parseHttp(String text) {
         try {
             Matcher zone = ZONE.matcher(text.strip());
@@ -80,7 +83,7 @@ final class AmzDate {
         }
     }
 
-    /** -1 if any is no digit; no formatter, which would take signs and other scripts' digits. */
+    /** Returns -1 if a character is not an ASCII digit. Library parsers would accept signs and non-ASCII digits. */
     private static int digits(String text, int from, int to) {
         int number = 0;
         for (int i = from; i < to; i++) {

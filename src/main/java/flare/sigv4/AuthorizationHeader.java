@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * {@code Authorization: AWS4-HMAC-SHA256 Credential=…, SignedHeaders=…, Signature=…} and the headers that go with it.
+ * Parses {@code Authorization: AWS4-HMAC-SHA256 Credential=…, SignedHeaders=…, Signature=…} and the related headers.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/sigv4-auth-using-authorization-header.html">Using the
  *     Authorization header</a>
@@ -53,25 +53,27 @@ final class AuthorizationHeader {
     private static String value(WireRequest request) {
         List<String> values = request.values(NAME);
         if (values.size() != 1 || values.get(0).length() > MAX_LENGTH) {
-            throw malformed("there is more than one Authorization header, or one longer than " + MAX_LENGTH);
+            throw malformed(
+                    "The request must have exactly one Authorization header, of at most " + MAX_LENGTH + " characters");
         }
         String value = values.get(0).strip();
         if (value.isEmpty()) {
-            throw new SignatureRefusedException(SignatureFault.NOT_SIGNED, "the Authorization header is empty");
+            throw new SignatureRefusedException(SignatureFault.NOT_SIGNED, "The Authorization header is empty");
         }
         if (!value.startsWith("AWS")) {
-            // Only a known scheme is repeated: any other part may be a password or a token.
+            // Echo only a known scheme name, because anything else may be a password or a token.
             String first = value.split("\\s", 2)[0];
             String scheme = OTHER_SCHEMES.contains(first.toLowerCase(Locale.ROOT)) ? first : SecretFields.REDACTED;
             throw new SignatureRefusedException(
                     SignatureFault.NO_SIGNATURE,
-                    "the Authorization header must begin with " + SigningKey.ALGORITHM + ", not " + scheme,
+                    "The Authorization header must begin with " + SigningKey.ALGORITHM + ", not " + scheme,
                     () -> Map.of("ArgumentName", "Authorization", "ArgumentValue", scheme));
         }
         if (!value.startsWith(SigningKey.ALGORITHM + " ")) {
             throw new SignatureRefusedException(
                     SignatureFault.UNSUPPORTED_SCHEME,
-                    "the only way to sign that is understood is " + SigningKey.ALGORITHM);
+                    "The authorization mechanism you have provided is not supported. Please use " + SigningKey.ALGORITHM
+                            + ".");
         }
         return value.substring(SigningKey.ALGORITHM.length());
     }
@@ -84,11 +86,11 @@ final class AuthorizationHeader {
             String name = equals < 0 ? field : field.substring(0, equals);
             boolean known = name.equals(CREDENTIAL) || name.equals(SIGNED_HEADERS) || name.equals(SIGNATURE);
             if (!known) {
-                throw malformed("the Authorization header has an unknown field: only " + CREDENTIAL + ", "
+                throw malformed("The Authorization header has an unknown field: only " + CREDENTIAL + ", "
                         + SIGNED_HEADERS + " and " + SIGNATURE + " are allowed");
             }
             if (equals < 0 || fields.put(name, field.substring(equals + 1)) != null) {
-                throw malformed("'" + name + "' in the Authorization header has no value or comes twice");
+                throw malformed("The field '" + name + "' in the Authorization header has no value or is duplicated");
             }
         }
         return fields;
@@ -97,7 +99,7 @@ final class AuthorizationHeader {
     private static String field(Map<String, String> fields, String name) {
         String value = fields.get(name);
         if (value == null || value.isEmpty()) {
-            throw malformed("the Authorization header has no " + name);
+            throw malformed("The Authorization header is missing the field " + name);
         }
         return value;
     }
@@ -110,18 +112,20 @@ final class AuthorizationHeader {
                 : AmzDate.parse(dates.get(0).strip())
                         .or(() -> own.isEmpty() ? AmzDate.parseHttp(dates.get(0)) : Optional.empty());
         return time.orElseThrow(() -> new SignatureRefusedException(
-                SignatureFault.NO_DATE, "the request has no x-amz-date like 20130524T000000Z, and no Date"));
+                SignatureFault.NO_DATE,
+                "Authentication requires a valid Date or x-amz-date header, such as 20130524T000000Z"));
     }
 
     private static Payload payload(WireRequest request) {
         List<String> values = request.values(PAYLOAD_HEADER);
         if (values.isEmpty()) {
             throw new SignatureRefusedException(
-                    SignatureFault.NO_PAYLOAD_HASH, "a signed request needs the header " + PAYLOAD_HEADER);
+                    SignatureFault.NO_PAYLOAD_HASH, "Missing required header for this request: " + PAYLOAD_HEADER);
         }
         if (values.size() > 1) {
             throw new SignatureRefusedException(
-                    SignatureFault.UNKNOWN_PAYLOAD_HASH, PAYLOAD_HEADER + " is given " + values.size() + " times");
+                    SignatureFault.UNKNOWN_PAYLOAD_HASH,
+                    "The header " + PAYLOAD_HEADER + " must appear once, but appears " + values.size() + " times");
         }
         return new Payload(values.get(0));
     }

@@ -6,27 +6,26 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Takes the framing off an aws-chunked body, handed over in pieces of any size. It is here and not with the HTTP port, since
- * the framing carries the signatures, and needs nothing but bytes.
+ * Incremental parser for aws-chunked bodies. It belongs to this package because the framing carries the signatures.
  *
  * <pre>
  *   400;chunk-signature=… CRLF  1,024 bytes CRLF  …  0;chunk-signature=… CRLF  name:value CRLF …  CRLF
  * </pre>
  *
- * Strict: plain hex, CR LF, no extension but the signature, no trailer that does not belong. Memory is one line. One thing is
- * forgiven, because a client in wide use writes it: a trailer ended by a bare line feed, with CR LF behind it.
+ * The parser buffers at most one line. It is strict: it requires plain hex sizes and CRLF, and rejects other extensions and
+ * unexpected trailers. As an exception, a trailer may end with LF followed by CRLF, because a widely used client sends that.
  *
- * <p>Not for chunked transfer coding, though they look alike: that is the connection's, this is the object's.
+ * <p>This is not HTTP's chunked transfer coding, which looks similar but is decoded by the HTTP layer.
  */
 public final class AwsChunkedParser {
 
-    /** Longer than a size, the name of the extension and a signature. */
+    /** Leaves room for the size, the extension name and a signature. */
     static final int MAX_CHUNK_LINE_BYTES = 128;
 
-    /** Longer than a SHA-512 in base64 under the longest name. */
+    /** Leaves room for the longest trailer name and a Base64 SHA-512. */
     static final int MAX_TRAILER_LINE_BYTES = 1024;
 
-    /** 2^52 and more in one chunk is no size anybody means. */
+    /** Limits a chunk to less than 2^52 bytes, far more than any client sends. */
     static final int MAX_SIZE_DIGITS = 13;
 
     private static final String EXTENSION = ";chunk-signature=";
@@ -43,7 +42,7 @@ public final class AwsChunkedParser {
     private final ChunkedFraming framing;
     private final StringBuilder line = new StringBuilder(MAX_CHUNK_LINE_BYTES);
     private State state = State.CHUNK_LINE;
-    /** Of the body, for messages. */
+    /** The position in the encoded body, for error messages. */
     private long offset;
 
     private long left;
@@ -57,9 +56,10 @@ public final class AwsChunkedParser {
     }
 
     /**
-     * Tells the sink of each event as soon as it is read: what comes before a refusal has been told.
+     * Passes each event to the sink as soon as it is parsed, so the sink has seen all events before an error.
      *
-     * @throws SignatureRefusedException with MALFORMED_CHUNK, MALFORMED_TRAILER, INCOMPLETE_CHUNKS or SIGNATURE_MISMATCH
+     * @throws SignatureRefusedException with MALFORMED_CHUNK, MALFORMED_TRAILER, INCOMPLETE_CHUNKS or
+     *     SIGNATURE_MISMATCH
      */
     public void parse(ByteBuffer piece, Consumer<ChunkedEvent> sink) {
         while (piece.hasRemaining()) {
@@ -72,15 +72,14 @@ public final class AwsChunkedParser {
         }
     }
 
-    /** Whether the end was seen. */
     public boolean isDone() {
         return state == State.DONE;
     }
 
-    /** To be called when no more comes. Throws {@link SignatureRefusedException} with INCOMPLETE_CHUNKS before the end. */
+    /** Signals the end of input. Throws {@link SignatureRefusedException} with INCOMPLETE_CHUNKS if it is too early. */
     public void finish() {
         if (!isDone()) {
-            throw refused(SignatureFault.INCOMPLETE_CHUNKS, "the body ended before its last chunk or trailer");
+            throw refused(SignatureFault.INCOMPLETE_CHUNKS, "The body ended before its last chunk or trailer");
         }
     }
 
@@ -108,8 +107,8 @@ public final class AwsChunkedParser {
                     trailerLine(sink);
                 }
             }
-            case DONE -> throw refused(SignatureFault.MALFORMED_CHUNK, "the body goes on behind its end");
-            case DATA -> throw new IllegalStateException("data is not read byte by byte");
+            case DONE -> throw refused(SignatureFault.MALFORMED_CHUNK, "Unexpected data after the end of the body");
+            case DATA -> throw new IllegalStateException("Chunk data must not be parsed byte by byte");
         }
     }
 
@@ -118,7 +117,7 @@ public final class AwsChunkedParser {
             return true;
         }
         if (line.length() >= maxBytes) {
-            throw refused(malformed, "a line is longer than " + maxBytes + " bytes");
+            throw refused(malformed, "A line is longer than " + maxBytes + " bytes");
         }
         line.append((char) (b & 0xFF));
         return false;
@@ -127,7 +126,7 @@ public final class AwsChunkedParser {
     private String takeLine() {
         int length = line.length();
         if (length == 0 || line.charAt(length - 1) != '\r') {
-            throw refused(SignatureFault.MALFORMED_CHUNK, "a line of the framing does not end with CR LF");
+            throw refused(SignatureFault.MALFORMED_CHUNK, "A line does not end with CRLF");
         }
         String taken = line.substring(0, length - 1);
         line.setLength(0);
@@ -141,8 +140,7 @@ public final class AwsChunkedParser {
         }
         if (end == 0 || end > MAX_SIZE_DIGITS) {
             throw refused(
-                    SignatureFault.MALFORMED_CHUNK,
-                    "the size of a chunk is not 1 to " + MAX_SIZE_DIGITS + " hex digits");
+                    SignatureFault.MALFORMED_CHUNK, "The chunk size must be 1 to " + MAX_SIZE_DIGITS + " hex digits");
         }
         long size = Long.parseLong(text.substring(0, end), 16);
         sink.accept(new ChunkedEvent.ChunkBegins(size, signature(text.substring(end))));
@@ -150,8 +148,8 @@ public final class AwsChunkedParser {
         if (decoded > framing.decodedBytes() || (size == 0 && decoded < framing.decodedBytes())) {
             throw refused(
                     SignatureFault.INCOMPLETE_CHUNKS,
-                    "the chunks hold " + (size == 0 ? "" : "at least ") + decoded + " bytes, announced were "
-                            + framing.decodedBytes());
+                    "The chunks contain " + (size == 0 ? "" : "at least ") + decoded
+                            + " bytes, but x-amz-decoded-content-length is " + framing.decodedBytes());
         }
         left = size;
         if (size == 0) {
@@ -165,15 +163,15 @@ public final class AwsChunkedParser {
     private Optional<Signature> signature(String extension) {
         if (!framing.mode().hasSignedChunks()) {
             if (!extension.isEmpty()) {
-                throw refused(SignatureFault.MALFORMED_CHUNK, "a chunk of an unsigned body has an extension");
+                throw refused(SignatureFault.MALFORMED_CHUNK, "Chunk extensions are not allowed in an unsigned body");
             }
             return Optional.empty();
         }
         if (extension.isEmpty()) {
-            throw refused(SignatureFault.SIGNATURE_MISMATCH, "a chunk has no signature");
+            throw refused(SignatureFault.SIGNATURE_MISMATCH, "A chunk has no signature");
         }
         if (!extension.startsWith(EXTENSION)) {
-            throw refused(SignatureFault.MALFORMED_CHUNK, "a chunk has another extension than its signature");
+            throw refused(SignatureFault.MALFORMED_CHUNK, "The only allowed chunk extension is chunk-signature");
         }
         return Optional.of(Signature.of(extension.substring(EXTENSION.length())));
     }
@@ -181,7 +179,7 @@ public final class AwsChunkedParser {
     private void dataEnd(byte b, Consumer<ChunkedEvent> sink) {
         line.append((char) (b & 0xFF));
         if (!"\r\n".startsWith(line.toString())) {
-            throw refused(SignatureFault.INCOMPLETE_CHUNKS, "a chunk goes on behind the size that it has said");
+            throw refused(SignatureFault.INCOMPLETE_CHUNKS, "A chunk is longer than its declared size");
         }
         if (line.length() == 2) {
             line.setLength(0);
@@ -209,7 +207,7 @@ public final class AwsChunkedParser {
         String name = colon < 0 ? "" : text.substring(0, colon).toLowerCase(Locale.ROOT);
         String value = text.substring(colon + 1);
         if (!framing.mode().hasTrailer() || !isName(name) || !isValue(value) || trailerSigned) {
-            throw refused(SignatureFault.MALFORMED_TRAILER, "a trailer is malformed or has no place here");
+            throw refused(SignatureFault.MALFORMED_TRAILER, "A trailer is malformed or unexpected");
         }
         if (name.equals(TRAILER_SIGNATURE)) {
             trailerSigned = true;
@@ -220,14 +218,14 @@ public final class AwsChunkedParser {
         if (trailers > ChunkedFraming.MAX_TRAILERS) {
             throw refused(
                     SignatureFault.MALFORMED_TRAILER,
-                    "there are more than " + ChunkedFraming.MAX_TRAILERS + " trailers");
+                    "The body has more than " + ChunkedFraming.MAX_TRAILERS + " trailers");
         }
         sink.accept(new ChunkedEvent.Trailer(name, value.strip()));
     }
 
     private void end(Consumer<ChunkedEvent> sink) {
         if (framing.mode().hasSignedChunks() && framing.mode().hasTrailer() && !trailerSigned) {
-            throw refused(SignatureFault.SIGNATURE_MISMATCH, "the trailer has no signature");
+            throw refused(SignatureFault.SIGNATURE_MISMATCH, "The trailer has no signature");
         }
         sink.accept(new ChunkedEvent.End());
         state = State.DONE;
@@ -246,7 +244,7 @@ public final class AwsChunkedParser {
                 && text.chars().allMatch(c -> (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-');
     }
 
-    /** Spaces are the only white space, so that none is taken away unseen. */
+    /** Allows no whitespace except spaces, so that trimming cannot silently remove other characters. */
     private static boolean isValue(String text) {
         return text.chars().allMatch(c -> c >= ' ' && c < 0x7F);
     }

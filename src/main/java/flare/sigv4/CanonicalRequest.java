@@ -8,19 +8,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The text whose hash is signed: method, path, query, signed headers, payload. For S3 the path is neither normalised nor
- * encoded twice.
+ * Builds the canonical request, whose hash is signed: method, path, query, signed headers and payload hash. For S3 the
+ * path is neither normalized nor double-encoded.
  *
- * <p>Clients differ in what they do to characters that need no escape, or might have one: some sign what they send, some
- * what the specification would have sent. Both are tried. That lets nothing through that was not signed: each form of a
- * target names, when decoded, the same key and the same parameters as the target itself, so one text is never the form of
- * two different requests.
+ * <p>Some clients sign the target as they send it, while others sign the encoding that the specification prescribes.
+ * Both forms are tried. This is safe because each form decodes to the same key and parameters as the target itself, so
+ * two different requests never share a canonical request.
  */
 final class CanonicalRequest {
 
     private CanonicalRequest() {}
 
-    /** Of what a claim says was signed: all but its own signature. */
+    /** Returns the candidates for a claim, excluding its own signature parameter. */
     static List<String> candidates(Version4Claim claim) {
         QueryText query = QueryText.parse(claim.request().rawQuery());
         QueryText signed =
@@ -30,10 +29,11 @@ final class CanonicalRequest {
     }
 
     /**
-     * One text for each form in which the target may have been signed, as sent first; all but always one.
+     * Returns one canonical request for each form of the target, starting with the form as sent. Usually there is only
+     * one.
      *
-     * @param signedHeaders in order; one that is not in the request has an empty value
-     * @param query of the request, without a signature that it carries itself
+     * @param signedHeaders sorted names; a header that is missing from the request has an empty value
+     * @param query the request's query without the signature parameter
      */
     static List<String> candidates(
             WireRequest request, QueryText query, List<String> signedHeaders, String payloadText) {
@@ -65,7 +65,7 @@ final class CanonicalRequest {
         return out.append('\n').append(String.join(";", signedHeaders)).toString();
     }
 
-    /** Trimmed, runs of white space as one space; by hand, since it runs for each header of each request. */
+    /** Trims the value and collapses whitespace. Avoids a regex because it runs for every header of every request. */
     private static String collapsed(String value) {
         StringBuilder out = new StringBuilder(value.length());
         boolean pending = false;

@@ -5,8 +5,9 @@ import java.security.MessageDigest;
 import java.time.Instant;
 
 /**
- * The chain of signatures over an aws-chunked body: each covers its chunk and the signature before it, the first the
- * request's own. So no chunk can be changed, left out, moved or taken from another request. For one thread.
+ * The signature chain of an aws-chunked body. Each signature covers its chunk and the previous signature, starting with
+ * the request's signature. Chunks therefore cannot be changed, dropped, reordered or copied from another request. Not
+ * thread-safe.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/sigv4-streaming.html">Transferring payload in multiple
  *     chunks</a>
@@ -25,12 +26,12 @@ final class ChunkSignatures {
         this.previous = seed;
     }
 
-    /** More bytes of the chunk under way. */
+    /** Adds bytes to the current chunk. */
     void update(ByteBuffer bytes) {
         digest.update(bytes);
     }
 
-    /** Ends the chunk under way; the answer is its right signature. */
+    /** Ends the current chunk and returns its expected signature. */
     Signature next() {
         previous = key.signChunk(time, previous, Sha256.hex(digest.digest()));
         chunk++;
@@ -38,9 +39,9 @@ final class ChunkSignatures {
     }
 
     /**
-     * Ends the body.
+     * Ends the body and returns the expected trailer signature.
      *
-     * @param lines each trailer as {@code name:value} and a line feed
+     * @param lines each trailer as {@code name:value}, followed by a line feed
      */
     Signature trailer(String lines) {
         previous = key.signTrailer(time, previous, lines);
@@ -50,15 +51,14 @@ final class ChunkSignatures {
     void verifyChunk(Signature claimed) {
         if (!next().matches(claimed)) {
             throw new SignatureRefusedException(
-                    SignatureFault.SIGNATURE_MISMATCH,
-                    "the signature of chunk " + chunk + " is not the one that its bytes have at this place");
+                    SignatureFault.SIGNATURE_MISMATCH, "The signature of chunk " + chunk + " does not match");
         }
     }
 
     void verifyTrailer(String lines, Signature claimed) {
         if (!trailer(lines).matches(claimed)) {
             throw new SignatureRefusedException(
-                    SignatureFault.SIGNATURE_MISMATCH, "the signature of the trailer is not the one that it has");
+                    SignatureFault.SIGNATURE_MISMATCH, "The signature of the trailer does not match");
         }
     }
 }

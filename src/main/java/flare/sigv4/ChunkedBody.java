@@ -8,9 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes an aws-chunked body and checks its signatures on the way. A chunk's bytes are handed out before its signature can
- * be known to hold, since a chunk may be larger than memory: whoever takes them must not commit anything before {@link
- * #finish} has returned. For one thread.
+ * Decodes an aws-chunked body and verifies its signatures. A chunk may be too large to buffer, so its bytes are
+ * returned before its signature is verified. Callers must not commit anything until {@link #finish} has returned. Not
+ * thread-safe.
  */
 public final class ChunkedBody {
 
@@ -26,26 +26,26 @@ public final class ChunkedBody {
         this.signatures = signatures;
     }
 
-    /** Of a request whose payload mode is chunked; signatures are checked where the mode has any. */
+    /** Creates a decoder that verifies chunk signatures if the request's payload mode has them. */
     public static ChunkedBody of(VerifiedRequest request) {
         ChunkedFraming framing = ChunkedFraming.of(request.payload().mode(), request.request());
         return new ChunkedBody(framing, framing.mode().hasSignedChunks() ? request.chunkSignatures() : null);
     }
 
-    /** Of a request that nobody had to sign: signatures, which clients send all the same, are read and not checked. */
+    /** Creates a decoder for an unauthenticated request. It parses chunk signatures but does not verify them. */
     public static ChunkedBody ofAnyone(ChunkedFraming framing) {
         return new ChunkedBody(framing, null);
     }
 
-    /** Bytes of the object. */
+    /** Returns the size of the decoded object. */
     public long decodedBytes() {
         return framing.decodedBytes();
     }
 
     /**
-     * The decoded bytes in this piece, which they share the content of.
+     * Returns the object's bytes in this piece of the body, as views of the same buffer.
      *
-     * @throws SignatureRefusedException for what is malformed, and for a signature that does not hold
+     * @throws SignatureRefusedException if the body is malformed or a signature does not match
      */
     public List<ByteBuffer> decode(ByteBuffer piece) {
         List<ByteBuffer> decoded = new ArrayList<>();
@@ -53,7 +53,7 @@ public final class ChunkedBody {
         return decoded;
     }
 
-    /** The trailers by lower-case name, once the body has come to its end and everything in it held. */
+    /** Checks that the body is complete and returns the trailers by lower-case name. */
     public Map<String, String> finish() {
         parser.finish();
         return Map.copyOf(trailers);
@@ -81,7 +81,7 @@ public final class ChunkedBody {
                 && trailers.size() < framing.trailers().size()) {
             throw new SignatureRefusedException(
                     SignatureFault.MALFORMED_TRAILER,
-                    "announced were the trailers " + framing.trailers() + ", sent were " + trailers.keySet());
+                    "The request declared the trailers " + framing.trailers() + " but sent " + trailers.keySet());
         }
     }
 
@@ -89,7 +89,7 @@ public final class ChunkedBody {
         if (!framing.trailers().contains(trailer.name()) || trailers.put(trailer.name(), trailer.value()) != null) {
             throw new SignatureRefusedException(
                     SignatureFault.MALFORMED_TRAILER,
-                    "the trailer " + trailer.name() + " was not announced, or comes twice");
+                    "The trailer " + trailer.name() + " is duplicated or not declared in x-amz-trailer");
         }
     }
 

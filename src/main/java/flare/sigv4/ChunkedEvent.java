@@ -3,13 +3,13 @@ package flare.sigv4;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** What an aws-chunked body consists of, in the order received. */
+/** An element of an aws-chunked body. */
 public sealed interface ChunkedEvent {
 
     /** @param size 0 for the last chunk */
     record ChunkBegins(long size, Optional<Signature> signature) implements ChunkedEvent {}
 
-    /** @param bytes share the content of the piece that they came in */
+    /** @param bytes a view of the input buffer */
     record Data(ByteBuffer bytes) implements ChunkedEvent {}
 
     record ChunkEnds() implements ChunkedEvent {}
@@ -19,6 +19,6 @@ public sealed interface ChunkedEvent {
 
     record TrailerSignature(Signature signature) implements ChunkedEvent {}
 
-    /** Nothing may follow. */
+    /** The end of the body. No further input is allowed. */
     record End() implements ChunkedEvent {}
 }

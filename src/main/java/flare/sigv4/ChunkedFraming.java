@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What a request announced of its aws-chunked body.
+ * The properties of an aws-chunked body that the request's headers declare.
  *
- * @param decodedBytes of the object within
- * @param trailers announced, by lower-case name
+ * @param decodedBytes the size of the object
+ * @param trailers the declared trailer names, in lower case
  */
 public record ChunkedFraming(PayloadMode mode, long decodedBytes, Set<String> trailers) {
 
@@ -22,7 +22,8 @@ public record ChunkedFraming(PayloadMode mode, long decodedBytes, Set<String> tr
     public ChunkedFraming {
         trailers = Set.copyOf(trailers);
         if (!mode.isChunked() || decodedBytes < 0) {
-            throw new IllegalArgumentException("no framing of chunks: " + mode + ", " + decodedBytes + " bytes");
+            throw new IllegalArgumentException(
+                    "Invalid chunked framing: mode " + mode + ", " + decodedBytes + " bytes");
         }
     }
 
@@ -34,7 +35,7 @@ public record ChunkedFraming(PayloadMode mode, long decodedBytes, Set<String> tr
     private static long decodedLength(List<String> values) {
         if (values.isEmpty()) {
             throw new SignatureRefusedException(
-                    SignatureFault.NO_DECODED_LENGTH, "an aws-chunked body needs the header " + DECODED_LENGTH);
+                    SignatureFault.NO_DECODED_LENGTH, "An aws-chunked body requires the header " + DECODED_LENGTH);
         }
         String value = values.get(0);
         boolean number = !value.isEmpty()
@@ -42,7 +43,7 @@ public record ChunkedFraming(PayloadMode mode, long decodedBytes, Set<String> tr
                 && value.chars().allMatch(c -> c >= '0' && c <= '9');
         if (!number || values.size() > 1) {
             throw new SignatureRefusedException(
-                    SignatureFault.BAD_DECODED_LENGTH, DECODED_LENGTH + " is no length, or there is more than one");
+                    SignatureFault.BAD_DECODED_LENGTH, DECODED_LENGTH + " must be a single non-negative integer");
         }
         return Long.parseLong(value);
     }
@@ -58,7 +59,8 @@ public record ChunkedFraming(PayloadMode mode, long decodedBytes, Set<String> tr
         if (names.size() > MAX_TRAILERS || (!names.isEmpty() && !mode.hasTrailer())) {
             throw new SignatureRefusedException(
                     SignatureFault.MALFORMED_TRAILER,
-                    TRAILER + " announces more than " + MAX_TRAILERS + " trailers, or x-amz-content-sha256 none");
+                    TRAILER + " allows at most " + MAX_TRAILERS
+                            + " trailers, and requires an x-amz-content-sha256 value that ends in -TRAILER");
         }
         return names;
     }

@@ -7,11 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What a signature was compared for, as S3's error document tells it: from the texts a client sees which header or character came here
- * otherwise than it was signed. They follow from the request alone.
+ * Builds the details of a SignatureDoesNotMatch error. They are derived only from the request, and let a client find
+ * the header or character that changed after signing.
  *
- * <p>All texts are built from the {@linkplain Redaction redacted} request. That includes the hash in the string to sign, which would
- * otherwise allow a password to be guessed offline.
+ * <p>All values are built from the {@linkplain Redaction redacted} request. That includes the hash in the string to
+ * sign, which would otherwise allow a password to be guessed offline.
  */
 final class Compared {
 

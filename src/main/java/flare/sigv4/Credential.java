@@ -3,29 +3,29 @@ package flare.sigv4;
 import java.time.LocalDate;
 import java.util.Optional;
 
-/** Who signed, and in which scope: {@code key/20130524/us-east-1/s3/aws4_request}. */
+/** The access key and scope of a signature, such as {@code key/20130524/us-east-1/s3/aws4_request}. */
 public record Credential(AccessKeyId accessKey, CredentialScope scope) {
 
     private static final int PARTS = 5;
 
-    /** @param malformed the refusal, of the carrier that the text came in */
+    /** @param malformed the fault to report, which depends on whether the text is from a header, a query or a form */
     static Credential parse(String text, String service, SignatureFault malformed) {
         String[] parts = text.split("/", -1);
         if (parts.length != PARTS) {
             throw new SignatureRefusedException(
                     malformed,
-                    "the credential has " + parts.length + " parts instead of " + PARTS + ": key/yyyymmdd/region/"
-                            + service + "/aws4_request");
+                    "The credential has " + parts.length + " parts instead of " + PARTS
+                            + ". Expected key/yyyymmdd/region/" + service + "/aws4_request");
         }
         Optional<LocalDate> date = AmzDate.parseDay(parts[1]);
         if (!AccessKeyId.isValid(parts[0]) || date.isEmpty() || !CredentialScope.isRegion(parts[2])) {
             throw new SignatureRefusedException(
-                    malformed, "the credential's access key, date or region is malformed: '" + text + "'");
+                    malformed, "The credential's access key, date or region is malformed: '" + text + "'");
         }
         if (!parts[3].equals(service) || !parts[4].equals(CredentialScope.TERMINATOR)) {
             throw new SignatureRefusedException(
                     malformed,
-                    "the credential is for '" + parts[3] + "/" + parts[4] + "' instead of '" + service
+                    "The credential is for '" + parts[3] + "/" + parts[4] + "' instead of '" + service
                             + "/aws4_request'");
         }
         return new Credential(new AccessKeyId(parts[0]), new CredentialScope(date.get(), parts[2], service));

@@ -3,7 +3,7 @@ package flare.sigv4;
 import java.time.LocalDate;
 import java.util.List;
 
-/** Day and region that a signing key is good for; the service is always S3. */
+/** The date, region and service for which a signing key is valid. */
 public record CredentialScope(LocalDate date, String region, String service) {
 
     public static final String S3 = "s3";
@@ -14,7 +14,7 @@ public record CredentialScope(LocalDate date, String region, String service) {
 
     public CredentialScope {
         if (!isRegion(region)) {
-            throw new IllegalArgumentException("'" + region + "' can't be the name of a region");
+            throw new IllegalArgumentException("Invalid region name '" + region + "'");
         }
     }
 
@@ -33,7 +33,7 @@ public record CredentialScope(LocalDate date, String region, String service) {
         return List.of(AmzDate.formatDay(date), region, service, TERMINATOR);
     }
 
-    /** As it stands in a string to sign. */
+    /** Returns the scope as it appears in the string to sign. */
     String text() {
         return String.join("/", parts());
     }

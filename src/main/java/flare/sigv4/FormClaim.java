@@ -7,10 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a POST form says of its own signature, which covers its policy and nothing else: the policy says what the rest may
- * be. Version 2 is read here too: tools and test suites still sign forms with it, and S3 still takes it.
+ * The unverified signature of a POST form. It covers only the policy, which in turn restricts the other fields.
+ * Signature Version 2 is accepted because S3 accepts it and tools still use it for forms.
  *
- * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/sigv4-authentication-HTTPPOST.html">Authenticating POST</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/sigv4-authentication-HTTPPOST.html">Authenticating
+ *     POST</a>
  */
 public final class FormClaim {
 
@@ -43,12 +44,12 @@ public final class FormClaim {
         boolean two = fields.containsKey("signature");
         if (!fields.containsKey(POLICY)) {
             if (four || two) {
-                throw malformed("the form has a signature but no policy");
+                throw malformed("The form has a signature but no policy");
             }
             return Optional.empty();
         }
         if (four && two) {
-            throw malformed("the form has two signatures");
+            throw malformed("The form has both a signature and an x-amz-signature field");
         }
         return Optional.of(two ? versionTwo(fields) : versionFour(fields, service));
     }
@@ -63,7 +64,7 @@ public final class FormClaim {
                 Credential.parse(field(fields, "x-amz-credential"), service, SignatureFault.FORM_MALFORMED);
         Optional<Instant> time = AmzDate.parse(field(fields, "x-amz-date"));
         if (time.isEmpty()) {
-            throw malformed("x-amz-date must be like 20130524T000000Z");
+            throw malformed("x-amz-date must have the format 20130524T000000Z");
         }
         return new FormClaim(credential.accessKey(), Optional.of(credential), time, signature, field(fields, POLICY));
     }
@@ -82,12 +83,12 @@ public final class FormClaim {
         return accessKey;
     }
 
-    /** As S3's condition keys name it. */
+    /** Returns the value for the {@code s3:signatureversion} condition key. */
     public String algorithm() {
         return credential.isEmpty() ? VERSION_2 : SigningKey.ALGORITHM;
     }
 
-    /** Empty for version 2. */
+    /** Returns empty for Signature Version 2. */
     Optional<Credential> credential() {
         return credential;
     }
@@ -96,7 +97,7 @@ public final class FormClaim {
         return signature;
     }
 
-    /** As it was signed: in base64. */
+    /** Returns the Base64-encoded policy, which is the signed text. */
     String policy() {
         return policy;
     }
@@ -115,14 +116,14 @@ public final class FormClaim {
         try {
             return new String(Base64.getDecoder().decode(policy), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new SignatureRefusedException(SignatureFault.FORM_MALFORMED, "the policy is not base64", e);
+            throw new SignatureRefusedException(SignatureFault.FORM_MALFORMED, "The policy is not valid Base64", e);
         }
     }
 
     private static String field(Map<String, String> fields, String name) {
         String value = fields.get(name);
         if (value == null || value.isEmpty()) {
-            throw malformed("a form with a policy needs the field " + name);
+            throw malformed("A form with a policy requires the field " + name);
         }
         return value;
     }

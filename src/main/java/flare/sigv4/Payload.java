@@ -1,6 +1,6 @@
 package flare.sigv4;
 
-/** The value of {@code x-amz-content-sha256}, as it is signed. */
+/** The signed value of {@code x-amz-content-sha256}. */
 public record Payload(String text) {
 
     public static final Payload UNSIGNED = new Payload("UNSIGNED-PAYLOAD");
@@ -13,7 +13,8 @@ public record Payload(String text) {
         if (modeOf(text) == PayloadMode.HASHED && !isHash(text)) {
             throw new SignatureRefusedException(
                     SignatureFault.UNKNOWN_PAYLOAD_HASH,
-                    "x-amz-content-sha256 is neither a SHA-256 in hex nor a known word for a body that is signed otherwise");
+                    "x-amz-content-sha256 must be UNSIGNED-PAYLOAD, a supported STREAMING value, or a "
+                            + "SHA-256 hash in hex");
         }
     }
 

@@ -1,16 +1,16 @@
 package flare.sigv4;
 
-/** How a body is bound to its request's signature. An enum, so that every switch over it must name each. */
+/** The way in which a request's signature covers its body. */
 public enum PayloadMode {
-    /** By its SHA-256, known before it was sent. */
+    /** The signature covers the SHA-256 hash of the whole body. */
     HASHED(false, false, false),
-    /** Not at all. */
+    /** The signature does not cover the body. */
     UNSIGNED(false, false, false),
-    /** aws-chunked; each chunk's signature continues the one before. */
+    /** An aws-chunked body with a chain of chunk signatures. */
     SIGNED_CHUNKS(true, true, false),
-    /** The same, with signed trailers. */
+    /** An aws-chunked body with a chain of chunk signatures and signed trailers. */
     SIGNED_CHUNKS_WITH_TRAILER(true, true, true),
-    /** aws-chunked without signatures, for the sake of the trailers. */
+    /** An aws-chunked body without signatures, used to send trailers. */
     UNSIGNED_CHUNKS_WITH_TRAILER(true, false, true);
 
     private final boolean chunked;

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A signature of version 4 in the query: a presigned URL.
+ * Parses the query of a Signature Version 4 presigned URL.
  *
- * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/sigv4-query-string-auth.html">Using query parameters</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/sigv4-query-string-auth.html">Using query
+ *     parameters</a>
  */
 final class PresignedQuery {
 
@@ -27,7 +28,7 @@ final class PresignedQuery {
 
     private PresignedQuery() {}
 
-    /** Whether any parameter speaks of a signature: half a signature is a malformed one, never none. */
+    /** Returns true even for a partial signature, which must be rejected instead of treated as anonymous. */
     static boolean isIn(QueryText query) {
         return query.has(ALGORITHM) || query.has(CREDENTIAL) || query.has(SIGNATURE);
     }
@@ -39,7 +40,7 @@ final class PresignedQuery {
         }
         Credential credential = Credential.parse(parameter(query, CREDENTIAL), service, SignatureFault.QUERY_MALFORMED);
         Instant time = AmzDate.parse(parameter(query, DATE))
-                .orElseThrow(() -> malformed(DATE + " must be like 20130524T000000Z"));
+                .orElseThrow(() -> malformed(DATE + " must have the format 20130524T000000Z"));
         Duration validFor = validity(parameter(query, EXPIRES));
         List<String> signedHeaders =
                 SignedHeaders.parse(parameter(query, SIGNED_HEADERS), SignatureFault.QUERY_MALFORMED);
@@ -52,20 +53,20 @@ final class PresignedQuery {
     private static String parameter(QueryText query, String name) {
         return query.only(name)
                 .filter(value -> !value.isEmpty())
-                .orElseThrow(() -> malformed("a presigned URL needs the parameter " + name));
+                .orElseThrow(() -> malformed("A presigned URL requires the parameter " + name));
     }
 
     private static Duration validity(String text) {
         boolean number = text.length() <= MAX_EXPIRES_DIGITS && text.chars().allMatch(c -> c >= '0' && c <= '9');
         Duration validity = number ? Duration.ofSeconds(Integer.parseInt(text)) : Duration.ZERO;
         if (validity.compareTo(MIN_VALIDITY) < 0 || validity.compareTo(MAX_VALIDITY) > 0) {
-            throw malformed(
-                    EXPIRES + " must be " + MIN_VALIDITY.toSeconds() + " to " + MAX_VALIDITY.toSeconds() + " seconds");
+            throw malformed(EXPIRES + " must be between " + MIN_VALIDITY.toSeconds() + " and "
+                    + MAX_VALIDITY.toSeconds() + " seconds");
         }
         return validity;
     }
 
-    /** Whoever presigns rarely knows the body; who does says so in a parameter or in a header, which is signed then. */
+    /** The payload is unsigned unless a parameter or a header gives its hash. In both cases that value is signed. */
     private static Payload payload(WireRequest request, QueryText query) {
         List<String> header = request.values(AuthorizationHeader.PAYLOAD_HEADER);
         Optional<String> parameter = query.only(PAYLOAD);
@@ -73,7 +74,7 @@ final class PresignedQuery {
                 || (header.size() == 1
                         && parameter.isPresent()
                         && !header.get(0).equals(parameter.get()))) {
-            throw malformed("the hash of the payload is given twice");
+            throw malformed("The request has conflicting or duplicate x-amz-content-sha256 values");
         }
         return header.isEmpty() ? parameter.map(Payload::new).orElse(Payload.UNSIGNED) : new Payload(header.get(0));
     }

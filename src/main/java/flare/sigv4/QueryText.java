@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** A raw query, cut into its parameters. */
+/** A raw query string, split into parameters. */
 final class QueryText {
 
     private record Parameter(String name, String value, boolean hasValue) {
@@ -47,26 +47,27 @@ final class QueryText {
         return parameters.stream().anyMatch(parameter -> isNamed(parameter, name));
     }
 
-    /** Whether the parameter has a {@code =}. */
+    /** Returns true if the parameter has an equals sign. */
     boolean hasValue(String name) {
         return parameters.stream().anyMatch(parameter -> isNamed(parameter, name) && parameter.hasValue());
     }
 
-    /** Decoded, in the order sent, each once. */
+    /** Returns the distinct decoded names in the order they were sent. */
     Set<String> names() {
         return parameters.stream()
                 .map(parameter -> PercentCode.decodeQueryLeniently(parameter.name()))
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /** Decoded. Throws {@link SignatureRefusedException} with QUERY_MALFORMED if it is there more than once. */
+    /** Returns the decoded value. Throws {@link SignatureRefusedException} with QUERY_MALFORMED if it is repeated. */
     Optional<String> only(String name) {
         List<Parameter> found = parameters.stream()
                 .filter(parameter -> isNamed(parameter, name))
                 .toList();
         if (found.size() > 1) {
             throw new SignatureRefusedException(
-                    SignatureFault.QUERY_MALFORMED, name + " is given " + found.size() + " times");
+                    SignatureFault.QUERY_MALFORMED,
+                    "The parameter " + name + " must appear once, but appears " + found.size() + " times");
         }
         return found.stream()
                 .map(Parameter::value)
@@ -80,12 +81,12 @@ final class QueryText {
                 .toList());
     }
 
-    /** Sorted, each parameter with its {@code =}, in the encoding of the sender. */
+    /** Returns the sorted {@code name=value} pairs in the sender's encoding. */
     String sortedAsSent() {
         return sorted(parameters);
     }
 
-    /** The same in the encoding that the specification wants. Sorted after it was encoded. */
+    /** Returns the pairs in the encoding that the specification prescribes, sorted after encoding. */
     String sortedReencoded() {
         return sorted(parameters.stream()
                 .map(parameter -> parameter.map(PercentCode::canonicalizeQuery))

@@ -10,10 +10,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Removes secrets from a request before an error response repeats it.
+ * Removes secrets from a request before an error response echoes it.
  *
- * <p>A script can list any header as signed, including those that it cannot read itself: cookies, and tokens that a proxy adds. Their
- * names are not known in advance, so only the values of known harmless headers are kept.
+ * <p>A browser script can list any header as signed, including those that it cannot read itself, such as cookies and
+ * tokens that a proxy adds. Their names are not known in advance, so only the values of known harmless headers are
+ * kept.
  */
 final class Redaction {
 

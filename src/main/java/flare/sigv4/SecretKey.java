@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Base64;
 
-/** What a user and the server share. It signs and is never shown: no equals, no toString, no way to read it back. */
+/** A secret access key. To prevent leaks, it has no accessor, no {@code equals} and no {@code toString}. */
 public final class SecretKey {
 
     public static final int MIN_BYTES = 8;
@@ -18,31 +18,31 @@ public final class SecretKey {
         this.prefixed = prefixed;
     }
 
-    /** Throws {@link IllegalArgumentException} for one too short or too long; the message does not hold it. */
+    /** Throws {@link IllegalArgumentException} if the length is invalid. The message never contains the secret. */
     public static SecretKey of(String text) {
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes < MIN_BYTES || bytes > MAX_BYTES) {
-            throw new IllegalArgumentException(
-                    "the secret key has " + bytes + " bytes: " + MIN_BYTES + " to " + MAX_BYTES + " are allowed");
+            throw new IllegalArgumentException("The secret key must be " + MIN_BYTES + " to " + MAX_BYTES
+                    + " bytes long, but has " + bytes + " bytes");
         }
         return new SecretKey((SIGNING_PREFIX + text).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Takes as long whether it is or not. */
+    /** Compares in constant time. */
     public boolean isSameAs(SecretKey other) {
         return MessageDigest.isEqual(prefixed, other.prefixed);
     }
 
     /**
-     * Signs what is no request.
+     * Signs a message that is not an S3 request.
      *
-     * @param label keeps such signatures apart from each other, and from those of requests, whose first text is a date
+     * @param label separates this use from other uses, and from request signing, whose first input is a date
      */
     public byte[] sign(String label, String message) {
         return Sha256.hmac(prefixed, label + "\n" + message);
     }
 
-    /** The chain date, region, service, request: a key that leaks from the cache is good for one of each. */
+    /** Derives the signing key for one date, region and service. A leaked signing key is useless in other scopes. */
     byte[] derive(CredentialScope scope) {
         byte[] key = prefixed;
         for (String part : scope.parts()) {
@@ -51,7 +51,7 @@ public final class SecretKey {
         return key;
     }
 
-    /** Signature version 2, which lives on in forms and presigned URLs. */
+    /** Signs with Signature Version 2, which is still used in forms and presigned URLs. */
     Signature signVersion2(String message) {
         byte[] bare = java.util.Arrays.copyOfRange(prefixed, SIGNING_PREFIX.length(), prefixed.length);
         return Signature.of(Base64.getEncoder().encodeToString(Sha256.hmac("HmacSHA1", bare, message)));

@@ -8,10 +8,10 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The hash and the keyed hash that everything here is made of; hex is lower-case. */
+/** SHA-256 and HMAC functions. Hex output is in lower case. */
 final class Sha256 {
 
-    /** Of no bytes. */
+    /** The hash of the empty string. */
     static final String EMPTY = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
     static final int HEX_LENGTH = 64;
@@ -25,7 +25,7 @@ final class Sha256 {
         try {
             return MessageDigest.getInstance(HASH);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has " + HASH, e);
+            throw new IllegalStateException(HASH + " is not available", e);
         }
     }
 
@@ -41,14 +41,14 @@ final class Sha256 {
         return hmac(HMAC, key, message);
     }
 
-    /** @param algorithm one that every JDK has */
+    /** @param algorithm a MAC algorithm that every JDK provides */
     static byte[] hmac(String algorithm, byte[] key, String message) {
         try {
             Mac mac = Mac.getInstance(algorithm);
             mac.init(new SecretKeySpec(key, algorithm));
             return mac.doFinal(message.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + algorithm, e);
+            throw new IllegalStateException(algorithm + " is not available", e);
         }
     }
 }

@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
 /**
- * A signature as text: what a client sent, or what would have been right. Compared in constant time only; no equals, no
- * toString. As text, since hex has two spellings and base64 more: only the one that the server would write is right.
+ * A received or computed signature. It is compared only in constant time, so it has no {@code equals} or
+ * {@code toString}. It is compared as text, so that only the canonical hex or Base64 spelling is accepted.
  */
 public final class Signature {
 
@@ -24,7 +24,7 @@ public final class Signature {
                 text.getBytes(StandardCharsets.UTF_8), other.text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** For the strings that are signed next, and for our own signer. */
+    /** Returns the text, for chaining chunk signatures and for building requests and error details. */
     String text() {
         return text;
     }

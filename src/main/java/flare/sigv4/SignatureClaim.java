@@ -1,12 +1,9 @@
 package flare.sigv4;
 
-/**
- * What a request says of its own signature. Well-formed, and believed by nobody before {@link Verifier#verify} has found it
- * true.
- */
+/** A request's parsed signature. It must not be trusted until {@link Verifier#verify} has accepted it. */
 public sealed interface SignatureClaim permits Version4Claim, Version2Url {
 
-    /** Where the signature stands. */
+    /** The part of the request that contains the signature. */
     enum Carrier {
         HEADER,
         QUERY
@@ -18,6 +15,5 @@ public sealed interface SignatureClaim permits Version4Claim, Version2Url {
 
     AccessKeyId accessKey();
 
-    /** What the signature says of the body. */
     Payload payload();
 }

@@ -1,23 +1,23 @@
 package flare.sigv4;
 
-/** Every reason for which a signature, or a body that is signed in chunks, is refused. */
+/** The reasons for rejecting a signature or an aws-chunked body. */
 public enum SignatureFault {
-    /** An Authorization header that says nothing. */
+    /** The Authorization header is empty. */
     NOT_SIGNED,
-    /** Signature version 2 in a header, or SigV4A. */
+    /** The scheme is not supported, such as Signature Version 2 in a header, or SigV4A. */
     UNSUPPORTED_SCHEME,
-    /** Another way to say who asks: Basic, Bearer. */
+    /** The Authorization header uses a non-AWS scheme, such as Basic or Bearer. */
     NO_SIGNATURE,
-    /** Signed in the header and in the query: which of the two would count? */
+    /** The request has more than one signature. */
     SEVERAL_CARRIERS,
-    /** The Authorization header can't be read, or is for another region or service. */
+    /** The Authorization header cannot be parsed, or is for another region or service. */
     HEADER_MALFORMED,
-    /** The same of a presigned URL. */
+    /** Like {@link #HEADER_MALFORMED}, for a presigned URL. */
     QUERY_MALFORMED,
-    /** The same of a form. */
+    /** Like {@link #HEADER_MALFORMED}, for a POST form. */
     FORM_MALFORMED,
     NO_DATE,
-    /** The host, or a header that S3 acts on, could be changed without breaking the signature. */
+    /** The signature does not cover the Host header or an {@code x-amz-*} header. */
     HEADERS_NOT_SIGNED,
     NO_PAYLOAD_HASH,
     UNKNOWN_PAYLOAD_HASH,
@@ -31,7 +31,7 @@ public enum SignatureFault {
     NO_DECODED_LENGTH,
     BAD_DECODED_LENGTH,
     MALFORMED_CHUNK,
-    /** The body ended before its last chunk, or its length or that of a chunk is not the one announced. */
+    /** The body ended before its last chunk, or the body or a chunk does not have its declared length. */
     INCOMPLETE_CHUNKS,
     MALFORMED_TRAILER
 }

@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A refusal: its {@link SignatureFault}, a sentence, and what S3's error documents say beside it. Nothing of it holds a secret or the
- * right signature.
+ * Reports a rejected signature, with details for the S3 error document. It never contains a secret or the expected
+ * signature.
  */
 public final class SignatureRefusedException extends RuntimeException {
 
@@ -22,7 +22,7 @@ public final class SignatureRefusedException extends RuntimeException {
         this(fault, message, cause, Map::of);
     }
 
-    /** @param details made once somebody asks: a verdict must not take the longer the more there is to say */
+    /** @param details computed lazily, so that the time to reject a request does not depend on them */
     SignatureRefusedException(SignatureFault fault, String message, Supplier<Map<String, String>> details) {
         this(fault, message, null, details);
     }
@@ -38,7 +38,7 @@ public final class SignatureRefusedException extends RuntimeException {
         return fault;
     }
 
-    /** By the names of S3's elements, in their order. */
+    /** Returns the details by S3 element name, in document order. */
     public Map<String, String> details() {
         return details.get();
     }

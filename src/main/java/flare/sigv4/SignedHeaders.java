@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The list of headers that a signature covers, and what it must cover. */
+/** Parses and validates the list of headers that a signature covers. */
 final class SignedHeaders {
 
-    /** As many as the HTTP layer takes of any. */
+    /** The same limit as the HTTP layer's maximum number of headers. */
     static final int MAX_HEADERS = 256;
 
     private static final String HOST = "host";
@@ -16,7 +16,7 @@ final class SignedHeaders {
 
     private SignedHeaders() {}
 
-    /** {@code host;x-amz-date}: in lower case, in order, none twice. */
+    /** Parses a list such as {@code host;x-amz-date}. The names must be sorted, unique and in lower case. */
     static List<String> parse(String text, SignatureFault malformed) {
         List<String> names = List.of(text.split(";", MAX_HEADERS + 1));
         String last = "";
@@ -24,8 +24,8 @@ final class SignedHeaders {
             if (!isName(name) || name.compareTo(last) <= 0 || names.size() > MAX_HEADERS) {
                 throw new SignatureRefusedException(
                         malformed,
-                        "SignedHeaders must be up to " + MAX_HEADERS
-                                + " lower-case names in order, none twice, with ';' between them");
+                        "SignedHeaders must be a sorted list of at most " + MAX_HEADERS
+                                + " unique lower-case names, separated by ';'");
             }
             last = name;
         }
@@ -33,8 +33,8 @@ final class SignedHeaders {
     }
 
     /**
-     * Host, since a signature must not serve another endpoint; every {@code x-amz-*} header, since S3 acts on them and one
-     * that was added on the way would be obeyed; and what was signed must be there.
+     * Requires that Host is signed, so that the signature cannot be used at another endpoint. Every {@code x-amz-*}
+     * header must also be signed, because one added in transit would take effect. Every signed header must be present.
      */
     static Version4Claim requireCovered(Version4Claim claim) {
         WireRequest request = claim.request();
@@ -52,15 +52,15 @@ final class SignedHeaders {
             String names = unsigned.stream().sorted().collect(Collectors.joining(", "));
             throw new SignatureRefusedException(
                     SignatureFault.HEADERS_NOT_SIGNED,
-                    "there are headers that must be signed and are not: " + names,
+                    "There were headers present in the request which were not signed: " + names,
                     () -> Map.of("HeadersNotSigned", names));
         }
         for (String name : signedHeaders) {
             if (!request.has(name)) {
                 throw new SignatureRefusedException(
                         SignatureFault.SIGNATURE_MISMATCH,
-                        "a signed header did not come, which a proxy may have taken out: " + name
-                                + ", signed by access key " + claim.accessKey(),
+                        "The signed header " + name + " is missing from the request of access key " + claim.accessKey()
+                                + ". A proxy may have removed it",
                         () -> Compared.of(claim));
             }
         }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The client's side: signs requests in the header or in the query, and policies of forms. */
+/** Client-side signing of S3 requests, presigned URLs and POST policies. */
 public final class Signer {
 
     private final AccessKeyId accessKey;
@@ -23,7 +23,7 @@ public final class Signer {
         this.region = region;
     }
 
-    /** The request with the headers that sign it: all that it has, host included, are signed. */
+    /** Returns the request with signature headers added. All of its headers are signed, including Host. */
     public WireRequest sign(WireRequest request, Payload payload, Instant time) {
         Map<String, List<String>> headers = new TreeMap<>(request.headers());
         headers.put(AuthorizationHeader.DATE_HEADER, List.of(AmzDate.format(time)));
@@ -40,8 +40,8 @@ public final class Signer {
     }
 
     /**
-     * The request with a query that signs it; the headers that it has must be sent with it, unchanged. One of them may say
-     * what the body is bound by.
+     * Returns the request with signature parameters added. Its headers are signed and must be sent unchanged. The
+     * payload is unsigned unless the request has an {@code x-amz-content-sha256} header.
      */
     public WireRequest presign(WireRequest request, Instant time, Duration validFor) {
         Credential credential = credential(time);
@@ -65,7 +65,7 @@ public final class Signer {
         return withQuery(request, String.join("&", query));
     }
 
-    /** The form fields that sign a policy, the policy itself included. The policy must allow each. */
+    /** Returns the form fields that contain the policy and its signature. The policy must allow these fields. */
     public Map<String, String> signPolicy(String base64Policy, Instant time) {
         Credential credential = credential(time);
         Map<String, String> fields = new LinkedHashMap<>();
@@ -79,7 +79,7 @@ public final class Signer {
 
     private Signature signature(
             WireRequest request, List<String> names, Payload payload, Credential credential, Instant time) {
-        // As sent: the first candidate.
+        // The first candidate is the target as sent.
         String canonical = CanonicalRequest.candidates(
                         request, QueryText.parse(request.rawQuery()), names, payload.text())
                 .get(0);

@@ -2,7 +2,7 @@ package flare.sigv4;
 
 import java.time.Instant;
 
-/** A key derived for one scope, and what is signed with it. */
+/** A signing key derived for one credential scope. */
 final class SigningKey {
 
     static final String ALGORITHM = "AWS4-HMAC-SHA256";
@@ -23,14 +23,14 @@ final class SigningKey {
         return head(ALGORITHM, time, scope) + Sha256.hex(canonicalRequest);
     }
 
-    /** @param chunkHash of the chunk's bytes, in hex */
+    /** @param chunkHash the hex SHA-256 hash of the chunk's bytes */
     Signature signChunk(Instant time, Signature previous, String chunkHash) {
-        // The hash of nothing stands for headers that chunks were once meant to have.
+        // The format reserves a hash for chunk headers, which are always empty.
         return sign(head("AWS4-HMAC-SHA256-PAYLOAD", time, scope) + previous.text() + "\n" + Sha256.EMPTY + "\n"
                 + chunkHash);
     }
 
-    /** @param lines each trailer as {@code name:value} and a line feed */
+    /** @param lines each trailer as {@code name:value}, followed by a line feed */
     Signature signTrailer(Instant time, Signature previous, String lines) {
         return sign(head("AWS4-HMAC-SHA256-TRAILER", time, scope) + previous.text() + "\n" + Sha256.hex(lines));
     }

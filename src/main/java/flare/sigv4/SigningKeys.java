@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Derived keys by credential, since deriving one costs four times what it is then used for. An entry counts only for the
- * secret that it was made from: a user whose secret was changed has no old keys left here.
+ * A cache of signing keys, because deriving a key costs four times as much as signing with it. An entry is used only
+ * with the secret it was derived from, so a changed secret takes effect immediately.
  */
 public final class SigningKeys {
 
@@ -21,7 +21,7 @@ public final class SigningKeys {
             return found.key();
         }
         SigningKey key = new SigningKey(secret, credential.scope());
-        // A new day makes every entry useless at once, so there is no order worth keeping.
+        // All entries become obsolete when the date changes, so tracking recent use is not worthwhile.
         if (cached.size() >= MAX_CACHED) {
             cached.clear();
         }

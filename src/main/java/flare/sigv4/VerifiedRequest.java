@@ -2,7 +2,7 @@ package flare.sigv4;
 
 import java.util.function.Supplier;
 
-/** The proof that a request was signed by the owner of an access key. Made by {@link Verifier#verify} alone. */
+/** Proof that a request was signed by the owner of an access key. Only {@link Verifier#verify} creates it. */
 public final class VerifiedRequest {
 
     private final SignatureClaim claim;
@@ -16,7 +16,7 @@ public final class VerifiedRequest {
     VerifiedRequest(Version2Url claim) {
         this.claim = claim;
         this.chunkSignatures = () -> {
-            throw new IllegalStateException("a URL of version 2 has no body of signed chunks");
+            throw new IllegalStateException("A Signature Version 2 URL cannot have signed chunks");
         };
     }
 
@@ -28,7 +28,7 @@ public final class VerifiedRequest {
         return claim.carrier();
     }
 
-    /** What is still to be checked of the body. */
+    /** Returns the payload declaration, which the caller must still verify against the body. */
     public Payload payload() {
         return claim.payload();
     }
@@ -37,7 +37,7 @@ public final class VerifiedRequest {
         return claim.request();
     }
 
-    /** From this request's signature on. */
+    /** Starts a chunk signature chain from this request's signature. */
     ChunkSignatures chunkSignatures() {
         return chunkSignatures.get();
     }

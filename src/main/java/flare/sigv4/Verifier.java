@@ -11,13 +11,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether requests and forms were signed by who they say. First {@link #claim}, which needs no secret and names the
- * access key; then, with that key's secret, {@link #verify}. Only the second makes a {@link VerifiedRequest}, and nothing
- * else does.
+ * Verifies the signatures of requests and forms in two steps. {@link #claim} parses the signature and identifies the
+ * access key. {@link #verify} checks it with that key's secret, and is the only source of a {@link VerifiedRequest}.
  */
 public final class Verifier {
 
-    /** Stands in where there is no such key, so that the refusal takes as long as that of a wrong signature. */
+    /** Used for unknown access keys, so that they take as long to reject as a wrong signature. */
     private static final SecretKey DECOY = SecretKey.of("no key has this secret");
 
     private static final AccessKeyId NOBODY = new AccessKeyId("nobody");
@@ -26,15 +25,16 @@ public final class Verifier {
     private final SigningKeys keys = new SigningKeys();
 
     /**
-     * @param region the one region in whose name requests must be signed
-     * @param maxSkew by how much a request's time may be off, either way
-     * @param version2Urls whether presigned URLs of signature version 2 are taken, which no other request is
+     * @param service the service that the credential scope must name
+     * @param region the region that the credential scope must name
+     * @param maxSkew the maximum difference between the request time and the server time
+     * @param version2Urls true to accept presigned URLs with Signature Version 2
      */
     public record Rules(String service, String region, Duration maxSkew, boolean version2Urls) {
 
         public Rules {
             if (!CredentialScope.isRegion(region) || maxSkew.isNegative()) {
-                throw new IllegalArgumentException("no rules: region '" + region + "', skew " + maxSkew);
+                throw new IllegalArgumentException("Invalid region '" + region + "' or negative clock skew");
             }
         }
     }
@@ -44,8 +44,8 @@ public final class Verifier {
     }
 
     /**
-     * The signature that a request carries, or nothing if it carries none at all. Throws {@link SignatureRefusedException}
-     * for a malformed or incomplete one, for two, and for another region.
+     * Parses the request's signature, or returns empty for an unsigned request. Throws
+     * {@link SignatureRefusedException} if the signature is malformed, incomplete, duplicated or for another region.
      */
     public Optional<SignatureClaim> claim(WireRequest request) {
         QueryText query = QueryText.parse(request.rawQuery());
@@ -55,8 +55,8 @@ public final class Verifier {
         if (inHeader ? inQuery || version2 : inQuery && version2) {
             throw new SignatureRefusedException(
                     SignatureFault.SEVERAL_CARRIERS,
-                    "the request is signed " + (inHeader ? "in the Authorization header and " : "twice ")
-                            + "in the query");
+                    "Only one authentication mechanism is allowed, but the request is signed "
+                            + (inHeader ? "in the Authorization header and " : "twice ") + "in the query");
         }
         if (inHeader) {
             return Optional.of(
@@ -69,14 +69,14 @@ public final class Verifier {
         if (version2 && !rules.version2Urls()) {
             throw new SignatureRefusedException(
                     SignatureFault.UNSUPPORTED_SCHEME,
-                    "URLs presigned with signature version 2 are not taken here: presign with version 4");
+                    "This server does not accept URLs presigned with Signature Version 2. Use Signature Version 4");
         }
         return version2 ? Optional.of(Version2Url.parse(request, query)) : Optional.empty();
     }
 
     /**
-     * @param secret of the claim's access key; null if there is no such key
-     * @throws SignatureRefusedException unless the claim is true at {@code now}
+     * @param secret the secret for the claim's access key, or null if that key does not exist
+     * @throws SignatureRefusedException unless the signature is valid at {@code now}
      */
     public VerifiedRequest verify(SignatureClaim claim, @Nullable SecretKey secret, Instant now) {
         if (claim instanceof Version4Claim four) {
@@ -115,18 +115,18 @@ public final class Verifier {
         if (!right) {
             throw new SignatureRefusedException(
                     SignatureFault.SIGNATURE_MISMATCH,
-                    "access key " + claim.accessKey() + " did not sign this request as it came here, with the host '"
+                    "The request signature does not match for access key " + claim.accessKey() + " and host '"
                             + String.join(",", claim.request().values("host"))
-                            + "': the secret key is another, or a proxy changed Host or Accept-Encoding",
+                            + "'. Check the secret key, and that no proxy changes Host or Accept-Encoding",
                     compared);
         }
     }
 
     /**
-     * The signature of a POST form, or nothing for a form without a policy. Throws {@link SignatureRefusedException} with
-     * FORM_MALFORMED or UNSUPPORTED_SCHEME.
+     * Parses the signature of a POST form, or returns empty for a form without a policy. Throws
+     * {@link SignatureRefusedException} with FORM_MALFORMED or UNSUPPORTED_SCHEME.
      *
-     * @param fields by lower-case name
+     * @param fields the form fields by lower-case name
      */
     public Optional<FormClaim> formClaim(Map<String, String> fields) {
         Optional<FormClaim> claim = FormClaim.parse(fields, rules.service());
@@ -136,10 +136,10 @@ public final class Verifier {
     }
 
     /**
-     * The policy as JSON text, once its signature is found right. Its time is the policy's own business: a form is signed
-     * once and sent for as long as its policy says.
+     * Verifies the signature and returns the policy's JSON. The signing time is not checked, because a form stays valid
+     * until its policy expires.
      *
-     * @param secret of the claim's access key; null if there is no such key
+     * @param secret the secret for the claim's access key, or null if that key does not exist
      */
     public String verifyForm(FormClaim claim, @Nullable SecretKey secret) {
         Optional<Credential> credential = claim.credential();
@@ -150,8 +150,8 @@ public final class Verifier {
         if (!right.matches(claim.signature()) || !claim.isOfItsDay()) {
             throw new SignatureRefusedException(
                     SignatureFault.SIGNATURE_MISMATCH,
-                    "access key " + claim.accessKey()
-                            + " did not sign this policy: the secret key is another, or the policy was changed",
+                    "The policy signature does not match for access key " + claim.accessKey()
+                            + ". Check the secret key, and that the policy was not changed after signing",
                     () -> Compared.of(claim));
         }
         return claim.policyText();
@@ -162,7 +162,7 @@ public final class Verifier {
     }
 
     private SigningKey key(Credential credential, @Nullable SecretKey secret) {
-        // From the same cache: a key derived anew for each stranger would tell by its time that there is no such key.
+        // Cache the decoy too. Deriving it on every request would reveal through timing that the key is unknown.
         return secret == null
                 ? keys.of(new Credential(NOBODY, credential.scope()), DECOY)
                 : keys.of(credential, secret);
@@ -173,7 +173,7 @@ public final class Verifier {
         if (claim.time().isAfter(now.plus(rules.maxSkew()))) {
             throw new SignatureRefusedException(
                     presigned ? SignatureFault.NOT_YET_VALID : SignatureFault.TIME_SKEWED,
-                    "the request was signed for " + claim.time() + ", here it is " + now,
+                    "The request time " + claim.time() + " is too far ahead of the server time " + now,
                     () -> skew(claim, now));
         }
         if (presigned) {
@@ -187,7 +187,7 @@ public final class Verifier {
         if (!presigned && claim.time().isBefore(now.minus(rules.maxSkew()))) {
             throw new SignatureRefusedException(
                     SignatureFault.TIME_SKEWED,
-                    "the request was signed at " + claim.time() + ", here it is " + now,
+                    "The request time " + claim.time() + " is too far behind the server time " + now,
                     () -> skew(claim, now));
         }
     }
@@ -199,11 +199,13 @@ public final class Verifier {
                 "MaxAllowedSkewMilliseconds", Long.toString(rules.maxSkew().toMillis()));
     }
 
-    /** @param asked how long it was to be valid, where the URL says so */
+    /** @param asked additional error details, such as the URL's validity period */
     private static void requireUnexpired(Instant end, Instant now, Map<String, String> asked) {
         if (now.isAfter(end)) {
             throw new SignatureRefusedException(
-                    SignatureFault.EXPIRED, "the URL expired at " + end + ", it is " + now, () -> {
+                    SignatureFault.EXPIRED,
+                    "Request has expired: the URL was valid until " + end + ", and the server time is " + now,
+                    () -> {
                         Map<String, String> times = new LinkedHashMap<>(asked);
                         times.put("Expires", seconds(end));
                         times.put("ServerTime", seconds(now));
@@ -220,7 +222,7 @@ public final class Verifier {
         if (secret == null) {
             throw new SignatureRefusedException(
                     SignatureFault.UNKNOWN_ACCESS_KEY,
-                    "there is no access key " + accessKey,
+                    "The access key " + accessKey + " does not exist",
                     () -> Map.of("AWSAccessKeyId", accessKey.toString()));
         }
     }

@@ -9,12 +9,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * A presigned URL of signature version 2, which boto3 still makes unless it is told otherwise. It covers the method,
- * bucket and key, {@link #SIGNED_PARAMETERS}, every {@code x-amz-*} header or parameter, and the expiry: a parameter beyond those
- * could be added by whoever has the URL, so none is taken. Of the host only the bucket is covered that it names.
+ * A presigned URL with Signature Version 2, which boto3 still generates by default. The signature covers the method,
+ * bucket, key, expiration time, {@link #SIGNED_PARAMETERS} and all {@code x-amz-*} headers and parameters. Other
+ * parameters are rejected, because anyone with the URL could add them. The host is not covered, except for a bucket
+ * name in it.
  *
- * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/RESTAuthentication.html">Signing and authenticating
- *     REST requests (version 2)</a>
+ * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/RESTAuthentication.html">Signing and
+ *     authenticating REST requests (version 2)</a>
  */
 record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signature, Instant expires, Payload payload)
         implements SignatureClaim {
@@ -24,10 +25,10 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
     private static final String EXPIRES = "Expires";
     private static final String AMZ_PREFIX = "x-amz-";
 
-    /** Headers that have their own line in the signature; botocore repeats them in the query. */
+    /** Headers that have their own line in the string to sign. botocore also repeats them in the query. */
     private static final List<String> STANDARD_HEADERS = List.of("content-md5", "content-type");
 
-    /** Those of the reference that Flare's routes have. */
+    /** The signed subresources from the S3 specification that Flare supports. */
     private static final Set<String> SIGNED_PARAMETERS = Set.of(
             "acl",
             "cors",
@@ -64,15 +65,15 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
         Instant expires = time(parameter(query, EXPIRES));
         for (String name : query.names()) {
             if (!isCovered(name)) {
-                throw malformed("signature version 2 does not cover the parameter '" + name
-                        + "': presign with version 4 (in boto3 Config(signature_version='s3v4'))");
+                throw malformed("Signature Version 2 does not cover the parameter '" + name
+                        + "'. Use Signature Version 4 (in boto3: Config(signature_version='s3v4'))");
             }
             String value = query.only(name).orElse("");
             if (value.chars().anyMatch(Character::isISOControl)) {
-                throw malformed("the parameter '" + name + "' has control characters");
+                throw malformed("The parameter '" + name + "' contains control characters");
             }
             if (STANDARD_HEADERS.contains(name) && !request.values(name).equals(List.of(value))) {
-                throw malformed("the header " + name + " must be there and be '" + value + "', as the URL says");
+                throw malformed("The header " + name + " must be '" + value + "', as specified in the URL");
             }
         }
         return new Version2Url(request, new AccessKeyId(accessKey), signature, expires, payload(request));
@@ -83,7 +84,7 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
         return Carrier.QUERY;
     }
 
-    /** The texts that may have been signed: a bucket's path ends with a slash in that of botocore. */
+    /** Returns the candidate strings to sign. botocore signs a bucket's path with a trailing slash. */
     List<String> stringsToSign() {
         QueryText query = QueryText.parse(request.rawQuery());
         StringBuilder text = new StringBuilder(request.method()).append('\n');
@@ -94,7 +95,7 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
         amzValues(query)
                 .forEach((name, value) ->
                         text.append(name).append(':').append(value).append('\n'));
-        // Without the host's bucket a URL would open the same path in every other one.
+        // Include the virtual-host bucket, or the URL would be valid for the same path in every bucket.
         String path = request.hostBucket().map(bucket -> "/" + bucket).orElse("") + request.rawPath();
         String parameters = signedQuery(query);
         return path.indexOf('/', 1) < 0
@@ -102,7 +103,7 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
                 : List.of(text + path + parameters);
     }
 
-    /** In headers or in the query; where both say it, S3 and the object port go by the header. */
+    /** Collects {@code x-amz-*} values from headers and the query. Headers take precedence, as in the S3 endpoint. */
     private TreeMap<String, String> amzValues(QueryText query) {
         TreeMap<String, String> values = new TreeMap<>();
         for (String name : query.names()) {
@@ -139,17 +140,17 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
                 || List.of(ACCESS_KEY, SIGNATURE, EXPIRES).contains(name);
     }
 
-    /** In lower case, as all clients write them: two spellings would be two values of one. */
+    /** Accepts only lower case, which all clients use. Otherwise one parameter could have two values. */
     private static boolean isAmz(String name) {
         return name.startsWith(AMZ_PREFIX) && name.equals(name.toLowerCase(Locale.ROOT));
     }
 
-    /** There is no signature for chunks to continue. */
+    /** Rejects signed chunks, because there is no Version 4 signature to start their chain from. */
     private static Payload payload(WireRequest request) {
         List<String> header = request.values(AuthorizationHeader.PAYLOAD_HEADER);
         Payload payload = header.isEmpty() ? Payload.UNSIGNED : new Payload(String.join(",", header));
         if (payload.mode().hasSignedChunks()) {
-            throw malformed("a URL of signature version 2 can't have a body of signed chunks");
+            throw malformed("A Signature Version 2 URL cannot be used with signed chunks");
         }
         return payload;
     }
@@ -157,14 +158,15 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
     private static Instant time(String text) {
         boolean number = text.length() <= MAX_EXPIRES_DIGITS && text.chars().allMatch(c -> c >= '0' && c <= '9');
         if (!number) {
-            throw malformed(EXPIRES + " must be seconds since 1970");
+            throw malformed(EXPIRES + " must be a time in seconds since the Unix epoch");
         }
         return Instant.ofEpochSecond(Long.parseLong(text));
     }
 
     private static String parameter(QueryText query, String name) {
         Optional<String> value = query.only(name).filter(text -> !text.isEmpty());
-        return value.orElseThrow(() -> malformed("a URL presigned with version 2 needs the parameter " + name));
+        return value.orElseThrow(
+                () -> malformed("A URL presigned with Signature Version 2 requires the parameter " + name));
     }
 
     private static SignatureRefusedException malformed(String message) {

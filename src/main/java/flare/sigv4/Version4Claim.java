@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A signature of version 4.
+ * An unverified Version 4 signature.
  *
- * @param signedHeaders in order, in lower case; host and all {@code x-amz-*} headers of the request are among them
- * @param validFor from {@code time} on, for presigned URLs; zero for requests that are signed as they are sent
+ * @param signedHeaders sorted lower-case names, including Host and all of the request's {@code x-amz-*} headers
+ * @param validFor the lifetime of a presigned URL, starting at {@code time}; zero for a signature in the header
  */
 record Version4Claim(
         WireRequest request,

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A request's head as it came over the wire: nothing decoded, nothing normalised. Headers that the HTTP layer takes out for
- * itself (Content-Length, Content-Type, Expect, Transfer-Encoding) must be put back: clients sign them.
+ * A request's method, target and headers exactly as received, without decoding or normalization. Headers that the HTTP
+ * layer removes (Content-Length, Content-Type, Expect, Transfer-Encoding) must be restored, because clients sign them.
  *
- * @param rawPath begins with {@code /}, still encoded
- * @param rawQuery without its {@code ?}; empty if there is none
- * @param headers by lower-case name, values in the order sent, at least one each
- * @param hostBucket the bucket that the Host names, in lower case; empty: the path begins with the bucket
+ * @param rawPath the encoded path, starting with {@code /}
+ * @param rawQuery the query without {@code ?}, possibly empty
+ * @param headers one or more values per lower-case name, in the order sent
+ * @param hostBucket the lower-case bucket name from the Host header, or empty for a path-style request
  */
 public record WireRequest(
         String method,
@@ -21,7 +21,7 @@ public record WireRequest(
         Map<String, List<String>> headers,
         Optional<String> hostBucket) {
 
-    /** In path style. */
+    /** Creates a path-style request. */
     public WireRequest(String method, String rawPath, String rawQuery, Map<String, List<String>> headers) {
         this(method, rawPath, rawQuery, headers, Optional.empty());
     }
@@ -29,19 +29,19 @@ public record WireRequest(
     public WireRequest {
         if (!rawPath.startsWith("/") || !isOneWord(method + rawPath + rawQuery + hostBucket.orElse(""))) {
             throw new IllegalArgumentException(
-                    "no method and raw target: '" + method + "', '" + rawPath + "', '" + rawQuery + "'");
+                    "Invalid method, path or query: '" + method + "', '" + rawPath + "', '" + rawQuery + "'");
         }
         headers = Map.copyOf(headers);
         headers.forEach((name, values) -> {
             boolean lines = values.stream().anyMatch(value -> value.indexOf('\n') >= 0);
             if (values.isEmpty() || lines || !name.equals(name.toLowerCase(Locale.ROOT))) {
-                throw new IllegalArgumentException(
-                        "header '" + name + "' is not in lower case, has no value or one of several lines");
+                throw new IllegalArgumentException("Header '" + name
+                        + "' must have a lower-case name and at least one value, without line breaks");
             }
         });
     }
 
-    /** What is signed is lines: none of the parts may hold one. */
+    /** The canonical request is line-based, so its parts must not contain line breaks or other whitespace. */
     private static boolean isOneWord(String text) {
         return text.chars().allMatch(c -> c > ' ' && c < 0x7F);
     }
@@ -50,7 +50,7 @@ public record WireRequest(
         return headers.containsKey(header);
     }
 
-    /** Every value of one header; empty if it is not there. */
+    /** Returns the header's values, or an empty list if it is absent. */
     List<String> values(String header) {
         return headers.getOrDefault(header, List.of());
     }

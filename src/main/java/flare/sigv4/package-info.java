@@ -1,6 +1,6 @@
 /**
- * AWS Signature Version 4 as S3 has it, the aws-chunked bodies that go with it, and what is left of version 2 (presigned
- * URLs, forms): pure functions over what stood on the wire. The sources are the pages "Authenticating Requests (AWS Signature Version 4)" of the S3 API reference.
+ * AWS Signature Version 4 for S3, aws-chunked bodies, and Signature Version 2 for presigned URLs and forms. This
+ * package does no I/O. It follows "Authenticating Requests (AWS Signature Version 4)" in the S3 API reference.
  */
 @NullMarked
 package flare.sigv4;

@@ -351,7 +351,9 @@ class VerifierTest {
             } catch (SignatureRefusedException refused) {
                 assertThat(refused.fault()).isNotNull();
             } catch (IllegalArgumentException notSent) {
-                assertThat(notSent).as("seed %d", seed).hasMessageMatching("(?s)(no method and raw|header).*");
+                assertThat(notSent)
+                        .as("seed %d", seed)
+                        .hasMessageMatching("(?s)(Invalid method, path or query|Header).*");
             }
         }
     }
