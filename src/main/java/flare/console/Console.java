@@ -39,37 +39,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the admin port answers below {@code /console/}.
+ * Serves {@code /console/} on the admin port.
  *
  * <pre>
- *   the page's files                        to everybody
- *   …/s3/…      → ObjectPort                to its own page, for who is logged in
- *   …/admin/…   → AdminPort                 and may administrate
- *   …/me
+ *   static files              public
+ *   …/s3/…    → S3 endpoint   requires a same-origin request and a login
+ *   …/admin/… → admin API     also requires flare:Administer
+ *   …/login, …/me, …/share, …/search, …/zip
  * </pre>
  *
- * The page keeps no secret: it has a cookie that it can't read, and the server does the rest. So all that a browser is asked for
- * elsewhere has to be refused here: see {@link ConsoleRequest#requireOwnPage}.
+ * The page holds no secret, only an HttpOnly cookie. Browsers also send that cookie with requests from other pages, so those
+ * requests must be rejected. See {@link ConsoleRequest#requireOwnPage}.
  */
 public final class Console {
 
     private static final Logger LOG = LoggerFactory.getLogger(Console.class);
     private static final RequestIds REQUEST_IDS = new RequestIds();
 
-    /** More than this is neither read nor skipped, but by the object port: the connection ends. */
+    /** The body limit for all routes except S3. A larger body closes the connection. */
     private static final long MAX_BODY_BYTES = 64 * 1024;
 
-    /** What this console does beside S3. */
+    /** Console features that are not S3 bucket settings. */
     private static final List<String> OWN_FEATURES = List.of("figures", "search", "share", "zip");
 
     private static final String S3 = "s3/";
     private static final String ADMIN = "admin/";
 
     /**
-     * What the console stands on.
+     * The services that the console uses.
      *
-     * @param logins empty where nobody has to log in
-     * @param boundPort of the object port
+     * @param logins empty on a server without credentials
+     * @param boundPort the port of the S3 endpoint
      */
     public record Server(
             S3Endpoint objects, ClusterAnswers admin, Optional<Logins> logins, Supplier<UUID> cluster, int boundPort) {}
@@ -96,7 +96,7 @@ public final class Console {
         this.shares = new ShareRoute(settings, server.boundPort(), InstantSource.system());
     }
 
-    /** Whether the console answers it, and not the admin port. */
+    /** Returns true if the request is for the console instead of the admin API. */
     public static boolean isAsked(HttpRequest request) {
         String target = request.getHeader(GuardHeaders.RAW_TARGET)
                 .map(header -> header.value())
@@ -104,14 +104,14 @@ public final class Console {
         return target.startsWith(ConsoleRequest.PREFIX) || target.equals("/console") || target.startsWith("/console?");
     }
 
-    /** The answer before there is a console: a browser asks again by itself. */
+    /** Returns the response to send during startup. It makes the browser reload the page. */
     public static HttpResponse starting() {
-        return ConsoleResponses.sealed(ConsoleResponses.refusal(503, "this server is starting: try again in a moment"))
+        return ConsoleResponses.sealed(ConsoleResponses.refusal(503, "The server is starting. Try again in a moment"))
                 .addHeader(RawHeader.create("Retry-After", "2"))
                 .addHeader(RawHeader.create("Refresh", "2"));
     }
 
-    /** Answers one request; never fails. */
+    /** Handles one request. The returned stage never fails. */
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         try {
             return answer(request).exceptionally(failure -> failed(request, failure));
@@ -121,7 +121,7 @@ public final class Console {
         }
     }
 
-    /** Takes no more requests for objects, and completes when those under way have ended, or after the limit. */
+    /** Rejects new S3 requests, and completes when those in flight have finished or the timeout expires. */
     public CompletionStage<Done> stop(Duration limit) {
         return transfers.stop(limit);
     }
@@ -129,7 +129,7 @@ public final class Console {
     private CompletionStage<HttpResponse> answer(HttpRequest http) {
         if (!http.getHeader(GuardHeaders.RAW_TARGET).orElseThrow().value().startsWith(ConsoleRequest.PREFIX)) {
             skip(http);
-            // Relative, for a proxy may serve it below another path.
+            // The redirect is relative, because a proxy may serve the console under another path.
             return CompletableFuture.completedStage(
                     HttpResponse.create().withStatus(302).addHeader(RawHeader.create("Location", "console/")));
         }
@@ -144,7 +144,7 @@ public final class Console {
         return route.get().answer(request).thenApply(ConsoleResponses::sealed);
     }
 
-    /** Answers a request of the console's own page. */
+    /** A handler for requests that must come from the console's own page. */
     @FunctionalInterface
     private interface Route {
         CompletionStage<HttpResponse> answer(ConsoleRequest request);
@@ -172,7 +172,7 @@ public final class Console {
         };
     }
 
-    /** Answers what needs many objects. */
+    /** Handles a request that reads many objects, such as a search or a ZIP download. */
     private CompletionStage<HttpResponse> walk(
             ConsoleRequest request, BiFunction<ConsoleRequest, LocalClient, CompletionStage<HttpResponse>> answer) {
         return forLogin(request, login -> {
@@ -204,14 +204,14 @@ public final class Console {
 
     private static void requireGet(ConsoleRequest request) {
         if (!request.reads()) {
-            throw new RefusedException(405, "this path answers GET");
+            throw new RefusedException(405, "This path supports only GET");
         }
     }
 
     private HttpResponse file(ConsoleRequest request) {
         requireGet(request);
         return files.answer(request.path(), request.headers().joined("if-none-match"))
-                .orElseThrow(() -> new RefusedException(404, "there is nothing at this path of the console"))
+                .orElseThrow(() -> new RefusedException(404, "The console has no such file"))
                 .addHeader(RawHeader.create("X-Content-Type-Options", "nosniff"))
                 .addHeader(RawHeader.create("Referrer-Policy", "no-referrer"));
     }
@@ -239,7 +239,8 @@ public final class Console {
                 .anyMatch(parameter -> parameter.name().startsWith("response-"))) {
             skip(request.http());
             throw new RefusedException(
-                    400, "the console takes no response-… parameters: it says itself how objects are shown");
+                    400,
+                    "The console does not accept response-* parameters, because it sets these " + "headers itself");
         }
         String target = request.headers().first(GuardHeaders.RAW_TARGET).orElseThrow();
         String path = target.substring((ConsoleRequest.PREFIX + S3).length() - 1);
@@ -255,7 +256,9 @@ public final class Console {
         if (!visitors.isAdministrator(login, request.origin())) {
             skip(request.http());
             throw new RefusedException(
-                    403, "this needs the right to administrate, flare:Administer: the policy 'admin' gives it");
+                    403,
+                    "Access denied: this requires the flare:Administer permission, which the "
+                            + "'admin' policy grants");
         }
         String query = request.target().rawQuery();
         String target = "/" + request.path() + (query.isEmpty() ? "" : "?" + query);
@@ -270,10 +273,10 @@ public final class Console {
                 .runFold(ByteString.emptyByteString(), ByteString::concat, system)
                 .thenApply(ByteString::toArray)
                 .exceptionallyCompose(failure -> CompletableFuture.failedStage(new RefusedException(
-                        400, "the body is not whole, or longer than " + MAX_BODY_BYTES + " bytes")));
+                        400, "The request body is incomplete or larger than " + MAX_BODY_BYTES + " bytes")));
     }
 
-    /** What is left unread holds up the connection. */
+    /** Discards the request body, because an unread body would block the connection. */
     private void skip(HttpRequest request) {
         request.entity().withSizeLimit(MAX_BODY_BYTES).getDataBytes().runWith(Sink.ignore(), system);
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** For whom the page asks, and whether they may administrate. */
+/** Authenticates console requests by their cookie, and checks for admin access. */
 final class ConsoleAuth {
 
     private final Optional<Logins> logins;
@@ -24,7 +24,7 @@ final class ConsoleAuth {
     private final InstantSource clock;
     private final ParsedPolicies policies = new ParsedPolicies();
 
-    /** @param logins empty: an open server */
+    /** @param logins empty on a server without credentials */
     ConsoleAuth(Optional<Logins> logins, LoginCookie cookie, InstantSource clock) {
         this.logins = logins;
         this.cookie = cookie;
@@ -35,17 +35,17 @@ final class ConsoleAuth {
         return logins.isEmpty();
     }
 
-    /** Fails with 401 where nobody is logged in, and with 409 for a change from a page that was opened for somebody else. */
+    /** Returns the login. Fails with 401 if there is none, or 409 for a write from a page opened by another user. */
     CompletionStage<Login> of(ConsoleRequest request) {
         return found(request).thenApply(found -> {
-            Login login =
-                    found.orElseThrow(() -> new RefusedException(401, "nobody is logged in, or no longer: log in"));
+            Login login = found.orElseThrow(() -> new RefusedException(
+                    401, "You are not logged in, or your session has expired. Log in to continue"));
             request.requireOpenedFor(login.accessKey());
             return login;
         });
     }
 
-    /** Fails with 409 for a page that would log out somebody else. */
+    /** Fails with 409 if the page would log out a different user. */
     CompletionStage<Void> requireOwnLogout(ConsoleRequest request) {
         return found(request)
                 .thenAccept(found -> found.ifPresent(login -> request.requireOpenedFor(login.accessKey())));
@@ -61,7 +61,7 @@ final class ConsoleAuth {
                 : logins.get().read(token.get());
     }
 
-    /** The answer, with a cookie that ends later where it is time for one. */
+    /** Adds a renewed login cookie to the response if a renewal is due. */
     HttpResponse renewed(HttpResponse response, ConsoleRequest request, Login login) {
         return logins.flatMap(known -> known.renewed(login).map(known::token))
                 .map(token ->

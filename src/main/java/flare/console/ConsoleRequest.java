@@ -14,17 +14,20 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.RemoteAddress;
 
 /**
- * A request below {@code /console/}, and what its browser says of the page that makes it. A cookie tells nothing of that page: it goes
- * along with requests of every page on the same host, whatever its port, such as one that somebody stored as an object.
+ * A request under {@code /console/}, with checks against cross-site request forgery. The cookie alone proves nothing,
+ * because browsers send it from every page on the same host, on any port. That includes pages stored as objects.
  *
- * @param path what follows {@code /console/}, as it was sent
- * @param origin where it came from, and whether that way is encrypted
+ * @param path the raw path after {@code /console/}
+ * @param origin the client's address and transport security
  */
 record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, String path, Origin origin) {
 
     static final String PREFIX = "/console/";
 
-    /** By which the page says for whom it was opened: no form, and no page of another origin, can send it unasked. */
+    /**
+     * The header with the access key that the page was opened for. Forms cannot send it, and other origins would need a
+     * CORS preflight.
+     */
     static final String OPENED_FOR = "x-flare-console";
 
     private static final Set<String> READING = Set.of("GET", "HEAD");
@@ -47,7 +50,7 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
         return http.method().value();
     }
 
-    /** Of the query; empty where it is not there. */
+    /** Returns a query parameter, or an empty string if it is absent. */
     String parameter(String name) {
         return target.parameter(name).orElse("");
     }
@@ -57,27 +60,26 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
     }
 
     /**
-     * Refuses what can be read on its way, and what another page has a browser send.
+     * Rejects unencrypted remote requests, and requests that do not come from the console's own page.
      *
-     * @param open whether nobody has to log in
+     * @param open true on a server without credentials
      */
     void requireOwnPage(boolean open) {
         if (method().equals("OPTIONS")) {
-            throw new RefusedException(
-                    405, "the console answers pages of its own origin only, which need not ask before");
+            throw new RefusedException(405, "The console does not support cross-origin requests");
         }
         boolean here = AdminAccess.isAskedAsHere(http);
         if (open && !here) {
             throw new RefusedException(
                     403,
-                    "without credentials the console is for this machine only: open it as localhost or 127.0.0.1, or set"
-                            + " FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY");
+                    "This server has no credentials, so the console is available only on this machine. Open"
+                            + " it as localhost or 127.0.0.1, or set FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY");
         }
         if (!here && !origin.secure()) {
             throw new RefusedException(
                     403,
-                    "the console is not used over plain HTTP, but for this machine as localhost: open it with https://, or"
-                            + " through an SSH tunnel");
+                    "The console allows plain HTTP only on localhost. Open it with https:// or through an "
+                            + "SSH tunnel");
         }
         Optional<String> site = headers.first("sec-fetch-site");
         boolean own = site.isPresent()
@@ -86,18 +88,20 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
         if (!own) {
             throw new RefusedException(
                     403,
-                    "only the console's own page may ask this: open /console/. Programs use /admin/ and the object port");
+                    "This path accepts requests only from the console's own page at /console/. Programs "
+                            + "should use /admin/ or the S3 endpoint");
         }
         if (!reads() && !headers.has(OPENED_FOR)) {
-            throw new RefusedException(403, "what changes something needs the header X-Flare-Console");
+            throw new RefusedException(403, "Requests that make changes require the header X-Flare-Console");
         }
     }
 
-    /** Refuses changes from a page that was opened for somebody else: another tab may have logged in since. */
+    /** Rejects changes from a page that was opened for another user, which happens after a login in another tab. */
     void requireOpenedFor(String accessKey) {
         if (!reads() && !headers.first(OPENED_FOR).orElse("").equals(accessKey)) {
             throw new RefusedException(
-                    409, "somebody else has logged in since this page was opened: reload it to go on as they");
+                    409,
+                    "Another user has logged in since this page was opened. Reload it to continue " + "as that user");
         }
     }
 

@@ -18,12 +18,15 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.ResponseEntity;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** What answers of the console say, beside the page's files. Nothing of them is kept, shown as a page, or run as a script. */
+/**
+ * Builds all console responses except static files. Browsers must not cache them, render them as a page or run them as
+ * a script.
+ */
 final class ConsoleResponses {
 
     private static final String TYPE = "content-type";
 
-    /** Headers of a stored object that would have a browser keep or show it. Told under another name. */
+    /** Object headers that would make a browser cache or render the object. They are sent under other names. */
     private static final Map<String, String> RENAMED = Map.of(
             TYPE,
             "X-Flare-Content-Type",
@@ -32,7 +35,7 @@ final class ConsoleResponses {
             "cache-control",
             "X-Flare-Cache-Control");
 
-    /** What a page can show and never run. */
+    /** Media types that a browser can display but never executes. */
     private static final Pattern SHOWN =
             Pattern.compile("image/(png|jpeg|gif|webp|avif)|(audio|video)/[a-z0-9][a-z0-9.+-]{0,60}");
 
@@ -59,16 +62,16 @@ final class ConsoleResponses {
         return json(status, new Refusal(sentence));
     }
 
-    /** The last step of every answer but the page's files. */
+    /** Adds the security headers. This is the last step for every response except static files. */
     static HttpResponse sealed(HttpResponse response) {
         return response.addHeaders(SEALS);
     }
 
     /**
-     * An answer of the object port. Bytes that somebody stored must not act as the console, whatever they say they are: they come
-     * as a file to save, with a type that no browser runs. What HEAD tells of them has no bytes and keeps the stored type.
+     * Makes an S3 response safe for the console's origin. Stored content must never run as part of the console, so it
+     * is sent as an attachment with a harmless content type. A HEAD response has no body and keeps the stored type.
      *
-     * @param rawPath of the request, whose end names the file
+     * @param rawPath the request's path, whose last segment becomes the file name
      */
     static HttpResponse ofObjects(HttpResponse response, boolean head, String rawPath) {
         List<HttpHeader> kept = StreamSupport.stream(response.getHeaders().spliterator(), false)
@@ -91,7 +94,7 @@ final class ConsoleResponses {
                         answer.entity().withContentType(harmless(type.get().value())));
     }
 
-    /** RFC 8187. Empty for a path that no key can be read from, which is answered by a refusal. */
+    /** Returns the file name parameter (RFC 8187), or an empty string if the path has no valid file name. */
     private static String fileName(String rawPath) {
         try {
             String path = PercentCode.decodePath(rawPath);

@@ -10,7 +10,8 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * The cookie that a login is kept in. Scripts cannot read it, and the S3 endpoint drops it: see {@link ConsoleCookies}.
+ * The cookie that holds the login token. Scripts cannot read it, and the S3 endpoint removes it (see
+ * {@link ConsoleCookies}).
  */
 final class LoginCookie {
 
@@ -30,7 +31,7 @@ final class LoginCookie {
                 .findFirst();
     }
 
-    /** @param secure whether the browser is to keep it from connections that others can read */
+    /** @param secure true if the browser must send the cookie only over HTTPS */
     HttpHeader set(String token, boolean secure) {
         return RawHeader.create("Set-Cookie", name() + "=" + token + attributes(secure));
     }

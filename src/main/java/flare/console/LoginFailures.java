@@ -44,10 +44,10 @@ final class LoginFailures {
     }
 
     /**
-     * Counts an attempt before its outcome is known, so that many at once are as many. Empty: it may be made.
+     * Counts an attempt before its outcome is known, so that concurrent attempts cannot bypass the limit.
      *
-     * @param accessKey must be well-formed: its maximum length bounds this table in bytes
-     * @return how long to wait for the next one
+     * @param accessKey must be well-formed, because its maximum length bounds the table's memory use
+     * @return the remaining lockout time, or empty if the attempt is allowed
      */
     synchronized Optional<Duration> attempt(String accessKey, Origin origin) {
         Attempt attempt = new Attempt(accessKey, origin.toString());

@@ -14,10 +14,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.jspecify.annotations.Nullable;
 
-/** {@code POST /console/login} with a key pair, and {@code DELETE} to log out. */
+/** {@code POST /console/login} logs in with an access key and secret key, and {@code DELETE} logs out. */
 final class LoginRoute {
 
-    /** The request's body. No toString: it holds a secret. */
+    /** The request body. {@code toString} omits the secret key. */
     record KeyPair(@Nullable String accessKey, @Nullable String secretKey) {
         @Override
         public String toString() {
@@ -42,7 +42,7 @@ final class LoginRoute {
                 CompletableFuture.completedStage(HttpResponse.create()
                         .withStatus(204)
                         .addHeader(cookie.remove(request.origin().secure())));
-            default -> throw new RefusedException(405, "this path answers POST and DELETE");
+            default -> throw new RefusedException(405, "This path supports only POST and DELETE");
         };
     }
 
@@ -51,10 +51,10 @@ final class LoginRoute {
         String accessKey = pair.accessKey();
         String secretKey = pair.secretKey();
         if (logins.isEmpty()) {
-            throw new RefusedException(400, "this server has no credentials: nobody has to log in");
+            throw new RefusedException(400, "This server has no credentials, so no login is required");
         }
         if (accessKey == null || secretKey == null) {
-            throw new RefusedException(400, "a login is {\"accessKey\": …, \"secretKey\": …}");
+            throw new RefusedException(400, "The request body must be {\"accessKey\": …, \"secretKey\": …}");
         }
         // Checked first, because the table of failures keeps the key in memory.
         if (!Logins.isAccessKey(accessKey)) {
@@ -64,7 +64,7 @@ final class LoginRoute {
         if (wait.isPresent()) {
             long seconds = wait.get().toSeconds() + 1;
             return CompletableFuture.completedStage(ConsoleResponses.refusal(
-                            429, "too many failed logins with this access key: try again in " + seconds + " s")
+                            429, "Too many failed logins with this access key. Try again in " + seconds + " s")
                     .addHeader(RawHeader.create("Retry-After", Long.toString(seconds))));
         }
         return logins.get()
@@ -84,7 +84,7 @@ final class LoginRoute {
     }
 
     private static RefusedException wrongCredentials() {
-        return new RefusedException(401, "the access key or the secret key is wrong");
+        return new RefusedException(401, "The access key or the secret key is incorrect");
     }
 
     private static Throwable disabled(Throwable failure) {
@@ -94,12 +94,12 @@ final class LoginRoute {
                 : cause;
     }
 
-    /** What is wrong with the JSON might quote the secret. */
+    /** Discards the parser's error message, because it might quote the secret key. */
     private static KeyPair parsed(byte[] body) {
         try {
             return AdminJson.read(body, KeyPair.class);
         } catch (IOException e) {
-            throw new RefusedException(400, "the body is not a JSON object");
+            throw new RefusedException(400, "The request body is not a JSON object");
         }
     }
 }

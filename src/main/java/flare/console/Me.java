@@ -4,11 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the page is told of its user and its server.
+ * The response of {@code /console/me}, which describes the current user and the server.
  *
- * @param login {@code open} where nobody has to log in, else {@code key}
- * @param publicUrl of the object port, as others reach it; null where no setting says so
- * @param features what buckets can have, and what this console can do beside S3
+ * @param login {@code open} on a server without credentials, otherwise {@code key}
+ * @param publicUrl the public URL of the S3 endpoint, or null if it is not configured
+ * @param features the supported bucket settings and console features
  */
 record Me(
         String login,

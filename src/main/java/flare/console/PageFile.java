@@ -10,10 +10,10 @@ import java.util.Objects;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A file of the page.
+ * A static file of the console.
  *
- * @param type its Content-Type
- * @param tag the ETag, made of its bytes
+ * @param type the Content-Type
+ * @param tag the ETag, derived from the content
  */
 record PageFile(ByteString bytes, String type, String tag) {
 
@@ -31,7 +31,7 @@ record PageFile(ByteString bytes, String type, String tag) {
                 '"' + HexFormat.of().formatHex(Arrays.copyOf(digest, TAG_BYTES)) + '"');
     }
 
-    /** As a Content-Security-Policy names a script that stands in a page. */
+    /** Returns the Content-Security-Policy hash source that allows an inline script. */
     static String hashSource(String script) {
         return "'sha256-" + Base64.getEncoder().encodeToString(sha256(script.getBytes(StandardCharsets.UTF_8))) + "'";
     }
@@ -40,7 +40,7 @@ record PageFile(ByteString bytes, String type, String tag) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(bytes);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

@@ -18,8 +18,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * The page's files: those of this build, or a folder's, read at each request so that a reload shows what was changed. Libraries
- * are always those of this build. The files are for everybody, and tell nothing of this server.
+ * Serves the console's static files, which are public and reveal nothing about this server. They come from the build
+ * or, for development, from a directory that is read on every request. Libraries always come from the build.
  */
 final class PageFiles {
 
@@ -27,10 +27,13 @@ final class PageFiles {
     private static final String LIBRARIES = "lib/";
     private static final String INDEX = "index.html";
 
-    /** Far more than a build has. On a file system that ignores case, each spelling of a name would be another entry. */
+    /** Far above the number of bundled files. It limits the spellings cached on a case-insensitive file system. */
     private static final int MAX_CACHED = 512;
 
-    /** No name begins with a dot, so none leads out of the folder. Possessive, so that a long path cannot overflow the stack. */
+    /**
+     * No segment may start with a dot, which prevents path traversal. The match is possessive so that a long path
+     * cannot overflow the stack.
+     */
     private static final Pattern NAME =
             Pattern.compile("([A-Za-z0-9@_-][A-Za-z0-9._-]*/)*+[A-Za-z0-9_-][A-Za-z0-9._-]*");
 
@@ -56,8 +59,8 @@ final class PageFiles {
     }
 
     /**
-     * @param builtIndex the location of the build's index page. Other files are resolved against it and not by the class loader, which
-     *     caches every name that it was asked for, including those that clients made up.
+     * @param builtIndex the location of the bundled index page. Other files are resolved against it instead of through
+     *     the class loader, which would cache every name that clients request.
      */
     PageFiles(Optional<Path> folder, Optional<URL> builtIndex) {
         this.folder = folder;
@@ -65,10 +68,10 @@ final class PageFiles {
     }
 
     /**
-     * Empty: there is no such file.
+     * Returns the response for a file, or empty if the file does not exist.
      *
-     * @param path below /console/; nothing for the page itself
-     * @param known the request's If-None-Match
+     * @param path the path after /console/, or an empty string for the index page
+     * @param known the request's If-None-Match header
      */
     Optional<HttpResponse> answer(String path, Optional<String> known) {
         return find(path.isEmpty() ? INDEX : path).map(file -> {
@@ -84,8 +87,8 @@ final class PageFiles {
     }
 
     /**
-     * What the page may load and do: nothing but what comes from here, and no script that somebody else wrote into it. The import
-     * map is the one script within the page, so it is named by its hash.
+     * Returns the Content-Security-Policy, which allows only same-origin resources and blocks injected scripts. The
+     * import map is the only inline script, and is allowed by its hash.
      */
     private String policy() {
         Matcher map = IMPORT_MAP.matcher(
@@ -122,7 +125,7 @@ final class PageFiles {
         } catch (FileNotFoundException e) {
             return Optional.empty();
         } catch (IOException e) {
-            throw new UncheckedIOException("the console's file " + name + " can't be read", e);
+            throw new UncheckedIOException("Cannot read the console file " + name, e);
         }
     }
 
@@ -132,7 +135,7 @@ final class PageFiles {
                     ? Optional.of(PageFile.of(Files.readAllBytes(path), type))
                     : Optional.empty();
         } catch (IOException e) {
-            throw new UncheckedIOException("the console's file " + path + " can't be read", e);
+            throw new UncheckedIOException("Cannot read the console file " + path, e);
         }
     }
 }

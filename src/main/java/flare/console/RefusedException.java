@@ -1,6 +1,6 @@
 package flare.console;
 
-/** A request that the console refuses: a status and one sentence. */
+/** Rejects a console request with an HTTP status and a message. */
 final class RefusedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

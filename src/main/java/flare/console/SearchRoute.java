@@ -13,8 +13,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /console/search?bucket=…&prefix=…&contains=…&after=…}: objects whose key has the text behind the prefix, in small or
- * capital letters. Keys are in no order that helps, so all are looked at: for a short time, and the answer says where to go on.
+ * {@code GET /console/search?bucket=…&prefix=…&contains=…&after=…} finds objects whose key contains a text after the
+ * prefix, ignoring case. This requires a full scan, so each request scans for a limited time and returns the key to
+ * resume from.
  */
 final class SearchRoute {
 
@@ -22,8 +23,8 @@ final class SearchRoute {
     private static final int MAX_FOUND = 1_000;
 
     /**
-     * @param looked how many keys were looked at
-     * @param next the key to go on after; null: all were looked at
+     * @param looked the number of keys scanned
+     * @param next the key to resume after, or null if the scan is complete
      */
     record Found(List<Match> objects, long looked, @Nullable String next) {}
 
@@ -48,7 +49,7 @@ final class SearchRoute {
         BucketName bucket = new BucketName(request.parameter("bucket"));
         String contains = request.parameter("contains");
         if (contains.isEmpty()) {
-            throw new RefusedException(400, "a search needs the parameter contains, with a part of the name");
+            throw new RefusedException(400, "The parameter 'contains' is required");
         }
         return new SearchRoute(s3, bucket, request.parameter("prefix"), contains)
                 .from(request.parameter("after"))

@@ -17,13 +17,13 @@ import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
-/** {@code POST /console/share}: a link to an object for those who have no login. */
+/** {@code POST /console/share} creates a link to an object that works without a login. */
 final class ShareRoute {
 
-    /** The longest that a presigned URL may be good for. */
+    /** The maximum lifetime of a presigned URL. */
     private static final long MAX_SECONDS = Duration.ofDays(7).toSeconds();
 
-    /** The request's body. */
+    /** The request body. */
     record Wanted(
             @Nullable String bucket,
             @Nullable String key,
@@ -34,7 +34,7 @@ final class ShareRoute {
     private final int objectPort;
     private final InstantSource clock;
 
-    /** @param objectPort the one that is bound */
+    /** @param objectPort the port that the S3 endpoint is bound to */
     ShareRoute(Settings settings, int objectPort, InstantSource clock) {
         this.settings = settings;
         this.objectPort = objectPort;
@@ -47,7 +47,7 @@ final class ShareRoute {
         String key = wanted.key();
         if (bucket == null || key == null || wanted.seconds() < 1 || wanted.seconds() > MAX_SECONDS) {
             throw new RefusedException(
-                    400, "a link needs a bucket, a key, and from 1 to " + MAX_SECONDS + " seconds that it is good for");
+                    400, "A link requires a bucket, a key and a lifetime of 1 to " + MAX_SECONDS + " seconds");
         }
         SharedLink link = new SharedLink(
                 new BucketName(bucket),
@@ -64,7 +64,7 @@ final class ShareRoute {
         return ConsoleResponses.json(200, Map.of("url", url));
     }
 
-    /** The name that the console was opened by is as good for the other port. */
+    /** Derives the S3 endpoint's URL from the host name that the console was opened with. */
     private URI reachedBy(ConsoleRequest request) {
         String host = request.headers().first(GuardHeaders.HOST).orElseThrow().replaceFirst(":[0-9]*$", "");
         return URI.create((settings.http().tls().isOn() ? "https://" : "http://") + host + ":" + objectPort);
@@ -72,14 +72,14 @@ final class ShareRoute {
 
     private static Wanted parsed(ConsoleRequest request, byte[] body) {
         if (!request.method().equals("POST")) {
-            throw new RefusedException(405, "this path answers POST");
+            throw new RefusedException(405, "This path supports only POST");
         }
         try {
             return AdminJson.readStrictly(body, Wanted.class);
         } catch (IOException e) {
             throw new RefusedException(
                     400,
-                    "the body must be a JSON object with the fields bucket, key, version and seconds, and no others");
+                    "The request body must be a JSON object with only the fields bucket, key, version and seconds");
         }
     }
 }

@@ -16,8 +16,8 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Requests with objects that are under way. The port stays open until the process ends, so a stop has to wait for them here, before
- * what they need is closed.
+ * Tracks the console's S3 requests in flight. The admin port stays open until the process exits, so shutdown must wait
+ * for them here before it closes the services they use.
  */
 final class Transfers {
 
@@ -25,17 +25,19 @@ final class Transfers {
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
     private volatile boolean stopping;
 
-    /** Until the answer's last byte. Refused once the process stops. */
+    /** Runs a request and tracks it until the last byte of its response. Rejects it during shutdown. */
     CompletionStage<HttpResponse> run(Supplier<CompletionStage<HttpResponse>> answer) {
         underWay.incrementAndGet();
         if (stopping) {
             end();
-            throw new RefusedException(503, "this server is stopping: try again in a moment");
+            throw new RefusedException(503, "The server is shutting down. Try again in a moment");
         }
         return answer.get().thenApply(this::watched).whenComplete((response, failure) -> end());
     }
 
-    /** An answer whose client has left is never sent, so it counts from its first byte on. */
+    /**
+     * Tracks the response body only once it starts streaming, because it is never sent if the client has disconnected.
+     */
     private HttpResponse watched(HttpResponse response) {
         Flow<ByteString, ByteString, NotUsed> watch = Flow.of(ByteString.class).watchTermination((used, sent) -> {
             underWay.incrementAndGet();
@@ -60,7 +62,7 @@ final class Transfers {
         }
     }
 
-    /** Takes nothing more. Completes when all have ended, or the time is over. */
+    /** Rejects new requests. Completes when all requests have finished or the timeout expires. */
     CompletionStage<Done> stop(Duration limit) {
         stopping = true;
         if (underWay.get() == 0) {

@@ -10,8 +10,8 @@ import org.apache.pekko.http.scaladsl.model.StatusCode;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 
 /**
- * The admin port's answer to what the parser refuses before there is a request: its path is not known, and may be the console's. Made
- * by Pekko, which wants its name.
+ * Responds to unparsable requests on the admin port. Their path is unknown and might belong to the console, so the
+ * response has the console's security headers. Pekko instantiates this class by name.
  */
 public final class UnreadableRequests extends ParsingErrorHandler {
 

@@ -5,15 +5,15 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What objects are called in an archive. A key can be any text, such as {@code ../../.profile}: its name must not lead a program that
- * unpacks it out of its folder, and no two may be the same, for systems that don't tell capital letters either.
+ * Maps object keys to safe ZIP entry names. A key can be any text, such as {@code ../../.profile}, but an entry must
+ * not escape the extraction directory. Names must also be unique on case-insensitive file systems.
  */
 final class ZipNames {
 
     private final String folder;
     private final Set<String> taken = new HashSet<>();
 
-    /** @param prefix of all keys; what it has up to its last slash is left out */
+    /** @param prefix the common prefix of all keys; the part up to its last slash is omitted from names */
     ZipNames(String prefix) {
         this.folder = prefix.substring(0, prefix.lastIndexOf('/') + 1);
     }
@@ -26,7 +26,7 @@ final class ZipNames {
         StringBuilder path = new StringBuilder();
         String[] parts = key.substring(folder.length()).split("/", -1);
         for (int i = 0; i < parts.length; i++) {
-            // Nothing behind the last slash: a folder of its own.
+            // A key that ends with a slash becomes a directory entry.
             if (i > 0) {
                 path.append('/');
             }
@@ -47,7 +47,7 @@ final class ZipNames {
         return plain.isBlank() || plain.equals(".") || plain.equals("..") ? "_" : plain;
     }
 
-    /** {@code a/report (2).txt}. */
+    /** Inserts the number before the extension, as in {@code a/report (2).txt}. */
     private static String numbered(String name, int number) {
         int dot = name.lastIndexOf('.');
         int end = dot > name.lastIndexOf('/') + 1 ? dot : name.length();

@@ -22,12 +22,13 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * {@code GET /console/zip?bucket=…&prefix=…}: all objects of a folder as one archive, made while it is sent. What goes wrong on the way
- * cuts it off, so that nobody takes a part for the whole. Each {@code &name=…} selects one object or subfolder instead, relative to the prefix.
+ * {@code GET /console/zip?bucket=…&prefix=…} streams all objects of a folder as a ZIP archive. A failure aborts the
+ * response, so that a partial archive is not mistaken for a complete one. Optional {@code &name=…} parameters select
+ * objects or subfolders, relative to the prefix.
  */
 final class ZipRoute {
 
-    /** Their names are kept until the end. */
+    /** Limits memory use, because all entry names are kept until the archive is complete. */
     static final int MAX_OBJECTS = 100_000;
 
     private final LocalClient s3;
@@ -51,7 +52,7 @@ final class ZipRoute {
         // The first listing also checks the bucket and the permission, while an error status can still be sent.
         return s3.list(bucket, prefix, "").thenApply(first -> {
             if (first.items().isEmpty()) {
-                throw new RefusedException(404, "there are no objects here");
+                throw new RefusedException(404, "This folder contains no objects");
             }
             ZipRoute route = new ZipRoute(s3, bucket, prefix);
             Source<Item, NotUsed> items = selected.isEmpty()
@@ -121,6 +122,7 @@ final class ZipRoute {
 
     private static Source<Piece, NotUsed> rest(Item first) {
         return Source.single(new Piece.Missing(
-                first.key(), "this and all behind it: an archive has at most " + MAX_OBJECTS + " objects"));
+                first.key(),
+                "omitted with all later objects, because an archive is limited to " + MAX_OBJECTS + " objects"));
     }
 }

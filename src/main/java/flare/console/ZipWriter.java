@@ -14,20 +14,20 @@ import java.util.zip.ZipOutputStream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Makes an archive piece by piece: nothing of an object is kept. Bytes are not compressed, for that would take the server's
- * processors, and most large objects are compressed already.
+ * Writes a ZIP archive incrementally, without buffering objects. It does not compress, because that costs CPU time and
+ * most large objects are already compressed.
  */
 final class ZipWriter implements AutoCloseable {
 
-    /** What an archive is made of, in this order. */
+    /** An input event for the writer. */
     sealed interface Piece {
 
-        /** Begins an object. */
+        /** The start of an object. */
         record Begin(String key, String modified) implements Piece {}
 
         record Bytes(ByteString bytes) implements Piece {}
 
-        /** An object that can't be read: named in the archive's last file. */
+        /** An object that cannot be read. It is listed in the archive's last entry. */
         record Missing(String key, String reason) implements Piece {}
 
         record End() implements Piece {}
@@ -45,7 +45,7 @@ final class ZipWriter implements AutoCloseable {
         zip.setLevel(Deflater.NO_COMPRESSION);
     }
 
-    /** What it adds to the archive; may be nothing yet. */
+    /** Returns the archive bytes that this piece produces, which may be none. */
     ByteString add(Piece piece) {
         try {
             if (piece instanceof Piece.Begin begin) {
@@ -63,7 +63,7 @@ final class ZipWriter implements AutoCloseable {
             out.reset();
             return made;
         } catch (IOException e) {
-            throw new UncheckedIOException("an archive can't be made", e);
+            throw new UncheckedIOException("Cannot write the ZIP archive", e);
         }
     }
 
@@ -80,7 +80,7 @@ final class ZipWriter implements AutoCloseable {
         try {
             zip.close();
         } catch (IOException e) {
-            throw new UncheckedIOException("an archive in memory can't be closed", e);
+            throw new UncheckedIOException("Cannot close the ZIP archive", e);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** The browser console: its page, who is logged in, and the object and admin requests that the page makes. */
+/** The server side of the web console: static files, logins, and forwarding to the S3 endpoint and the admin API. */
 @NullMarked
 package flare.console;
 

@@ -72,7 +72,7 @@ class LoginTest {
         for (String path : new String[] {"me", "s3/", "s3/bucket/key", "admin/status"}) {
             Answer answer = page.get("/console/" + path);
             assertThat(answer.status()).as(path).isEqualTo(401);
-            assertThat(answer.error()).contains("log in");
+            assertThat(answer.error()).contains("Log in");
             assertThat(answer.header("Cache-Control")).isEqualTo("no-store");
         }
         assertThat(page.get("/console/").status()).isEqualTo(200);
@@ -140,7 +140,7 @@ class LoginTest {
         for (int i = 0; i < LoginFailures.FREE; i++) {
             Answer refused = page.login("patient-key", "another secret");
             assertThat(refused.status()).isEqualTo(401);
-            assertThat(refused.error()).isEqualTo("the access key or the secret key is wrong");
+            assertThat(refused.error()).isEqualTo("The access key or the secret key is incorrect");
         }
 
         Answer waiting = page.login("patient-key", "patient secret key");
@@ -158,7 +158,7 @@ class LoginTest {
             for (int i = 0; i <= LoginFailures.FREE; i++) {
                 Answer refused = page.login(key, "another secret");
                 assertThat(refused.status()).isEqualTo(401);
-                assertThat(refused.error()).isEqualTo("the access key or the secret key is wrong");
+                assertThat(refused.error()).isEqualTo("The access key or the secret key is incorrect");
             }
         }
     }
@@ -208,7 +208,7 @@ class LoginTest {
         assertThat(other.send("PUT", "/console/s3/mine/x", form, "x").status()).isEqualTo(403);
         assertThat(other.send("POST", "/console/login", form, "{}").status()).isEqualTo(403);
         assertThat(other.get("/console/s3/mine").status()).isEqualTo(403);
-        assertThat(other.get("/console/me").error()).contains("only the console's own page");
+        assertThat(other.get("/console/me").error()).contains("only from the console's own page");
         assertThat(page.from("cross-site").get("/console/me").status()).isEqualTo(403);
         assertThat(page.from("none").get("/console/s3/mine/x").status()).isEqualTo(403);
         assertThat(page.get("/console/s3/mine").text())
@@ -250,7 +250,7 @@ class LoginTest {
 
         Answer stale = page.send("PUT", "/console/s3/of-nobody", Map.of(), "");
         assertThat(stale.status()).isEqualTo(409);
-        assertThat(stale.error()).contains("somebody else has logged in");
+        assertThat(stale.error()).contains("Another user has logged in");
         assertThat(page.send("DELETE", "/console/login", Map.of(), "").status()).isEqualTo(409);
         assertThat(page.get("/console/me").json().path("accessKey").asText()).isEqualTo("other-key");
     }
@@ -295,7 +295,7 @@ class LoginTest {
 
         page.send("PUT", "/console/admin/users/leaver/disable", Map.of(), "");
         assertThat(leaver.get("/console/me").status()).isEqualTo(401);
-        assertThat(leaver.login("leaver-key", "leaver secret key").error()).contains("user leaver is disabled");
+        assertThat(leaver.login("leaver-key", "leaver secret key").error()).contains("User leaver is disabled");
         page.send("PUT", "/console/admin/users/leaver/enable", Map.of(), "");
         assertThat(leaver.get("/console/me").status()).isEqualTo(200);
 
