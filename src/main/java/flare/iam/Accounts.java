@@ -7,14 +7,17 @@ import flare.sigv4.SecretKey;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Who has which key pair. */
+/** Looks up the principal and the secret key for an access key. */
 @FunctionalInterface
 public interface Accounts {
 
-    /** @param barred why the key does not count, for who has shown that they have the secret; empty: it does */
+    /** @param barred the reason why the key is disabled, or empty if it is enabled */
     record Account(Principal principal, SecretKey secret, Optional<String> barred) {
 
-        /** Who has it; to be asked behind the signature. Throws {@link FlareException} with UNKNOWN_ACCESS_KEY. */
+        /**
+         * Returns the principal, or throws {@link FlareException} with UNKNOWN_ACCESS_KEY if the key is disabled. Call
+         * this only after verifying the secret, because the error reveals the reason.
+         */
         public Principal unbarred() {
             if (barred.isPresent()) {
                 throw new FlareException(Fault.UNKNOWN_ACCESS_KEY, barred.get());
@@ -23,6 +26,6 @@ public interface Accounts {
         }
     }
 
-    /** Fails with UNAVAILABLE where that can't be told for certain: a removed key must not count (I11). */
+    /** Fails with UNAVAILABLE if the result could be stale, because a deleted key must never be accepted (I11). */
     CompletionStage<Optional<Account>> find(AccessKeyId accessKey);
 }

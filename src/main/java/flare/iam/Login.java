@@ -8,16 +8,15 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Who uses the console or the admin port: in the place of a signature for the S3 endpoint. */
+/** An authenticated console or admin API session. The S3 endpoint accepts it instead of a signature. */
 public final class Login {
 
-    /** Of an open server, which knows no key pairs and lets everybody do everything. */
+    /** The login on a server without credentials, where every request is allowed. */
     public static final Login OPEN = new Login(Principal.ROOT, null, Instant.MAX, Instant.MAX);
 
-    /** Who administrates the server may do all that root may. */
+    /** The login for admin API calls, which have root's permissions. */
     public static final Login OPERATOR = OPEN;
 
-    /** What somebody logged in with. */
     record Pair(AccessKeyId accessKey, SecretKey secret) {}
 
     private final Principal principal;
@@ -25,7 +24,7 @@ public final class Login {
     private final Instant began;
     private final Instant ends;
 
-    /** @param ends unless it is renewed */
+    /** @param ends the expiration time, unless the login is renewed */
     Login(Principal principal, @Nullable Pair pair, Instant began, Instant ends) {
         this.principal = principal;
         this.pair = pair;
@@ -33,12 +32,12 @@ public final class Login {
         this.ends = ends;
     }
 
-    /** Empty for an open server. */
+    /** Returns the access key, or an empty string on an open server. */
     public String accessKey() {
         return pair == null ? "" : pair.accessKey().text();
     }
 
-    /** Empty for root, who may do everything. */
+    /** Returns the user, or empty for root. */
     public Optional<UserInfo> user() {
         return principal instanceof Principal.User user ? Optional.of(user.info()) : Optional.empty();
     }
@@ -52,7 +51,7 @@ public final class Login {
         return principal;
     }
 
-    /** Empty for an open server. */
+    /** Returns the credentials, or empty on an open server. */
     Optional<Pair> pair() {
         return Optional.ofNullable(pair);
     }

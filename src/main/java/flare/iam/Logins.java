@@ -16,26 +16,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Logins with a key pair, and the tokens by which each API node knows them again: {@code v1.<access key>.<begin>.<end>.<HMAC>}, signed
- * with the pair's own secret. So no node keeps a table, a pair that is removed, disabled or has another secret is out at once,
- * and nobody who has the cluster's secret alone can make one.
+ * Creates console logins, and issues and verifies their tokens: {@code v1.<access key>.<begin>.<end>.<HMAC>}.
+ *
+ * <p>A token is signed with the user's own secret key. As a result, nodes keep no session table, a login ends as soon
+ * as its key is deleted, disabled or changed, and the cluster secret is not enough to forge a token.
  */
 public final class Logins {
 
-    /** A login that is not used ends after this time. */
     static final Duration IDLE = Duration.ofHours(1);
 
-    /** Used or not. */
+    /** The maximum lifetime of a login, even if it is in use. */
     static final Duration LONGEST = Duration.ofHours(12);
 
-    /** So that not each answer has a new token. */
+    /** The minimum time between renewals, so that not every response carries a new token. */
     private static final Duration RENEWED_AFTER = Duration.ofMinutes(10);
 
     private static final String LABEL = "flare-console-login-v1";
     private static final Pattern TOKEN =
             Pattern.compile("v1\\.([A-Za-z0-9_-]{1,200})\\.([0-9]{1,12})\\.([0-9]{1,12})\\.([A-Za-z0-9_-]{43})");
 
-    /** Compared with where there is no such key: an answer takes as long. */
+    /** Used for unknown access keys, so that the response time does not reveal whether a key exists. */
     private static final SecretKey NOBODYS = SecretKey.of("nobody has this secret key");
 
     private final Accounts accounts;
@@ -55,7 +55,7 @@ public final class Logins {
         return AccessKeyId.isValid(text);
     }
 
-    /** Empty for a wrong key pair. Fails with UNKNOWN_ACCESS_KEY for one that is right and disabled. */
+    /** Returns empty for wrong credentials. Fails with UNKNOWN_ACCESS_KEY if they are correct but disabled. */
     public CompletionStage<Optional<Login>> begin(String accessKey, String secretKey) {
         AccessKeyId id;
         SecretKey shown;
@@ -74,7 +74,7 @@ public final class Logins {
         });
     }
 
-    /** Empty for a token that is none, that ended, or whose key pair is not good any more. */
+    /** Returns empty if the token is invalid or expired, or if its access key is no longer valid. */
     public CompletionStage<Optional<Login>> read(String token) {
         Matcher parts = TOKEN.matcher(token);
         if (!parts.matches()) {
@@ -98,7 +98,7 @@ public final class Logins {
                         .filter(login -> MessageDigest.isEqual(bytes(token(login)), bytes(token))));
     }
 
-    /** What {@link #read} knows the login by. Only for who is logged in: it is as good as the key pair. */
+    /** Returns the login's token. It grants the same access as the credentials, so send it only to their owner. */
     public String token(Login login) {
         Login.Pair pair = login.pair().orElseThrow();
         String claim = encoded(bytes(pair.accessKey().text())) + "."
@@ -106,7 +106,7 @@ public final class Logins {
         return "v1." + claim + "." + encoded(pair.secret().sign(LABEL, claim));
     }
 
-    /** The same login for longer, where it is time for that. */
+    /** Returns the login with a later expiration time, or empty if no renewal is due. */
     public Optional<Login> renewed(Login login) {
         Instant now = clock.instant();
         Instant last = login.began().plus(LONGEST);

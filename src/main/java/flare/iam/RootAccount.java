@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The key pair of the settings, which may do everything. */
+/** The root credentials from the settings. */
 public record RootAccount(AccessKeyId accessKey, SecretKey secret) implements Accounts {
 
     @Override

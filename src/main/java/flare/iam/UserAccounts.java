@@ -7,7 +7,10 @@ import flare.sigv4.SecretKey;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Root's key pair, and those of users in the metadata. Root needs no look-up, and is not locked out by one that fails. */
+/**
+ * Looks up root's credentials in the settings and users' credentials in the metadata. Root can therefore authenticate
+ * even if the metadata is unavailable.
+ */
 public final class UserAccounts implements Accounts {
 
     private final RootAccount root;
@@ -34,10 +37,10 @@ public final class UserAccounts implements Accounts {
 
     private static Optional<String> barred(KeyHolder holder) {
         if (!holder.user().enabled()) {
-            return Optional.of("user " + holder.user().name() + " is disabled");
+            return Optional.of("User " + holder.user().name() + " is disabled");
         }
         return holder.key().enabled()
                 ? Optional.empty()
-                : Optional.of("access key " + holder.key().accessKey() + " is disabled");
+                : Optional.of("Access key " + holder.key().accessKey() + " is disabled");
     }
 }

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Settings of buckets by the object port's own handlers: there is one set of rules for them. */
+/** Reads and changes bucket settings through the S3 endpoint, so that the admin API applies the same validation. */
 final class S3Documents implements BucketDocuments {
 
-    /** S3's sub-resources, by the names that operators type. */
+    /** S3 subresources by the setting names that operators use. */
     private static final Map<String, String> RESOURCES = new TreeMap<>(Map.of(
             "cors", "cors",
             "encryption", "encryption",
@@ -67,7 +67,7 @@ final class S3Documents implements BucketDocuments {
             throw FlareException.ofArgument(
                     "setting",
                     setting,
-                    "there is no setting '" + setting + "': " + String.join(", ", RESOURCES.keySet()) + " are");
+                    "Unknown setting '" + setting + "'. Valid settings are " + String.join(", ", RESOURCES.keySet()));
         }
         return subresource;
     }

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** What can be set for a bucket here, so that a page offers nothing else. */
+/** The bucket settings that this server supports, so that the console offers only those. */
 public final class BucketFeatures {
 
-    /** In words of their own, since S3's parameters are none. */
+    /** The console's feature names, where they differ from the S3 subresource. */
     private static final Map<String, String> WORDS = Map.of(
             "versioning", "versions",
             "tagging", "tags",
@@ -22,7 +22,7 @@ public final class BucketFeatures {
 
     private BucketFeatures() {}
 
-    /** By the route table: a setting that is learned there is known here. */
+    /** Derives the list from the route table, so that newly implemented settings appear automatically. */
     public static List<String> known() {
         return Stream.of(BucketRoute.values())
                 .filter(route -> route.rule().method().equals("PUT") && !UnsupportedConfigHandlers.answers(route))

@@ -30,7 +30,7 @@ public final class ConsoleCookies {
         return PREFIX + cluster.toString().substring(0, ID_DIGITS);
     }
 
-    /** Keeps other cookies as they were sent, because a client may have signed them. */
+    /** Removes login cookies. Other cookies are kept unchanged, because a client may have signed them. */
     static HttpRequest removeFrom(HttpRequest request) {
         if (request.getHeader(HEADER).isEmpty()) {
             return request;

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** An object that is to be read by whoever has its link. */
+/** A link that lets anyone download one object. */
 public record SharedLink(BucketName bucket, ObjectKey key, Optional<VersionId> version) {
 
     /**
-     * The link, signed with the login's key pair: it is good as long as that pair is, and may no more. An open server needs no
-     * signature.
+     * Returns a URL presigned with the login's credentials. It works only while they are valid, and has no more
+     * permissions than they do. On an open server the URL is unsigned.
      *
-     * @param server scheme, host and port that others reach the object port by: they are signed, too
+     * @param server the public scheme, host and port of the S3 endpoint; the signature covers host and port
      */
     public String signedBy(Login login, URI server, String region, Instant now, Duration validFor) {
         String path = "/" + bucket + "/" + path(key.text());
@@ -34,14 +34,17 @@ public record SharedLink(BucketName bucket, ObjectKey key, Optional<VersionId> v
                 .orElse(root + path + (query.isEmpty() ? "" : "?" + query));
     }
 
-    /** Browsers take {@code .} and {@code ..} between slashes for steps, encoded or not: such a key goes as one part. */
+    /**
+     * Encodes the slashes of a key with a {@code .} or {@code ..} segment, because browsers resolve such segments even
+     * if the dots are encoded.
+     */
     private static String path(String key) {
         String path = PercentCode.encodePath(key);
         boolean stepped = Arrays.stream(key.split("/", -1)).anyMatch(part -> part.equals(".") || part.equals(".."));
         return stepped ? path.replace("/", "%2F") : path;
     }
 
-    /** As a browser sends it: without the scheme's own port. */
+    /** Omits the scheme's default port, as browsers do. */
     private static String authority(URI server) {
         int own = server.getScheme().equals("https") ? 443 : 80;
         String host = server.getHost();

@@ -265,13 +265,13 @@ class ConditionFactsTest {
         deny("s3:PutObject", "'Null': {'s3:x-amz-server-side-encryption': 'true'}");
         assertThat(users.alice.ask("PUT", bucket + "/k", "x").body())
                 .contains(
-                        "user alice is not allowed to perform s3:PutObject, because of a Deny statement in the policy of bucket "
+                        "user alice is not authorized to perform s3:PutObject because of an explicit deny in the policy of bucket "
                                 + bucket.substring(1));
         TestCaller dave = users.user(
                 "dave", 'd', Optional.of(UsersPort.policy("{'Effect': 'Deny', 'Action': '*', 'Resource': '*'}")));
-        assertThat(dave.ask("GET", bucket, "").body()).contains("a Deny statement in one of the user");
+        assertThat(dave.ask("GET", bucket, "").body()).contains("an explicit deny in one of the user");
         assertThat(users.nobody.ask("GET", bucket, "").body())
-                .contains("anonymous requests are not allowed to perform s3:ListBucket<");
+                .contains("anonymous requests are not authorized to perform s3:ListBucket<");
     }
 
     private void deny(String action, String condition) throws IOException {

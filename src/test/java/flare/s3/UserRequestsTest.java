@@ -152,11 +152,11 @@ class UserRequestsTest {
     @Test
     void rejectsDisabledKeysAndUsersDespiteCorrectSecret() throws IOException {
         await(users.enableKey(ANNA, "ANNA", false));
-        refused(asAnna("GET", "/"), 403, "InvalidAccessKeyId", "access key ANNA is disabled");
+        refused(asAnna("GET", "/"), 403, "InvalidAccessKeyId", "Access key ANNA is disabled");
         refused(send(port, "ANNA", "another secret", "GET", "/"), 403, "SignatureDoesNotMatch", "ANNA");
         await(users.enableKey(ANNA, "ANNA", true));
         await(users.enable(ANNA, false));
-        refused(asAnna("GET", "/"), 403, "InvalidAccessKeyId", "user anna is disabled");
+        refused(asAnna("GET", "/"), 403, "InvalidAccessKeyId", "User anna is disabled");
         await(users.enable(ANNA, true));
         assertThat(asAnna("GET", "/").status()).isEqualTo(200);
     }

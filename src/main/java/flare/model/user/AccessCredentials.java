@@ -5,8 +5,8 @@ import java.security.MessageDigest;
 import java.util.Objects;
 
 /**
- * An access key and the secret that goes with it. The secret can be read, since a server that checks an HMAC needs it, but
- * nothing prints it.
+ * An access key and its secret key. The secret is readable because the server needs it to verify signatures, but it is
+ * never printed.
  */
 public final class AccessCredentials {
 
@@ -17,21 +17,21 @@ public final class AccessCredentials {
     private final String accessKey;
     private final String secret;
 
-    /** Throws {@link IllegalArgumentException}, whose message does not hold the secret. */
+    /** Throws {@link IllegalArgumentException} for an invalid key. The message never contains the secret. */
     public AccessCredentials(String accessKey, String secret) {
         this.accessKey = Objects.requireNonNull(accessKey);
         this.secret = Objects.requireNonNull(secret);
         if (!NameText.isOf(accessKey, MAX_ACCESS_KEY_LENGTH) || accessKey.indexOf(',') >= 0) {
-            throw new IllegalArgumentException("the access key '" + accessKey + "' is not allowed: 1 to "
-                    + MAX_ACCESS_KEY_LENGTH + " letters, digits and + = . @ _ - are");
+            throw new IllegalArgumentException("Invalid access key '" + accessKey + "': use 1 to "
+                    + MAX_ACCESS_KEY_LENGTH + " letters, digits and + = . @ _ -");
         }
         int bytes = utf8().length;
         if (bytes < MIN_SECRET_BYTES || bytes > MAX_SECRET_BYTES) {
-            throw new IllegalArgumentException("the secret key has " + bytes + " bytes: " + MIN_SECRET_BYTES + " to "
-                    + MAX_SECRET_BYTES + " are allowed");
+            throw new IllegalArgumentException("The secret key must be " + MIN_SECRET_BYTES + " to " + MAX_SECRET_BYTES
+                    + " bytes long, but has " + bytes + " bytes");
         }
         if (secret.chars().anyMatch(c -> c < ' ' || c == 0x7f)) {
-            throw new IllegalArgumentException("the secret key holds a control character: none is allowed");
+            throw new IllegalArgumentException("The secret key must not contain control characters");
         }
     }
 
@@ -61,6 +61,6 @@ public final class AccessCredentials {
 
     @Override
     public String toString() {
-        return "key pair " + accessKey;
+        return "access key " + accessKey;
     }
 }

@@ -1,6 +1,6 @@
 package flare.model.user;
 
-/** Letters and signs of names that stand in paths and headers as they are. */
+/** Validation of names that appear unescaped in paths and headers. */
 final class NameText {
 
     static final String SIGNS = "+ = , . @ _ -";

@@ -1,14 +1,14 @@
 package flare.model.user;
 
-/** Names one of a user's policies. */
+/** The name of one of a user's policies. */
 public record PolicyName(String value) implements Comparable<PolicyName> {
 
     public static final int MAX_LENGTH = 128;
 
     public PolicyName {
         if (!NameText.isOf(value, MAX_LENGTH)) {
-            throw new IllegalArgumentException("the policy name '" + value + "' is not allowed: 1 to " + MAX_LENGTH
-                    + " letters, digits and " + NameText.SIGNS + " are");
+            throw new IllegalArgumentException("Invalid policy name '" + value + "': use 1 to " + MAX_LENGTH
+                    + " letters, digits and " + NameText.SIGNS);
         }
     }
 

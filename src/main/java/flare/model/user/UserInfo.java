@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A user with keys and policies.
+ * A user with its access keys and policies.
  *
- * @param enabled whether any of its keys counts
- * @param revision rises with each change, and no two users ever have the same: what is worked out of one can be kept under it
- * @param keys by access key
- * @param policies what the user may do: JSON, which only the edge understands
+ * @param enabled false if all of the user's keys are rejected
+ * @param revision increases with each change and is unique across users, so it can serve as a cache key
+ * @param keys indexed by access key
+ * @param policies JSON documents, which the metadata layer does not parse
  */
 public record UserInfo(
         UserProfile profile,
@@ -28,7 +28,7 @@ public record UserInfo(
     public static final int MAX_KEYS = 16;
     public static final int MAX_POLICIES = 16;
     public static final int MAX_POLICY_BYTES = 20 * 1024;
-    /** Of all policies together: they are read with every request of the user. */
+    /** The limit for all of a user's policies together, because they are read on every request. */
     public static final int MAX_ALL_POLICY_BYTES = 64 * 1024;
 
     public UserInfo {

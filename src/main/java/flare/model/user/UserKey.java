@@ -3,7 +3,7 @@ package flare.model.user;
 import java.time.Instant;
 import java.util.Objects;
 
-/** A key pair of a user. */
+/** An access key of a user, with its secret key and status. */
 public record UserKey(AccessCredentials pair, Instant created, boolean enabled) {
 
     public UserKey {

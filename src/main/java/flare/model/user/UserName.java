@@ -1,14 +1,14 @@
 package flare.model.user;
 
-/** What people call a user, as IAM has it. */
+/** A user name that follows the IAM naming rules. */
 public record UserName(String value) implements Comparable<UserName> {
 
     public static final int MAX_LENGTH = 64;
 
     public UserName {
         if (!NameText.isOf(value, MAX_LENGTH)) {
-            throw new IllegalArgumentException("the user name '" + value + "' is not allowed: 1 to " + MAX_LENGTH
-                    + " letters, digits and " + NameText.SIGNS + " are");
+            throw new IllegalArgumentException("Invalid user name '" + value + "': use 1 to " + MAX_LENGTH
+                    + " letters, digits and " + NameText.SIGNS);
         }
     }
 

@@ -5,10 +5,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What is said of a user at its making.
+ * The attributes that are set when a user is created.
  *
- * @param displayName what others see; empty: the name
- * @param email kept, and nothing more
+ * @param displayName the name shown to other users; defaults to the user name
+ * @param email stored for information only
  */
 public record UserProfile(CanonicalId id, UserName name, Optional<String> displayName, Optional<String> email) {
 
@@ -18,13 +18,13 @@ public record UserProfile(CanonicalId id, UserName name, Optional<String> displa
         Objects.requireNonNull(id);
         Objects.requireNonNull(name);
         displayName.ifPresent(text -> check("display name", text));
-        email.ifPresent(text -> check("e-mail address", text));
+        email.ifPresent(text -> check("email address", text));
     }
 
     private static void check(String what, String text) {
         if (text.isBlank() || text.length() > MAX_TEXT_LENGTH || text.chars().anyMatch(c -> c < ' ' || c == 0x7f)) {
-            throw new IllegalArgumentException("the " + what + " '" + text + "' is not allowed: 1 to " + MAX_TEXT_LENGTH
-                    + " characters are, none of them for control");
+            throw new IllegalArgumentException("Invalid " + what + " '" + text + "': use 1 to " + MAX_TEXT_LENGTH
+                    + " characters and no control characters");
         }
     }
 

@@ -5,7 +5,7 @@ import flare.s3.wire.RequestContent;
 import flare.s3.wire.S3Request;
 
 /**
- * What handlers get, and only an {@link Authenticator} makes: a new route or body mode can't skip the check, for {@code
- * content} is the only way to the body.
+ * A request that has passed an {@link Authenticator}. {@code content} is the only access to the body, so a new route or
+ * payload mode cannot skip verification.
  */
 public record AuthenticatedRequest(Principal principal, S3Request head, RequestContent content) {}

@@ -5,10 +5,10 @@ import flare.s3.wire.RequestBody;
 import flare.s3.wire.S3Request;
 import java.util.concurrent.CompletionStage;
 
-/** Tells who asks, before any byte of the body is asked for. Whether they may is {@code Authorizer}'s to say. */
+/** Identifies the principal of a request before its body is read. Permissions are checked by {@code Authorizer}. */
 @FunctionalInterface
 public interface Authenticator {
 
-    /** Throws or fails with {@link flare.model.FlareException}: what is wrong with the signature. */
+    /** Throws or fails with {@link flare.model.FlareException} if the signature is invalid. */
     CompletionStage<AuthenticatedRequest> authenticate(Operation operation, S3Request head, RequestBody body);
 }

@@ -7,21 +7,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Who sent a POST form, and what they signed of it. Its own, since a form is signed in its fields and not in its head. */
+/** Authenticates POST forms, whose signature is in the form fields instead of the request headers. */
 @FunctionalInterface
 public interface Forms {
 
     /**
-     * @param length what length the file may have
-     * @param algorithm by what the form itself is signed; empty where only its head is, or nothing
+     * @param length the allowed size range of the file
+     * @param algorithm the form's signature algorithm, or empty if the form itself is unsigned
      */
     record Signed(Principal signer, AllowedLength length, Optional<String> algorithm) {}
 
     /**
-     * Throws or fails with {@link flare.model.FlareException}: what is wrong with policy or signature.
+     * Throws or fails with {@link flare.model.FlareException} if the policy or the signature is invalid.
      *
-     * @param sender who signed the head, who is the signer where the form itself has none
-     * @param fields by lower-case name, {@code key} with the file's name put in
+     * @param sender the principal of the HTTP request, used if the form itself is unsigned
+     * @param fields the form fields by lower-case name, with the file name already substituted in {@code key}
      */
     CompletionStage<Signed> check(Principal sender, BucketName bucket, Map<String, String> fields);
 }

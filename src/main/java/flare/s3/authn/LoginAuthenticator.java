@@ -9,7 +9,7 @@ import flare.sigv4.SignatureRefusedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** For a request of somebody who is logged in: the login is in the place of a signature. */
+/** Authenticates a request as the principal of an existing login, without a signature. */
 public final class LoginAuthenticator implements Authenticator {
 
     private final Principal principal;

@@ -17,9 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Lets everybody do everything, signed or not: for a server that has no credentials, which listens on loopback only.
- * Clients that sign all the same are served: what they announce of the body still has to hold, its signatures can't be
- * checked.
+ * Accepts every request. Used on a server without credentials, which listens only on loopback. Signatures cannot be
+ * verified there, but the body must still match its declared hash and framing.
  */
 public final class OpenAuthenticator implements Authenticator {
 
@@ -35,7 +34,7 @@ public final class OpenAuthenticator implements Authenticator {
         }
     }
 
-    /** What the head says of the body holds; a signature in it can't be checked. */
+    /** Returns content that is checked against the declared hash or framing. Chunk signatures are not verified. */
     static RequestContent content(S3Request head, RequestBody body) {
         Optional<String> announced = head.headers().first(SignatureAuthenticator.PAYLOAD_HEADER);
         if (announced.isEmpty()) {

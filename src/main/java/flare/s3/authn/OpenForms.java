@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Takes every form, as {@link OpenAuthenticator} takes every request; what a policy says still holds. */
+/** Accepts every form without verifying its signature, but still enforces its policy. */
 public final class OpenForms implements Forms {
 
     private final Clock clock;

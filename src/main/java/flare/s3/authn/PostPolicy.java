@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What whoever signed a POST form allows its sender: until when, which fields with which values, how many bytes. Every field
- * of the form must be spoken of, so that none can be added.
+ * The restrictions that the signer of a POST form places on the upload: expiration time, field values and file size.
+ * Every form field must appear in a condition, so that the sender cannot add fields.
  *
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/sigv4-HTTPPOSTConstructPolicy.html">POST policy</a>
  */
@@ -23,13 +23,13 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
     private static final String BUCKET = "bucket";
     private static final String CONTENT_TYPE = "content-type";
     private static final String IGNORED_PREFIX = "x-ignore-";
-    /** Can only make a form be refused whose bytes are others: S3 lets the sender add it. */
+    /** As in S3, checksum fields need no condition, because they can only cause an upload to be rejected. */
     private static final String CHECKSUM_PREFIX = HeaderList.CHECKSUM_PREFIX;
-    /** What carries the signature can't be in what is signed. */
+    /** Fields that need no condition: the file, and the fields that carry the signature and the policy. */
     private static final Set<String> UNCONDITIONAL =
             Set.of("x-amz-signature", "signature", "awsaccesskeyid", "policy", "file");
 
-    /** Fields are in lower case, without their {@code $}. */
+    /** Field names are in lower case, without the leading {@code $}. */
     sealed interface Condition {
         record Equal(String field, String value) implements Condition {}
 
@@ -38,35 +38,35 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
         record LengthRange(long minBytes, long maxBytes) implements Condition {
             public LengthRange {
                 if (minBytes < 0 || maxBytes < minBytes) {
-                    throw new IllegalArgumentException("no range of lengths: " + minBytes + " to " + maxBytes);
+                    throw new IllegalArgumentException("Invalid length range: " + minBytes + " to " + maxBytes);
                 }
             }
         }
     }
 
-    /** How many bytes the file may have, both ends included. */
+    /** The allowed file size. Both bounds are inclusive. */
     public record AllowedLength(long minBytes, long maxBytes) {
 
         public static final AllowedLength ANY = new AllowedLength(0, Long.MAX_VALUE);
 
-        /** Throws {@link FlareException} with ENTITY_TOO_LARGE as soon as there are too many. */
+        /** Checks the bytes received so far. Throws {@link FlareException} with ENTITY_TOO_LARGE. */
         public void requireNotAbove(long bytes) {
             if (bytes > maxBytes) {
                 throw new FlareException(
                                 Fault.ENTITY_TOO_LARGE,
-                                "the file has " + bytes + " bytes, the policy allows " + maxBytes)
+                                "The file has " + bytes + " bytes, but the policy allows at most " + maxBytes)
                         .with("ProposedSize", bytes)
                         .with("MaxSizeAllowed", maxBytes);
             }
         }
 
-        /** At the file's end. Throws {@link FlareException} with ENTITY_TOO_SMALL or ENTITY_TOO_LARGE. */
+        /** Checks the final size. Throws {@link FlareException} with ENTITY_TOO_SMALL or ENTITY_TOO_LARGE. */
         public void require(long bytes) {
             requireNotAbove(bytes);
             if (bytes < minBytes) {
                 throw new FlareException(
                                 Fault.ENTITY_TOO_SMALL,
-                                "the file has " + bytes + " bytes, the policy wants " + minBytes)
+                                "The file has " + bytes + " bytes, but the policy requires at least " + minBytes)
                         .with("ProposedSize", bytes)
                         .with("MinSizeAllowed", minBytes);
             }
@@ -82,14 +82,14 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
     }
 
     /**
-     * Answers what length the file may have. Throws {@link FlareException} with ACCESS_DENIED.
+     * Checks the form and returns the allowed file size. Throws {@link FlareException} with ACCESS_DENIED.
      *
-     * @param form by lower-case name, with the key that the object will have: a condition on a name that is then replaced
-     *     would be none
+     * @param form the fields by lower-case name; {@code key} must be the final object key, or its condition could be
+     *     bypassed
      */
     public AllowedLength check(Map<String, String> form, BucketName bucket, Instant now) {
         if (now.isAfter(expiration)) {
-            throw denied("the policy expired at " + expiration);
+            throw denied("Invalid according to Policy: Policy expired at " + expiration);
         }
         Map<String, String> fields = new HashMap<>(form);
         fields.put(BUCKET, bucket.value());
@@ -98,17 +98,27 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
             if (condition instanceof Condition.LengthRange range) {
                 length = length.and(range);
             } else if (!holds(condition, fields)) {
-                String field = fieldOf(condition);
-                throw denied("the form does not meet the policy's condition "
-                        + (SecretFields.isSecret(field) ? "on " + field : condition));
+
+                throw denied("Invalid according to Policy: Policy Condition failed: " + describe(condition));
             }
         }
         for (String name : fields.keySet()) {
             if (!isCovered(name)) {
-                throw denied("the policy has no condition for the field '" + name + "'");
+                throw denied("Invalid according to Policy: no condition covers the field '" + name + "'");
             }
         }
         return length;
+    }
+
+    /** Formats a failed field condition in policy syntax. The value of a secret field is omitted. */
+    private static String describe(Condition condition) {
+        String field = fieldOf(condition);
+        if (SecretFields.isSecret(field)) {
+            return "$" + field;
+        }
+        return condition instanceof Condition.Equal equal
+                ? "[\"eq\", \"$" + field + "\", \"" + equal.value() + "\"]"
+                : "[\"starts-with\", \"$" + field + "\", \"" + ((Condition.StartsWith) condition).prefix() + "\"]";
     }
 
     private boolean isCovered(String field) {
@@ -132,11 +142,11 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
         }
         if (condition instanceof Condition.StartsWith starts) {
             String value = fields.getOrDefault(starts.field(), "");
-            // A list of types: each must begin so, or the first would let any other pass.
+            // Check every type in the list, or a valid first type would let any other type through.
             List<String> values = starts.field().equals(CONTENT_TYPE) ? List.of(value.split(",", -1)) : List.of(value);
             return values.stream().allMatch(one -> one.strip().startsWith(starts.prefix()));
         }
-        throw new IllegalStateException("no condition on a field: " + condition);
+        throw new IllegalStateException("Not a field condition: " + condition);
     }
 
     private static FlareException denied(String message) {

@@ -18,10 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the JSON of a POST policy. Strict, since what is not understood can't be enforced. Here and not with the signatures,
- * which cover it as text and know no JSON.
- */
+/** Parses the JSON of a POST policy. Unrecognized input is rejected, because it could not be enforced. */
 public final class PostPolicyParser {
 
     static final int MAX_LENGTH = 20 * 1024;
@@ -44,17 +41,18 @@ public final class PostPolicyParser {
     /** Throws {@link FlareException} with MALFORMED_POLICY. */
     public static PostPolicy parse(String json) {
         if (json.length() > MAX_LENGTH) {
-            throw malformed("the policy is longer than " + MAX_LENGTH, null);
+            throw malformed("The policy is longer than " + MAX_LENGTH + " characters", null);
         }
         JsonNode root;
         try {
             root = JSON.readTree(json);
         } catch (JsonProcessingException e) {
-            throw malformed("the policy is not the JSON of one", e);
+            throw malformed("The policy is not valid JSON, or is nested too deeply", e);
         }
         JsonNode conditions = root.path(CONDITIONS);
         if (!root.isObject() || root.size() != 2 || !root.path(EXPIRATION).isTextual() || !conditions.isArray()) {
-            throw malformed("a policy has '" + EXPIRATION + "' and '" + CONDITIONS + "' and nothing else", null);
+            throw malformed(
+                    "The policy must have exactly the fields '" + EXPIRATION + "' and '" + CONDITIONS + "'", null);
         }
         List<Condition> parsed = new ArrayList<>();
         for (JsonNode condition : conditions) {
@@ -71,13 +69,13 @@ public final class PostPolicyParser {
         try {
             return Instant.parse(text);
         } catch (DateTimeParseException e) {
-            throw malformed("'" + EXPIRATION + "' must be like 2013-05-24T00:00:00.000Z", e);
+            throw malformed("'" + EXPIRATION + "' must have the format 2013-05-24T00:00:00.000Z", e);
         }
     }
 
     private static Condition equal(Map.Entry<String, JsonNode> entry) {
         if (!entry.getValue().isTextual()) {
-            throw malformed("the condition on '" + entry.getKey() + "' has no text for a value", null);
+            throw malformed("The value of the condition on '" + entry.getKey() + "' must be a string", null);
         }
         return new Condition.Equal(
                 entry.getKey().toLowerCase(Locale.ROOT), entry.getValue().textValue());
@@ -85,20 +83,20 @@ public final class PostPolicyParser {
 
     private static Condition operation(JsonNode condition) {
         if (!condition.isArray() || condition.size() != 3 || !condition.get(0).isTextual()) {
-            throw malformed("a condition is {field: value} or [operator, $field, value]", null);
+            throw malformed("A condition must be {field: value} or [operator, $field, value]", null);
         }
         String operator = condition.get(0).textValue().toLowerCase(Locale.ROOT);
         return switch (operator) {
             case "eq" -> new Condition.Equal(field(condition.get(1)), text(condition.get(2)));
             case "starts-with" -> new Condition.StartsWith(field(condition.get(1)), text(condition.get(2)));
             case "content-length-range" -> lengthRange(length(condition.get(1)), length(condition.get(2)));
-            default -> throw malformed("the operator '" + operator + "' is unknown", null);
+            default -> throw malformed("Unknown condition operator '" + operator + "'", null);
         };
     }
 
     private static Condition lengthRange(long minBytes, long maxBytes) {
         if (maxBytes < minBytes) {
-            throw malformed("content-length-range ends before it begins", null);
+            throw malformed("The maximum of content-length-range is less than its minimum", null);
         }
         return new Condition.LengthRange(minBytes, maxBytes);
     }
@@ -106,24 +104,24 @@ public final class PostPolicyParser {
     private static String field(JsonNode node) {
         String text = text(node);
         if (text.length() < 2 || text.charAt(0) != '$') {
-            throw malformed("a condition's field begins with '$'", null);
+            throw malformed("The field name in a condition must begin with '$'", null);
         }
         return text.substring(1).toLowerCase(Locale.ROOT);
     }
 
     private static String text(JsonNode node) {
         if (!node.isTextual()) {
-            throw malformed("a condition's field and value are text", null);
+            throw malformed("The field name and the value in a condition must be strings", null);
         }
         return node.textValue();
     }
 
-    /** Some write their numbers as text. */
+    /** Also accepts a string, because some clients quote their numbers. */
     private static long length(JsonNode node) {
         String text = node.isTextual() || node.isIntegralNumber() ? node.asText() : "";
         boolean number = !text.isEmpty() && text.length() <= 18 && text.chars().allMatch(c -> c >= '0' && c <= '9');
         if (!number) {
-            throw malformed("content-length-range has two lengths in bytes", null);
+            throw malformed("content-length-range requires two non-negative integers", null);
         }
         return Long.parseLong(text);
     }

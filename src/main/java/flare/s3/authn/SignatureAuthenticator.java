@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Signature version 4, in the header or in the query, and the body modes that go with it: which of the carriers and modes it
- * is, is decided once, here and in {@link Verifier}.
+ * Authenticates a request by the signature in its header or query, and selects the body verification for its payload
+ * mode.
  */
 public final class SignatureAuthenticator implements Authenticator {
 
@@ -44,7 +44,7 @@ public final class SignatureAuthenticator implements Authenticator {
         try {
             Optional<SignatureClaim> claim = verifier.claim(WireHead.of(head, body));
             if (claim.isEmpty() && operation.route() == BucketRoute.POST_OBJECT) {
-                // Signed in its fields: no word of the head on its body counts.
+                // A form is signed in its fields, so ignore any payload hash in the headers.
                 return CompletableFuture.completedFuture(
                         new AuthenticatedRequest(Principal.ANONYMOUS, head, RequestContent.asItIs(body)));
             }

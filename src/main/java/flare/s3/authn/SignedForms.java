@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tells who signed a form's policy; of one without a policy, who signed the request it came in. */
+/** Identifies the signer of a form's policy. A form without a policy has the principal of the HTTP request. */
 public final class SignedForms implements Forms {
 
     private final Verifier verifier;

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A request's head as its client signed it: Pekko HTTP keeps Content-Type, Content-Length and Transfer-Encoding to itself and
- * writes Host and Content-Encoding anew, so they are put back here; what the process itself added is left out.
+ * Reconstructs the request headers as the client signed them. Pekko HTTP removes Content-Type, Content-Length and
+ * Transfer-Encoding, and rewrites Host and Content-Encoding, so these are restored. Headers that Flare added are
+ * omitted.
  */
 public final class WireHead {
 
@@ -45,7 +46,7 @@ public final class WireHead {
                     headers,
                     head.hostBucket().map(BucketName::value));
         } catch (IllegalArgumentException e) {
-            throw new FlareException(Fault.INVALID_URI, "the request line can't be signed: " + e.getMessage(), e);
+            throw new FlareException(Fault.INVALID_URI, "Invalid request line: " + e.getMessage(), e);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Authentication: who asks, by the signature of a request or of a form. */
+/** Authentication: identifies the principal from the signature of a request or a POST form. */
 @NullMarked
 package flare.s3.authn;
 

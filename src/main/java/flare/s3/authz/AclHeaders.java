@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The ACL that headers or form fields ask for: {@code x-amz-acl}, or {@code x-amz-grant-*} with {@code id="…"} and {@code
- * uri="…"}.
+ * Parses the ACL in headers or form fields: {@code x-amz-acl}, or {@code x-amz-grant-*} with {@code id="…"} and
+ * {@code uri="…"}.
  */
 public final class AclHeaders {
 
@@ -47,7 +47,7 @@ public final class AclHeaders {
         return header.startsWith(GRANT);
     }
 
-    /** Empty without any. Whether its users are there is another question. Throws {@link FlareException}. */
+    /** Returns empty if there are no ACL headers. Does not check that grantees exist. Throws {@link FlareException}. */
     public static Optional<Acl> parse(Headers headers) {
         List<Grant> grants = new ArrayList<>();
         boolean granting = false;
@@ -56,7 +56,7 @@ public final class AclHeaders {
                 Permission permission = GRANTS.get(name);
                 if (permission == null) {
                     throw FlareException.ofArgument(
-                            name, headers.first(name).orElseThrow(), "header " + name + " is not known");
+                            name, headers.first(name).orElseThrow(), "Unknown grant header " + name);
                 }
                 granting = true;
                 for (String grantee : headers.joined(name).orElseThrow().split(",", -1)) {
@@ -66,12 +66,12 @@ public final class AclHeaders {
         }
         if (granting && headers.has(CANNED)) {
             throw new FlareException(
-                    Fault.INVALID_REQUEST, "specifying both canned ACLs and header grants is not allowed");
+                    Fault.INVALID_REQUEST, "Specifying both Canned ACLs and Header Grants is not allowed");
         }
         if (grants.size() > Acl.MAX_GRANTS) {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT,
-                    "an ACL has at most " + Acl.MAX_GRANTS + " grants, here are " + grants.size());
+                    "An ACL can have at most " + Acl.MAX_GRANTS + " grants, but this one has " + grants.size());
         }
         return granting
                 ? Optional.of(new Acl.Granted(grants))
@@ -80,8 +80,8 @@ public final class AclHeaders {
 
     private static Acl canned(String label) {
         return new Acl.Canned(CannedAcl.of(label)
-                .orElseThrow(
-                        () -> FlareException.ofArgument(CANNED, label, CANNED + " '" + label + "' is not known here")));
+                .orElseThrow(() ->
+                        FlareException.ofArgument(CANNED, label, "Unsupported " + CANNED + " value '" + label + "'")));
     }
 
     private static Grantee grantee(String header, String text) {
@@ -97,19 +97,21 @@ public final class AclHeaders {
             case "emailAddress" -> throw email(plain);
             default ->
                 throw FlareException.ofArgument(
-                        header, text, header + " names its grantees as id=\"…\" or uri=\"…\", not '" + text + "'");
+                        header,
+                        text,
+                        "Invalid grantee '" + text + "' in " + header + ": expected id=\"…\" or uri=\"…\"");
         };
     }
 
     public static Grantee group(String uri) {
         return Grantee.Group.of(uri)
-                .orElseThrow(
-                        () -> FlareException.ofArgument("uri", uri, "there is no group '" + uri + "' to grant to"));
+                .orElseThrow(() -> FlareException.ofArgument("uri", uri, "Invalid group URI '" + uri + "'"));
     }
 
     public static FlareException email(String address) {
         return new FlareException(
                 Fault.UNRESOLVABLE_GRANTEE,
-                "'" + address + "' is nobody's: grants go to canonical ids and groups, not to e-mail addresses");
+                "Cannot grant access to '" + address
+                        + "': email addresses are not supported. Use a canonical id or a group");
     }
 }

@@ -39,9 +39,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * The one step between authentication and handlers. What is asked of whom stands in the route table; what is answered, in
- * {@link PolicyEvaluator}. Reads the bucket once, and an object only where nothing else decides. For root it reads nothing, but where a
- * header speaks of the bucket.
+ * Authorizes a request between authentication and its handler. The route table gives the action, and
+ * {@link PolicyEvaluator} makes the decision. The bucket is read once, and an object only if the decision depends on
+ * it. For root nothing is read, unless the request has an ACL or expected-owner header.
  */
 public final class Authorization implements Authorizer {
 
@@ -52,7 +52,7 @@ public final class Authorization implements Authorizer {
     private final InstantSource clock;
     private final boolean open;
 
-    /** @param open everybody may do everything */
+    /** @param open true on a server without credentials, where every request is allowed */
     public Authorization(Services services, S3Settings settings, InstantSource clock, boolean open) {
         this.services = services;
         this.grantees = new Grantees(services.users(), settings);
@@ -80,7 +80,7 @@ public final class Authorization implements Authorizer {
         return CompletableFuture.completedFuture(Rights.ALL.withVisibleBuckets(visible));
     }
 
-    /** A bucket that is not there yet would be the caller's. */
+    /** Authorizes CreateBucket, treating the caller as the owner of the new bucket. */
     private CompletionStage<Rights> creating(Caller caller, Principal who, Operation.OfBucket what, S3Request head) {
         RequestContext facts =
                 RequestContexts.of(who, what, head, account(who.owner().orElse("")), clock.instant());
@@ -113,7 +113,7 @@ public final class Authorization implements Authorizer {
         String value = headers.first(HeaderList.OBJECT_LOCK).map(String::strip).orElse("false");
         if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
             throw FlareException.ofArgument(
-                    HeaderList.OBJECT_LOCK, value, HeaderList.OBJECT_LOCK + " is true or false");
+                    HeaderList.OBJECT_LOCK, value, HeaderList.OBJECT_LOCK + " must be true or false");
         }
         return value.equalsIgnoreCase("true");
     }
@@ -149,12 +149,12 @@ public final class Authorization implements Authorizer {
     }
 
     /**
-     * What an object is written from beside its bytes.
+     * The inputs of a write other than its bytes.
      *
-     * @param bucket of the source of a copy
-     * @param mayList whether the caller may know that the source is not there
-     * @param reading asked of the source's version that is copied
-     * @param tags that will be written, with the request or from the source
+     * @param bucket the source bucket of a copy
+     * @param mayList true if the caller may learn that the source does not exist
+     * @param reading the check to apply to the version that is copied
+     * @param tags the tags to be written, from the request or from the source
      */
     private record Source(
             Optional<BucketInfo> bucket, boolean mayList, Consumer<ObjectInfo> reading, Map<String, String> tags) {
@@ -164,7 +164,10 @@ public final class Authorization implements Authorizer {
         }
     }
 
-    /** The source of a copy is asked for before anything of it is read. What it has decides of the target, too: its tags. */
+    /**
+     * Authorizes reading the source of a copy. This comes first because the source's tags can affect the decision for
+     * the target.
+     */
     private CompletionStage<Source> source(Caller caller, Principal who, Operation what, S3Request head) {
         Headers headers = head.headers();
         Optional<String> header = headers.first(Router.COPY_SOURCE);
@@ -186,7 +189,7 @@ public final class Authorization implements Authorizer {
         });
     }
 
-    /** Root stands above what a bucket says, whether it can be understood or not, but for which ACLs there may be. */
+    /** For root, parses only the settings that restrict ACLs, so that an unparsable policy cannot lock root out. */
     private BucketAccess access(BucketInfo bucket, Caller caller) {
         return caller.isRoot() ? BucketAccess.of(bucket, WrittenAcl.RULES) : parsed.of(bucket);
     }
@@ -195,7 +198,7 @@ public final class Authorization implements Authorizer {
         return RequestContexts.of(who, what, head, account(bucket.owner()), clock.instant());
     }
 
-    /** What is nobody's in particular is root's. */
+    /** Maps a stored owner to a canonical id. An empty owner means root. */
     private String account(String owner) {
         return owner.isEmpty() ? rootId : owner;
     }
@@ -217,8 +220,8 @@ public final class Authorization implements Authorizer {
                 } catch (FlareException e) {
                     throw new FlareException(
                             Fault.INTERNAL,
-                            "policy " + entry.getKey() + " of user "
-                                    + user.info().name() + " can't be understood",
+                            "Cannot parse policy " + entry.getKey() + " of user "
+                                    + user.info().name(),
                             e);
                 }
             }
@@ -235,9 +238,9 @@ public final class Authorization implements Authorizer {
     static FlareException denied(Principal who, AccessRequest question, Optional<BucketAccess> bucket) {
         String reason = "";
         if (PolicyEvaluator.isDeniedByUserPolicy(question)) {
-            reason = ", because of a Deny statement in one of the user's policies";
+            reason = " because of an explicit deny in one of the user's policies";
         } else if (bucket.isPresent() && PolicyEvaluator.isDeniedByBucketPolicy(question, bucket.get())) {
-            reason = ", because of a Deny statement in the policy of bucket "
+            reason = " because of an explicit deny in the policy of bucket "
                     + bucket.get().name();
         }
         return new FlareException(Fault.ACCESS_DENIED, notAllowed(who, question.action()) + reason);
@@ -246,6 +249,6 @@ public final class Authorization implements Authorizer {
     private static String notAllowed(Principal who, String action) {
         String subject =
                 who instanceof Principal.User user ? "user " + user.info().name() + " is" : "anonymous requests are";
-        return "Access denied: " + subject + " not allowed to perform " + action;
+        return "Access denied: " + subject + " not authorized to perform " + action;
     }
 }

@@ -5,7 +5,7 @@ import flare.s3.authn.AuthenticatedRequest;
 import flare.s3.wire.RequestContent;
 import flare.s3.wire.S3Request;
 
-/** What handlers get: that it was authorised shows in its type, for only an {@link Authorizer} makes {@link Rights}. */
+/** The request that handlers receive. Its {@link Rights} come from an {@link Authorizer}. */
 public record AuthorizedRequest(Principal principal, S3Request head, RequestContent content, Rights rights) {
 
     public static AuthorizedRequest of(AuthenticatedRequest request, Rights rights) {

@@ -38,7 +38,7 @@ public final class BlockedEncryption implements Authorizer {
     private final Authorizer permissions;
     private final BucketService buckets;
 
-    /** @param permissions decides first, so that only callers who may write learn about the block */
+    /** @param permissions runs first, so that only callers with write access learn about the block */
     public BlockedEncryption(Authorizer permissions, BucketService buckets) {
         this.permissions = permissions;
         this.buckets = buckets;

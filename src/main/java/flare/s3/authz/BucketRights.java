@@ -32,11 +32,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** What one request may do with one bucket. */
+/** Evaluates the permissions of one request on one bucket. */
 final class BucketRights {
 
     private static final String LIST = "s3:ListBucket";
-    /** Where a version is named, another action is asked for. */
+    /** The action that is required instead if the request specifies a version. */
     private static final Map<String, String> OF_VERSION = Map.of(
             "s3:GetObject", "s3:GetObjectVersion",
             "s3:DeleteObject", "s3:DeleteObjectVersion",
@@ -46,7 +46,7 @@ final class BucketRights {
             "s3:DeleteObjectTagging", "s3:DeleteObjectVersionTagging",
             "s3:GetObjectAcl", "s3:GetObjectVersionAcl",
             "s3:PutObjectAcl", "s3:PutObjectVersionAcl");
-    /** Asked alike whether a version is named or not. */
+    /** Actions that are the same with and without a version. */
     private static final Set<String> OF_ANY_VERSION =
             Set.of("s3:GetObjectRetention", "s3:PutObjectRetention", "s3:GetObjectLegalHold", "s3:PutObjectLegalHold");
 
@@ -56,7 +56,7 @@ final class BucketRights {
             ObjectRoute.GET_ATTRIBUTES,
             ObjectRoute.GET_TAGGING,
             ObjectRoute.GET_ACL);
-    /** What they ask for stands in their documents. */
+    /** Routes whose condition keys come from the request body, so the decision is deferred. */
     private static final Set<S3Route> LOCKS = Set.of(ObjectRoute.PUT_RETENTION, ObjectRoute.PUT_LEGAL_HOLD);
 
     private static final Set<Fault> MISSING =
@@ -99,7 +99,7 @@ final class BucketRights {
         }
         String ofVersion = OF_VERSION.get(action);
         if (ofVersion == null) {
-            throw new IllegalStateException(action + " is not asked of versions");
+            throw new IllegalStateException(action + " has no equivalent for versions");
         }
         return ofVersion;
     }
@@ -128,7 +128,7 @@ final class BucketRights {
             }
             CompletionStage<Consumer<ObjectInfo>> permitted = judge(action, object, facts);
             if (of.route() == ObjectRoute.GET_ATTRIBUTES) {
-                // As with S3, only who may read the object learns of them.
+                // As in S3, reading the attributes also requires permission to read the object.
                 String read = action(ObjectRoute.GET_OBJECT, version.isPresent());
                 permitted = permitted.thenCompose(
                         first -> judge(read, object, facts).thenApply(first::andThen));
@@ -147,7 +147,7 @@ final class BucketRights {
         return CompletableFuture.completedFuture(rights);
     }
 
-    /** What each key says is judged later; whom nothing was given needs no later. */
+    /** Rejects an anonymous request before its body is read, if no policy or ACL could possibly allow it. */
     private void requireSomethingGiven(Operation what) {
         boolean given =
                 access.policy().isPresent() || (access.hasAcls() && access.acl().isPublic());
@@ -157,10 +157,10 @@ final class BucketRights {
     }
 
     /**
-     * What a copy may take.
+     * The result of authorizing the source of a copy.
      *
-     * @param reading asked of the version that is copied
-     * @param tags that the copy takes along, if it does; for root, whom nothing hangs on, none
+     * @param reading the check to apply to the version that is copied
+     * @param tags the tags that will be copied; empty for root, for whom no decision depends on them
      */
     record Copying(Consumer<ObjectInfo> reading, Map<String, String> tags) {}
 
@@ -179,15 +179,15 @@ final class BucketRights {
                         : CompletableFuture.completedFuture(new Copying(reading, Map.of())));
     }
 
-    /** Those that were judged, here and for the target: another version may have come since. */
+    /** Checks that the copied version has the tags that were authorized. The source may have been overwritten. */
     private static void requireTags(Map<String, String> judged, ObjectInfo copied) {
         if (!copied.extras().tags().equals(judged)) {
             throw new FlareException(
-                    Fault.CONFLICT, "the source was written, with other tags, while it was to be copied: try again");
+                    Fault.CONFLICT, "The tags of the source object changed during the copy. Try again");
         }
     }
 
-    /** Tags that there are not need no right. */
+    /** Returns the object's tags. The permission is required only if there are any. */
     private CompletionStage<Map<String, String>> tagsOf(VersionRef object, String action, RequestContext of) {
         return look(object).thenCompose(found -> {
             Map<String, String> tags = found.map(info -> info.extras().tags()).orElse(Map.of());
@@ -211,7 +211,7 @@ final class BucketRights {
                 ofVersion(object.version()).more().put("s3:if-match", etag).build());
     }
 
-    /** What comes with an object that is being written. */
+    /** Authorizes an action that is part of a write, such as setting the new object's tags. */
     CompletionStage<Void> permitWithWrite(String action, ObjectKey key) {
         return caller.isRoot()
                 ? CompletableFuture.completedFuture(null)
@@ -230,8 +230,8 @@ final class BucketRights {
     }
 
     /**
-     * Tells what is to be asked of the version that is read. Completes exceptionally, never throws, so that what follows is
-     * asked in any case.
+     * Authorizes the request, and returns a check to apply to the version that is actually read. Fails the stage
+     * instead of throwing, so that the caller's recovery steps always run.
      */
     private CompletionStage<Consumer<ObjectInfo>> judge(AccessRequest question, VersionRef object) {
         try {
@@ -249,14 +249,14 @@ final class BucketRights {
         }
     }
 
-    /** Who may list learns that a key is not there, without the right to read it. */
+    /** Reports a missing key instead of ACCESS_DENIED if the caller may list the bucket. */
     private <T> CompletionStage<T> orMissing(CompletionStage<T> permitted, VersionRef object) {
         return permitted.exceptionallyCompose(refusal -> mayList(object.key())
                 ? objects.head(object).thenCompose(found -> CompletableFuture.<T>failedFuture(refusal))
                 : CompletableFuture.failedFuture(refusal));
     }
 
-    /** Empty where there is none, or a delete marker. */
+    /** Returns empty if the object does not exist or is a delete marker. */
     private CompletionStage<Optional<ObjectInfo>> look(VersionRef object) {
         return objects.head(object).thenApply(Optional::of).exceptionallyCompose(failure -> {
             FlareException refusal = S3Errors.of(failure);
@@ -267,7 +267,7 @@ final class BucketRights {
     }
 
     private boolean mayAlso(String action, String key, Optional<ObjectInfo> object) {
-        // A listing asks about its objects, too. A request for an object has none of the listing's condition keys.
+        // Listings also check permissions on their objects. Those checks must not see the listing's condition keys.
         RequestContext ofObject = facts.more()
                 .put("s3:prefix", List.of())
                 .put("s3:delimiter", List.of())

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Whether those whom ACLs and policies name are there: what was meant for somebody must not wait for anybody. */
+/** Checks that the users in an ACL or policy exist, so that a grant cannot apply to a user who is created later. */
 public final class Grantees {
 
     private final UserService users;
@@ -27,7 +27,7 @@ public final class Grantees {
         this.rootId = settings.rootId();
     }
 
-    /** With root's id as it is kept. Fails with INVALID_ARGUMENT for an id that is nobody's. */
+    /** Returns the ACL with root's id in its stored, empty form. Fails with INVALID_ARGUMENT for an unknown id. */
     public CompletionStage<Acl> known(Acl acl) {
         if (!(acl instanceof Acl.Granted granted)) {
             return CompletableFuture.completedFuture(acl);
@@ -62,10 +62,10 @@ public final class Grantees {
     }
 
     private static FlareException nobody(Fault fault, String id) {
-        return new FlareException(fault, "there is no user with the id '" + id + "'");
+        return new FlareException(fault, "No user has the id '" + id + "'");
     }
 
-    /** Whether all whom a bucket's policy names are there. Fails with MALFORMED_ACCESS_POLICY. */
+    /** Fails with MALFORMED_ACCESS_POLICY if the bucket policy names a user that does not exist. */
     public CompletionStage<Void> known(Policy policy) {
         Set<String> ids = new HashSet<>(policy.userIds());
         ids.removeAll(Set.of(rootId, ""));
@@ -78,7 +78,7 @@ public final class Grantees {
                         .ifPresent(name -> {
                             throw new FlareException(
                                     Fault.MALFORMED_ACCESS_POLICY,
-                                    "the policy names the user '" + name + "' who is not there");
+                                    "Invalid principal in policy: user '" + name + "' does not exist");
                         }));
     }
 }

@@ -23,7 +23,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** The values of condition keys for a request. Each is the parsed value that the operation will use, never the raw text. */
+/**
+ * Builds the condition keys of an S3 request. Each key has the parsed value that the operation will use, never the raw
+ * text.
+ */
 final class RequestContexts {
 
     private static final String CUSTOMER_ALGORITHM = HeaderList.CUSTOMER_KEY_PREFIX + "algorithm";
@@ -35,9 +38,9 @@ final class RequestContexts {
     private RequestContexts() {}
 
     /**
-     * All but the tags that are to be written.
+     * Returns all condition keys except the tags to be written.
      *
-     * @param owner of the bucket, canonical id
+     * @param owner the canonical id of the bucket's owner
      */
     static RequestContext of(Principal who, Operation what, S3Request head, String owner, Instant now) {
 
@@ -89,7 +92,7 @@ final class RequestContexts {
                 Instant signed = LocalDateTime.parse(presigned.get(), AMZ_DATE).toInstant(ZoneOffset.UTC);
                 facts.put("s3:signatureAge", Long.toString(Math.max(0, now.toEpochMilli() - signed.toEpochMilli())));
             } catch (DateTimeParseException e) {
-                throw new IllegalStateException("a signature was taken with the date " + presigned.get(), e);
+                throw new IllegalStateException("A signature with an invalid date was accepted: " + presigned.get(), e);
             }
         }
     }

@@ -15,18 +15,17 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * That a request may do what it asks for, and with what: made by an {@link Authorizer} only. What was authorised is what is
- * acted on: {@link #bucket(BucketName)} gives these very buckets (I5).
+ * The result of authorizing a request. Only an {@link Authorizer} creates it. Handlers must get buckets from
+ * {@link #bucket(BucketName)}, so that they act on exactly the buckets that were authorized (I5).
  *
- * @param bucket empty where nothing depended on it: for root
- * @param source of a copy
- * @param writer whose an object is that is written; empty for root
- * @param acl what it is written with; empty for none in particular
- * @param mayList whether the caller may know that a key is not there
- * @param locking asked of a lock that a document says
- * @param reading asked of the version that is sent, described or copied: another may have come since it was judged; throws
- *     ACCESS_DENIED
- * @param others rights that change what the operation does or tells, but do not decide whether it may be done
+ * @param bucket empty if the bucket was not read, as is usual for root
+ * @param source the source bucket of a copy
+ * @param writer the owner of a new object, or empty for root
+ * @param acl the ACL of a new object, or empty for the default
+ * @param mayList true if the caller may learn that a key does not exist
+ * @param reading throws ACCESS_DENIED unless the version that is actually read is allowed; it may be newer than the one
+ *     that was authorized
+ * @param others permissions that affect the operation's behavior or response, but not whether it is allowed
  * @param visibleBuckets the buckets that ListBuckets returns
  */
 public record Rights(
@@ -44,7 +43,7 @@ public record Rights(
 
     static final Consumer<ObjectInfo> ANY_VERSION = version -> {};
 
-    /** Asks again once the tags are known that a document says. */
+    /** Authorizes the tags in the request body, once it has been parsed. */
     @FunctionalInterface
     public interface Tagging {
         Tagging ANY = tags -> CompletableFuture.completedFuture(null);
@@ -53,7 +52,7 @@ public record Rights(
         CompletionStage<Void> allow(Map<String, String> tags);
     }
 
-    /** Asks again once the lock is known that a document says. */
+    /** Authorizes the retention or legal hold in the request body, once it has been parsed. */
     @FunctionalInterface
     public interface Locking {
         Locking ANY = lock -> CompletableFuture.completedFuture(null);
@@ -62,7 +61,7 @@ public record Rights(
         CompletionStage<Void> allow(VersionLock lock);
     }
 
-    /** Asks for a key that a document names. */
+    /** Authorizes each key in the body of a DeleteObjects request. */
     @FunctionalInterface
     public interface Keys {
         Keys ANY = (key, version, etag) -> CompletableFuture.completedFuture(null);
@@ -75,7 +74,7 @@ public record Rights(
         CompletionStage<Void> allowDelete(String key, Optional<String> version, Optional<String> etag);
     }
 
-    /** Whether who asks has another right to an object of the bucket. */
+    /** Checks whether the caller may perform an additional action on an object in the bucket. */
     @FunctionalInterface
     public interface Others {
         Others ANY = (action, key, object) -> true;
@@ -101,13 +100,13 @@ public record Rights(
             Others.ANY,
             VisibleBuckets.ALL);
 
-    /** Owner and ACL of what is written. */
+    /** Adds the owner and the ACL for a new object. */
     public ObjectExtras written(ObjectExtras extras) {
         ObjectExtras owned = extras.withOwner(writer);
         return acl.isPresent() ? owned.withAcl(acl.get().text()) : owned;
     }
 
-    /** The bucket of this name: the one that was authorised, if it was asked. */
+    /** Returns a reference to the named bucket, pinned to the authorized bucket if it was read. */
     public BucketRef bucket(BucketName name) {
         return new BucketRef(
                 name,

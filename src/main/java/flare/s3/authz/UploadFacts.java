@@ -41,11 +41,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Condition keys for the parts and the completion of a multipart upload. These requests carry no settings of their own, so they inherit
- * the encryption, ACL, storage class, lock and tags that the upload was created with.
+ * Condition keys for the parts and the completion of a multipart upload. These requests carry no settings of their own,
+ * so they inherit the encryption, ACL, storage class, lock and tags that the upload was created with.
  *
- * <p>An upload does not record a header that only asked for the default, such as the storage class STANDARD. Several CreateMultipartUpload
- * requests therefore lead to the same upload, and a part is allowed if the policies allow any of them.
+ * <p>An upload does not record a header that only requested the default, such as the storage class STANDARD. Several
+ * CreateMultipartUpload requests therefore lead to the same upload, and a part is allowed if the policies allow any of
+ * them.
  */
 final class UploadFacts {
 
@@ -67,7 +68,7 @@ final class UploadFacts {
         this.access = access;
     }
 
-    /** Returns the request's facts with those of its upload. Reads the upload only if a policy depends on it. */
+    /** Adds the upload's condition keys to the context. Reads the upload only if a policy depends on them. */
     CompletionStage<RequestContext> addTo(RequestContext facts, Caller caller, Operation what, S3Request head) {
         if (!ROUTES.contains(what.route()) || !PolicyEvaluator.dependsOnWriteSettings(caller, access)) {
             return CompletableFuture.completedFuture(facts);
@@ -91,7 +92,7 @@ final class UploadFacts {
                     if (what.route() == ObjectRoute.COMPLETE_UPLOAD) {
                         return inheritFromObject(question, key);
                     }
-                    // Fails here, because an upload with this id could exist by the time the handler looks for it.
+                    // Fail now, because an upload with this id could exist by the time the handler looks for it.
                     return isAllowed(question, facts)
                             ? CompletableFuture.<RequestContext>failedFuture(error)
                             : CompletableFuture.completedFuture(facts);
@@ -127,7 +128,7 @@ final class UploadFacts {
                 == Verdict.ALLOWED;
     }
 
-    /** Returns the facts of every CreateMultipartUpload request that leads to these settings. */
+    /** Returns the context of every CreateMultipartUpload request that would result in these settings. */
     private List<RequestContext> candidates(RequestContext request, Settings settings) {
         ObjectExtras extras = settings.extras();
         String storageClass = StorageClass.of(settings.attributes());

@@ -40,7 +40,7 @@ public final class VisibleBuckets {
     /**
      * Returns empty if the request must be denied.
      *
-     * @param listAll the question for {@code s3:ListAllMyBuckets}
+     * @param listAll the access request for {@code s3:ListAllMyBuckets}
      * @param account maps the stored owner of a bucket to its canonical id
      */
     static Optional<VisibleBuckets> of(AccessRequest listAll, UnaryOperator<String> account) {

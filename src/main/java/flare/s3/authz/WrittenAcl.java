@@ -25,10 +25,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Whose an object becomes that is written, with which ACL and tags, and whether the writer may give it those. */
+/** Determines the owner and ACL of a new object, and checks that the writer may set its ACL, tags and lock. */
 public final class WrittenAcl {
 
-    /** What of a bucket says which ACLs there may be. */
+    /** The bucket settings that restrict which ACLs are allowed. */
     public static final Set<DocumentKind> RULES =
             EnumSet.of(DocumentKind.OWNERSHIP_CONTROLS, DocumentKind.PUBLIC_ACCESS_BLOCK);
 
@@ -47,7 +47,7 @@ public final class WrittenAcl {
         return WRITES.contains(what.route());
     }
 
-    /** @param tagged whether there will be tags */
+    /** @param tagged true if the object will have tags */
     CompletionStage<Rights> with(Rights rights, Operation.OfObject what, Headers headers, boolean tagged) {
         CompletionStage<Void> rest = CompletableFuture.completedFuture(null);
         for (String action : comingWith(headers, tagged)) {
@@ -80,7 +80,7 @@ public final class WrittenAcl {
         return actions;
     }
 
-    /** What an object is kept with. Throws {@link FlareException} for what the bucket does not allow. */
+    /** Returns the ACL to store, if any. Throws {@link FlareException} if the bucket does not allow the ACL. */
     static Optional<Acl> kept(BucketAccess bucket, Acl acl) {
         if (!bucket.hasAcls()) {
             requireSoAnyway(bucket, acl);
@@ -91,8 +91,9 @@ public final class WrittenAcl {
     }
 
     /**
-     * In a bucket without ACLs its owner alone has rights by them. What asks for no more is taken: {@code private}, which many
-     * programs say with everything they write, and what gives the owner all. Throws {@link FlareException} with ACLS_DISABLED.
+     * Checks an ACL for a bucket that has ACLs disabled. Accepts only ACLs that change nothing: {@code private}, which
+     * many clients send with every upload, and full control for the bucket owner. Throws {@link FlareException} with
+     * ACLS_DISABLED.
      */
     public static void requireSoAnyway(BucketAccess bucket, Acl acl) {
         boolean soAnyway = acl.equals(Acl.DEFAULT)
@@ -102,7 +103,7 @@ public final class WrittenAcl {
         if (!soAnyway) {
             throw new FlareException(
                     Fault.ACLS_DISABLED,
-                    "bucket " + bucket.name() + " does not allow ACLs: its object ownership is "
+                    "Bucket " + bucket.name() + " does not allow ACLs, because its object ownership is "
                             + Ownership.BUCKET_OWNER_ENFORCED.label());
         }
     }
@@ -110,11 +111,13 @@ public final class WrittenAcl {
     public static void requireNotBlocked(BucketAccess bucket, Acl acl) {
         if (acl.isPublic() && bucket.blockOrNone().acls()) {
             throw new FlareException(
-                    Fault.ACCESS_DENIED, "the public access block of bucket " + bucket.name() + " refuses public ACLs");
+                    Fault.ACCESS_DENIED,
+                    "Access denied: the public access block of bucket " + bucket.name()
+                            + " does not allow public ACLs");
         }
     }
 
-    /** What nobody in particular writes is the bucket owner's. */
+    /** Returns the owner of the new object. Anonymous uploads belong to the bucket owner. */
     private Optional<String> owner(Acl acl) {
         BucketAccess bucket = asked.access();
         boolean bucketOwners =
@@ -124,7 +127,7 @@ public final class WrittenAcl {
                 : asked.who().owner();
     }
 
-    /** Whether it gives something to others than the writer and the owner of the bucket, who has it. */
+    /** Returns true if the ACL grants anything to someone other than the writer and the bucket owner. */
     private boolean isForOthers(Acl acl) {
         String writer = asked.who().owner().orElse("");
         String owner = asked.access().owner();

@@ -1,4 +1,4 @@
-/** Authorisation: whether who asks may, by policies and ACLs. */
+/** Authorization: checks each S3 request against policies and ACLs. */
 @NullMarked
 package flare.s3.authz;
 
