@@ -260,10 +260,10 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
 
     /** Hides missing keys and delete markers from callers who may not list the bucket. */
     private static FlareException hideExistence(
-            FlareException error, Operation operation, Principal authenticator, Rights rights) {
+            FlareException error, Operation operation, Principal principal, Rights rights) {
         boolean revealsExistence = error.fault() == Fault.NO_SUCH_KEY || error.fault() == Fault.NO_SUCH_VERSION;
         if (revealsExistence && !rights.mayList()) {
-            return Authorization.denied(authenticator, operation.name());
+            return Authorization.denied(principal, operation.name());
         }
         // The response headers describe the target of a copy, so they must not report a source's delete marker.
         return operation.route().rule().copies() && error.deleteMarker().isPresent()
@@ -272,10 +272,11 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     }
 
     /** Runs a step with the request id in the logging context, and turns an exception into a failed stage. */
-    private static CompletionStage<HttpResponse> step(Exchange exchange, Supplier<CompletionStage<HttpResponse>> act) {
+    private static CompletionStage<HttpResponse> step(
+            Exchange exchange, Supplier<CompletionStage<HttpResponse>> action) {
         MDC.put(RequestIds.MDC_KEY, exchange.id());
         try {
-            return act.get();
+            return action.get();
         } catch (RuntimeException failure) {
             return CompletableFuture.failedFuture(failure);
         } finally {

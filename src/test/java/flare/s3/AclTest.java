@@ -174,7 +174,7 @@ class AclTest {
     }
 
     @Test
-    void writerDoesNotGainReadAccessOfOthers() throws IOException {
+    void putPermissionAloneAllowsNoPublicAclOrTags() throws IOException {
         String bucket = users.bucketOf(ALICE, "x-amz-object-ownership", "ObjectWriter");
         ALICE.ask("PUT", bucket + "?policy", policy(bucket, "Allow", "{'AWS': '" + id('b') + "'}", "s3:PutObject", ""));
         assertThat(BOB.put(bucket + "/written-1")).isEqualTo(200);
@@ -186,7 +186,7 @@ class AclTest {
     }
 
     @Test
-    void writerByBucketAclChoosesObjectSettings() throws IOException {
+    void writeGrantAllowsAclAndTagsOnUpload() throws IOException {
         String bucket =
                 users.bucketOf(ALICE, "x-amz-object-ownership", "ObjectWriter", "x-amz-acl", "public-read-write");
         Map<String, TestCaller> writers = Map.of("b", BOB, "c", CAROL, "n", NOBODY);

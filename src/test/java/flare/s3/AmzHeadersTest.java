@@ -83,7 +83,7 @@ class AmzHeadersTest {
         HttpResponse<String> response = port.send(method, "/object/" + target, "", headers);
         assertThat(response.body())
                 .contains("<Code>NotImplemented</Code>")
-                .containsIgnoringCase("header " + field[0] + " of " + operation);
+                .containsIgnoringCase("header " + field[0] + " is not implemented for " + operation);
         assertThat(port.objects.keys()).doesNotContain("copy", "new");
     }
 

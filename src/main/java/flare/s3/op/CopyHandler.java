@@ -127,8 +127,8 @@ public final class CopyHandler {
         return keepAlive.respond(request.head(), copied);
     }
 
-    private static UnaryOperator<ObjectAttributes> replacing(ObjectAttributes said) {
-        return source -> said;
+    private static UnaryOperator<ObjectAttributes> replacing(ObjectAttributes attributes) {
+        return source -> attributes;
     }
 
     /** Unlike PutObject, CopyObject returns the version id "null" if the bucket's versioning is suspended. */
