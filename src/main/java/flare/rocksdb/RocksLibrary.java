@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * RocksDB's native library, unpacked where this process may clean up. By itself RocksDB unpacks it into the system's
- * temporary directory at each start, and a killed process leaves its copy, of some 20 MB, there for good.
+ * Loads RocksDB's native library from a directory that this process cleans up. By default, RocksDB unpacks it into the
+ * system's temporary directory at every start, and each killed process leaves about 20 MB behind.
  */
 public final class RocksLibrary {
 
@@ -18,19 +18,22 @@ public final class RocksLibrary {
 
     private RocksLibrary() {}
 
-    /** Unpacks and loads the library, once a JVM; the directory is this process's alone, and what it holds is removed. */
+    /** Unpacks and loads the library once per JVM. Empties the directory first, so no other process may use it. */
     public static synchronized void load(Path directory) throws IOException {
         Files.createDirectories(directory);
         try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(directory)) {
             for (Path leftover : leftovers) {
-                // A library in use goes on living without its name.
+                // A library that is already loaded keeps working after its file is deleted.
                 Files.deleteIfExists(leftover);
             }
         }
         try {
             NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
         } catch (UnsatisfiedLinkError e) {
-            LOG.warn("no library can be run from {} ({}): a temporary directory is used", directory, e.getMessage());
+            LOG.warn(
+                    "Cannot load the RocksDB library from {} ({}). Using a temporary directory instead.",
+                    directory,
+                    e.getMessage());
         }
     }
 }

@@ -1,3 +1,3 @@
-/** RocksDB's native library, of which a process has one. */
+/** Loading of RocksDB's native library, which the metadata and the pack index share. */
 @org.jspecify.annotations.NullMarked
 package flare.rocksdb;

@@ -153,7 +153,7 @@ class RollingUpgradeTest {
         left.stop();
         left.classPath(older).start();
         assertThat(left.awaitExit(LIMIT)).isNotZero();
-        assertThat(left.logTail()).contains("start a newer version on this node");
+        assertThat(left.logTail()).contains("Start a newer version on this node");
     }
 
     private static void empty(Topology topology, ServerProcess node) throws IOException {

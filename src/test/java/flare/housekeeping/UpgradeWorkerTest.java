@@ -44,7 +44,7 @@ class UpgradeWorkerTest {
                 .isEqualTo("all API processes support feature level 2; the upgrade becomes irreversible in"
                         + " 60 min, or immediately with 'flare settings set feature-level=2'");
         assertThatThrownBy(() -> ask.submit(OF_LEVEL_2))
-                .hasMessageContaining("needs feature level 2 and the cluster is of level 1");
+                .hasMessageContaining("needs feature level 2, but the cluster is at level 1");
 
         pass(1);
         assertThat(level()).isEqualTo(2);

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Commands about buckets and their configuration. */
+/** Specs of the commands for buckets and their configuration. */
 final class BucketSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
@@ -108,7 +108,7 @@ final class BucketSpecs {
         for (DocumentValue value : create.getDocumentsList()) {
             DocumentKind kind = DocumentKind.valueOf(value.getKind());
             if (documents.put(kind, new Document(value.getDocument().toByteArray())) != null) {
-                throw new IllegalArgumentException("two documents " + kind);
+                throw new IllegalArgumentException("Duplicate document " + kind);
             }
         }
         return new Command.CreateBucket(

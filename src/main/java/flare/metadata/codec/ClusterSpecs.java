@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Commands about the cluster as a whole. */
+/** Specs of the cluster-wide commands. */
 final class ClusterSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(

@@ -5,16 +5,16 @@ import flare.metadata.Command;
 import flare.metadata.wire.Operation;
 
 /**
- * A command as log entries have it, written once, however often it is proposed.
+ * A command that is encoded once, regardless of how often it is proposed.
  *
- * @param level the lowest feature level that can read it
+ * @param level the lowest feature level that can read the command
  */
 public record CommandBytes(int level, ByteString bytes) {
 
-    /** Three numbers with their tags, and the tag and length of the whole. */
+    /** The maximum overhead of an operation: three tagged numbers, plus the operation's own tag and length. */
     private static final int OPERATION_BYTES = 3 * 11 + 6;
 
-    /** Throws {@link flare.model.FlareException} for a command that must not reach the log. */
+    /** Validates and encodes a command. Throws {@link flare.model.FlareException} if it is invalid. */
     public static CommandBytes of(Command<?> command) {
         CommandSpec<?, ?> spec = CommandSpecs.of(command);
         spec.check(command);
@@ -23,7 +23,7 @@ public record CommandBytes(int level, ByteString bytes) {
         return new CommandBytes(spec.level(command), operation.build().toByteString());
     }
 
-    /** What it takes in an entry, with an operation id of any numbers. */
+    /** Returns an upper bound on the command's size in a log entry, including its operation id. */
     public long size() {
         return OPERATION_BYTES + (long) bytes.size();
     }

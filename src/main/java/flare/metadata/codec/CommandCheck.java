@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What several commands have in them, judged without the state: sizes, sums, order, bounds. Checked before a command is proposed,
- * so that nonsense never reaches the log, and again by apply, which trusts no entry.
+ * Stateless validation of values that several commands share. It runs before a command is proposed, to keep invalid
+ * commands out of the log, and again when the command is applied, because log entries are not trusted.
  */
 public final class CommandCheck {
 
@@ -26,28 +26,28 @@ public final class CommandCheck {
     static final int MAX_CONDITION_ETAGS = 1000;
     static final int MAX_COPIES = 64;
     public static final int MAX_NAME_LENGTH = 256;
-    /** Of 100 grants to canonical ids. */
+    /** Large enough for 100 grants to canonical ids. */
     static final int MAX_ACL_LENGTH = 8 * 1024;
 
     public static final int MAX_ROWS = 10_000;
-    /** A bucket's id and a key of any bytes, in hexadecimal digits, fit. */
+    /** Large enough for a bucket id and any object key in hexadecimal. */
     public static final int MAX_POSITION_LENGTH = 4 * 1024;
 
     public static final int MAX_NUMBERS = 32;
 
     private CommandCheck() {}
 
-    /** A bounded number of what a command has many of. */
+    /** Checks the length of a list in a command. */
     static void rows(String what, int number) {
         require(number <= MAX_ROWS, "number of " + what, number);
     }
 
-    /** How many rows a command may change. */
+    /** Checks the number of rows that a command may change. */
     static void limit(int limit) {
         require(limit >= 1 && limit <= MAX_ROWS, "limit", limit);
     }
 
-    /** The name of a worker, or of a number that one keeps. */
+    /** Checks the name of a worker or of a value in its cursor. */
     public static void worker(String name) {
         boolean plain = !name.isEmpty()
                 && name.length() <= MAX_NAME_LENGTH
@@ -96,7 +96,7 @@ public final class CommandCheck {
         }
     }
 
-    /** All bytes of what says so are encrypted, and none of others. */
+    /** Checks that non-empty content is encrypted if and only if the command declares it to be. */
     static void encrypted(boolean declared, Command.NewContent content, long size) {
         boolean actual = content instanceof Command.NewContent.Encrypted;
         require(
@@ -121,7 +121,7 @@ public final class CommandCheck {
         require(!chunk.nodes().isEmpty(), "copies of chunk " + chunk.id(), 0);
     }
 
-    /** Answers the sum of the chunks' lengths. */
+    /** Checks a blob and returns the total length of its chunks. */
     private static long blob(Command.NewContent.Blob blob) {
         require(blob.wantedCopies() >= 1 && blob.wantedCopies() <= MAX_COPIES, "wanted copies", blob.wantedCopies());
         long sum = 0;
@@ -133,7 +133,7 @@ public final class CommandCheck {
         return sum;
     }
 
-    /** The length, small enough that no sum over a list of chunks overflows. */
+    /** Checks a chunk and returns its length, which is small enough that the sum over a blob cannot overflow. */
     static long checkedLength(ChunkRecord chunk) {
         require(chunk.length() <= ObjectSettings.MAX_CHUNK.bytes(), "length of chunk " + chunk.id(), chunk.length());
         require(

@@ -14,31 +14,27 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /**
- * All that is known of a command without the state: how it is written and read, what is never allowed in it, and how the log
- * treats it. One for each command, in the file of what it is about; {@link CommandSpecs} finds it. What the command does is in
- * {@code metadata.state}.
+ * The stateless properties of a command type: its encoding, validation, feature level and traits. Specs are grouped by
+ * subject and looked up with {@link CommandSpecs}. The command's handler is in {@code metadata.state}.
  *
- * @param <R> the command's result
+ * @param <R> the command's result type
  */
 public final class CommandSpec<R, C extends Command<R>> {
 
-    /** What is so of few commands. */
+    /** Special handling that some commands need. */
     public enum Trait {
-        /**
-         * Goes without an operation id of the live session: it comes before there is one, ends one, or is the coordinator's own.
-         * Safe to apply twice.
-         */
+        /** Has no operation id, because it opens or ends a session or runs without one. Must be idempotent. */
         WITHOUT_SESSION,
 
-        /** An entry holds nothing else: version 0.1.0 does not see which sessions that very entry begins or ends. */
+        /** Needs its own log entry, because release 0.1.0 ignores sessions that the same entry opens or ends. */
         ALONE,
 
-        /** Keeps this process's session going; a full queue does not keep it out. */
+        /** Maintains this process's session, and is therefore accepted even if the queue is full. */
         KEEPS_SESSION,
 
         /**
-         * Brings rows that stay until someone deletes them. What ends or moves something does not, nor does what the cluster does by
-         * itself: that may go on when the disk is nearly full, and makes room.
+         * Adds rows that remain until a user deletes them, and is therefore rejected when the disk is nearly full.
+         * Commands that delete or move data, and the cluster's own commands, must still run in order to free space.
          */
         GROWS
     }
@@ -79,29 +75,29 @@ public final class CommandSpec<R, C extends Command<R>> {
         this.traits = traits;
     }
 
-    /** A command that anything its type holds is allowed in, of feature level 1, and without traits. */
+    /** Creates a spec with feature level 1, no validation and no traits. */
     static <R, C extends Command<R>> CommandSpec<R, C> of(
             Class<C> type, CommandCase wireCase, Writer<C> writer, Reader<C> reader) {
         return new CommandSpec<>(
                 type, wireCase, writer, reader, any -> {}, any -> 1, Optional.empty(), EnumSet.noneOf(Trait.class));
     }
 
-    /** @param validator throws {@link FlareException} for what is never allowed, whatever the state */
+    /** Sets the validator, which throws {@link FlareException} for a command that is invalid in every state. */
     CommandSpec<R, C> checked(Consumer<C> validator) {
         return new CommandSpec<>(type, wireCase, writer, reader, validator, level, fallback, traits);
     }
 
-    /** The feature level that brought the command. */
+    /** Sets the feature level that introduced the command. */
     CommandSpec<R, C> since(int featureLevel) {
         return since(any -> featureLevel);
     }
 
-    /** @param featureLevel by what the command has in it: a field or a value may be newer than the command */
+    /** Sets a feature level that depends on the command's content, for fields and values that were added later. */
     CommandSpec<R, C> since(ToIntFunction<C> featureLevel) {
         return new CommandSpec<>(type, wireCase, writer, reader, check, featureLevel, fallback, traits);
     }
 
-    /** @param command what clusters below the level are told in its place; without it they refuse the command */
+    /** Sets the command to use instead in a cluster whose feature level is too low. */
     CommandSpec<R, C> withFallback(Function<C, Command<R>> command) {
         return new CommandSpec<>(type, wireCase, writer, reader, check, level, Optional.of(command), traits);
     }
@@ -122,19 +118,19 @@ public final class CommandSpec<R, C extends Command<R>> {
         return traits.contains(trait);
     }
 
-    /** Throws {@link FlareException} naming the field, INVALID_ARGUMENT if nothing else says it better. */
+    /** Validates a command. Throws a {@link FlareException}, usually INVALID_ARGUMENT, that names the invalid field. */
     public void check(Command<?> command) {
         check.accept(type.cast(command));
     }
 
-    /** The lowest feature level that knows the command and what it has in it. */
+    /** Returns the lowest feature level that supports the command and its content. */
     public int level(Command<?> command) {
         return level.applyAsInt(type.cast(command));
     }
 
     /**
-     * The command, or what stands in its place in a cluster that has not reached its level. Throws {@link FlareException}
-     * NOT_IMPLEMENTED, saying what an operator can do, where nothing does.
+     * Returns the command, or its fallback if the cluster's feature level is too low. Throws {@link FlareException}
+     * with NOT_IMPLEMENTED if the cluster supports neither.
      */
     public Command<R> allowedAt(int clusterLevel, Command<R> command) {
         if (level(command) <= clusterLevel) {
@@ -142,24 +138,25 @@ public final class CommandSpec<R, C extends Command<R>> {
         }
         Command<R> replacement =
                 fallback.map(replacing -> replacing.apply(type.cast(command))).orElse(command);
-        // The replacement can be too new for the cluster as well.
+        // The fallback can also be too new for the cluster.
         int needed = CommandSpecs.of(replacement).level(replacement);
         if (needed <= clusterLevel) {
             return replacement;
         }
         throw new FlareException(
                 Fault.NOT_IMPLEMENTED,
-                type.getSimpleName() + " needs feature level " + needed + " and the cluster is of level "
-                        + clusterLevel + ", since an older version of Flare may still run in it. Once all API"
-                        + " processes are upgraded the level rises by itself, or at once by 'flare settings set"
-                        + " feature-level=" + needed + "'");
+                type.getSimpleName() + " needs feature level " + needed + ", but the cluster is at level "
+                        + clusterLevel
+                        + " because it may still contain an older version of Flare. The level rises automatically "
+                        + "after all API processes are upgraded. To raise it immediately, run 'flare settings set "
+                        + "feature-level=" + needed + "'.");
     }
 
     void write(Command<?> command, Operation.Builder to) {
         writer.write(type.cast(command), to);
     }
 
-    /** Whatever a value's constructor refuses is told with the field's name. */
+    /** Decodes a command. Invalid values are reported with the name of their field. */
     C read(Operation from) throws MalformedEntryException {
         return Field.of(wireCase.name().toLowerCase(Locale.ROOT), () -> reader.read(from));
     }

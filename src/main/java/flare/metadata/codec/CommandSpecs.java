@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds what is known of a command: by its type, and by its field in a log entry. */
+/** Looks up a {@link CommandSpec} by command type or by the command's field in a log entry. */
 public final class CommandSpecs {
 
     private static final Map<Class<?>, CommandSpec<?, ?>> BY_TYPE = new HashMap<>();
@@ -37,15 +37,15 @@ public final class CommandSpecs {
 
     private static void add(CommandSpec<?, ?> spec) {
         if (BY_TYPE.put(spec.type(), spec) != null || BY_CASE.put(spec.wireCase(), spec) != null) {
-            throw new AssertionError("two specs of " + spec.type() + " or of field " + spec.wireCase());
+            throw new AssertionError("Duplicate spec for " + spec.type() + " or field " + spec.wireCase());
         }
     }
 
-    @SuppressWarnings("unchecked") // each is kept under its own type
+    @SuppressWarnings("unchecked") // Each spec is stored under its own command type.
     public static <R> CommandSpec<R, ? extends Command<R>> of(Command<R> command) {
         CommandSpec<?, ?> spec = BY_TYPE.get(command.getClass());
         if (spec == null) {
-            throw new AssertionError("no spec of " + command.getClass());
+            throw new AssertionError("No spec for " + command.getClass());
         }
         return (CommandSpec<R, ? extends Command<R>>) spec;
     }

@@ -18,7 +18,7 @@ import flare.model.NodeId;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Commands about copies of chunks: reclaim, repair and moves. */
+/** Specs of the commands that reclaim, repair and move the copies of chunks. */
 final class CopySpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(

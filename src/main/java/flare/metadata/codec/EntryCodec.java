@@ -12,13 +12,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The bytes of a log entry: its commands, the leader's stamp, and the feature level needed to read them. */
+/** Encodes and decodes log entries, which hold commands, a timestamp and the feature level needed to read them. */
 public final class EntryCodec {
 
-    /** Commands of one entry; their place in it is part of a version. */
+    /** The maximum number of commands per entry. A command's index in its entry is part of its version number. */
     public static final int MAX_COMMANDS = 1 << 16;
 
-    /** @param time the proposer's clock until the leader stamps it with the log's */
+    /** A decoded entry. Its time is the proposer's clock until the leader replaces it with the log time. */
     public record Entry(LogTime time, List<Envelope> commands) {
         public Entry {
             commands = List.copyOf(commands);
@@ -36,14 +36,14 @@ public final class EntryCodec {
     private EntryCodec() {}
 
     /**
-     * An entry of commands that are written already. Byte for byte what Protocol Buffers make of it: of an operation, the numbers
-     * come before the command.
+     * Builds an entry from commands that are already encoded. The bytes are the same as Protocol Buffers would produce,
+     * because the fields of the operation id precede the command.
      *
      * @param stampMillis the proposer's clock
      */
     public static byte[] encode(long stampMillis, List<EncodedEnvelope> commands) {
         if (commands.size() > MAX_COMMANDS) {
-            throw new IllegalArgumentException(commands.size() + " commands in one entry");
+            throw new IllegalArgumentException("Too many commands for one entry: " + commands.size());
         }
         int level = commands.stream()
                 .mapToInt(encoded -> encoded.command().level())
@@ -75,12 +75,12 @@ public final class EntryCodec {
             }
             out.checkNoSpaceLeft();
         } catch (IOException e) {
-            throw new AssertionError("an entry of " + length + " bytes takes more", e);
+            throw new AssertionError("An entry exceeds its computed size of " + length + " bytes", e);
         }
         return entry;
     }
 
-    /** The operation id: all of an operation but its command. */
+    /** Returns an operation that contains only the id and no command. */
     private static Operation operationId(EncodedEnvelope encoded) {
         return Operation.newBuilder()
                 .setSession(encoded.envelope().session())
@@ -94,8 +94,8 @@ public final class EntryCodec {
     }
 
     /**
-     * The encoded entry under the leader's stamp, without decoding it: of a field given twice, Protocol Buffers keep the
-     * last. Not 0, which they leave out.
+     * Sets the leader's timestamp on an encoded entry without decoding it. This appends the fields, because Protocol
+     * Buffers keeps the last value of a duplicate field. The timestamp must not be 0, which would be omitted.
      */
     public static byte[] stamp(byte[] encoded, LogTime time) {
         byte[] stamp = flare.metadata.wire.Entry.newBuilder()
@@ -109,10 +109,7 @@ public final class EntryCodec {
         return joined.toByteArray();
     }
 
-    /**
-     * The proposer's clock, without decoding the rest: of an entry as {@link #encode} gives it the small fields come first. 0 if it has
-     * none.
-     */
+    /** Returns the proposer's clock, or 0 if it is absent. Reads only the leading fields that {@link #encode} wrote. */
     public static long stampOf(byte[] encoded) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(encoded);
         int tag = in.readTag();
@@ -129,13 +126,13 @@ public final class EntryCodec {
         return decode(ByteBuffer.wrap(encoded));
     }
 
-    /** Throws {@link MalformedEntryException} naming the field, or an IOException telling of a newer feature level. */
+    /** Decodes an entry. Throws {@link MalformedEntryException}, or IOException if its feature level is too high. */
     public static Entry decode(ByteBuffer encoded) throws IOException {
         flare.metadata.wire.Entry entry;
         try {
             entry = flare.metadata.wire.Entry.parseFrom(encoded);
         } catch (InvalidProtocolBufferException e) {
-            throw new MalformedEntryException("a log entry is not a message: " + e.getMessage(), e);
+            throw new MalformedEntryException("Cannot parse a log entry: " + e.getMessage(), e);
         }
         FeatureLevel.check("A log entry", entry.getLevel());
         Field.require(entry.getLevel() >= 1, "level");

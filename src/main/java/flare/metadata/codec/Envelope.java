@@ -6,19 +6,18 @@ import flare.model.ChunkId;
 import flare.model.NodeId;
 
 /**
- * A command on its way through the log. The operation id (session, sequence) makes a second apply answer the first
- * one's result; results below {@code lowestUnanswered} are forgotten (I4).
+ * A command with its operation id (session and sequence). If the same operation is applied again, the first outcome is
+ * returned. Saved outcomes below {@code lowestUnanswered} are deleted (I4).
  *
- * @param session 0 for what needs no session: InitCluster, AddNode, UpdateNode, OpenSession, and the coordinator's own
- *     commands, which are safe to apply twice
+ * @param session the session id, or 0 for commands with the trait {@link CommandSpec.Trait#WITHOUT_SESSION}
  */
 public record Envelope(long session, long sequence, long lowestUnanswered, Command<?> command) {
 
-    /** Always refused: no copy is pending since entry 0. */
+    /** A command that is always rejected, because no PENDING row has index 0. */
     public static final Command<?> NO_EFFECT =
             new Command.AbandonCopy(new ChunkId(new BlobId(0, 0), 0), new NodeId(1), 0);
 
-    /** The same operation. */
+    /** Returns an envelope with the same operation id and a different command. */
     public Envelope with(Command<?> other) {
         return new Envelope(session, sequence, lowestUnanswered, other);
     }

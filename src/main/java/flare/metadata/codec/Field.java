@@ -6,7 +6,7 @@ import flare.model.NodeId;
 import flare.model.ObjectKey;
 import java.net.URI;
 
-/** Decodes one field, so that whatever its value's constructor refuses is told with the field's name. */
+/** Decodes a field and adds the field's name to any decoding error. */
 final class Field {
 
     interface Decoding<T> {

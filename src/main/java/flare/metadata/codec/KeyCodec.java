@@ -10,7 +10,7 @@ import flare.model.WrappedKey;
 import java.time.Instant;
 import java.util.HexFormat;
 
-/** Keys, all of them wrapped, to and from Protocol Buffers. */
+/** Converts wrapped encryption keys and salts to and from Protocol Buffers. */
 public final class KeyCodec {
 
     private static final HexFormat HEX = HexFormat.of();

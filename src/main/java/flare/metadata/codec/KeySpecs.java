@@ -6,10 +6,10 @@ import flare.metadata.wire.SetMasterKeysOrder;
 import flare.model.MasterKey;
 import java.util.List;
 
-/** Commands about the cluster's master keys. */
+/** Specs of the commands for the cluster's master keys. */
 final class KeySpecs {
 
-    /** One for each day of some years. */
+    /** Enough for almost three years of daily rotation. */
     private static final int MAX_KEYS = 1_000;
 
     static final List<CommandSpec<?, ?>> ALL = List.of(CommandSpec.of(

@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Lifecycle rules to and from Protocol Buffers. */
+/** Converts lifecycle rules to and from Protocol Buffers. */
 public final class LifecycleCodec {
 
     private LifecycleCodec() {}

@@ -14,10 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Commands about what expires by a bucket's rules. */
+/** Specs of the commands for lifecycle rules and expiry. */
 final class LifecycleSpecs {
 
-    /** Whatever fits into a document that a client may send. */
+    /** Large enough for any lifecycle document that a client may send. */
     private static final int MAX_RULES_BYTES = 2 << 20;
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
@@ -63,7 +63,10 @@ final class LifecycleSpecs {
 
     private LifecycleSpecs() {}
 
-    /** A peer of level 4 normalizes the rules when it applies the command, so it would store other bytes than a newer peer. */
+    /**
+     * Requires level 5 for rules that are not normalized. A level 4 peer normalizes rules when it applies them, so it
+     * would store different bytes than a newer peer.
+     */
     private static int level(Command.SetLifecycle set) {
         boolean normalized = set.rules()
                 .map(rules -> LifecycleCodec.encode(rules).equals(LifecycleCodec.encode(rules.normalized())))

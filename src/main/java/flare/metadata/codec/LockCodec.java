@@ -11,7 +11,7 @@ import flare.model.VersionLock.Retention;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Locks of buckets and of versions to and from Protocol Buffers. */
+/** Converts the object lock settings of buckets and versions to and from Protocol Buffers. */
 public final class LockCodec {
 
     private LockCodec() {}

@@ -1,15 +1,15 @@
 package flare.metadata.codec;
 
 /**
- * When a leader took an entry.
+ * The time at which the leader accepted an entry.
  *
- * @param stampMillis the log's time, by which things are dated and expire; only {@code ResetTime} sets it back
- * @param earliestMillis what has passed for certain, by which locks end: behind the stamp where a clock went ahead. Nothing that
- *     was locked may be lost to a clock that is wrong
+ * @param stampMillis the log time, which is used for dates and expiry. Only {@code ResetTime} sets it back.
+ * @param earliestMillis a lower bound on the real time, which is less than the log time if a clock jumped ahead. Locks
+ *     expire by this time, so that a wrong clock cannot cause the loss of locked data.
  */
 public record LogTime(long stampMillis, long earliestMillis) {
 
-    /** Where the clock is above doubt. */
+    /** Returns a time whose timestamp is fully trusted. */
     public static LogTime of(long stampMillis) {
         return new LogTime(stampMillis, Long.MAX_VALUE);
     }

@@ -3,10 +3,10 @@ package flare.metadata.codec;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes of the log or the store that are not what they should be; the message names the field. */
+/** Signals that a log entry or stored row cannot be decoded. The message names the invalid field. */
 public final class MalformedEntryException extends IOException {
 
-    /** Empty where no field is to be named. */
+    /** The path of the invalid field, or empty if the problem is not specific to a field. */
     private final String field;
 
     private final String problem;
@@ -15,14 +15,14 @@ public final class MalformedEntryException extends IOException {
         this("", message, cause);
     }
 
-    /** @param problem goes on behind the field's name */
+    /** Creates an exception whose message is the field's name followed by {@code problem}. */
     MalformedEntryException(String field, String problem, @Nullable Throwable cause) {
-        super(field.isEmpty() ? problem : "field " + field + problem, cause);
+        super(field.isEmpty() ? problem : "Field " + field + problem, cause);
         this.field = field;
         this.problem = problem;
     }
 
-    /** The same, told of the field as a part of {@code outer}. */
+    /** Returns this exception with {@code outer} prepended to the field's path. */
     MalformedEntryException in(String outer) {
         return field.isEmpty() ? this : new MalformedEntryException(outer + "." + field, problem, getCause());
     }

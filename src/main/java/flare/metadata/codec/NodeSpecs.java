@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Commands about data nodes. */
+/** Specs of the commands for data nodes. */
 final class NodeSpecs {
 
     private static final int MAX_ZONE_LENGTH = 255;

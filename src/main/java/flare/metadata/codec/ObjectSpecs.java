@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Commands about objects and their versions. */
+/** Specs of the commands for objects and their versions. */
 final class ObjectSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(
@@ -255,8 +255,7 @@ final class ObjectSpecs {
                 delete.getBypass());
     }
 
-    // ---- values that commands about uploads have, too
-    // ----------------------------------------------------------------
+    // ---- values shared with UploadSpecs -----------------------------------------------------------------------------
 
     static CopySourceValue write(Command.CopySource source) {
         CopySourceValue.Builder encoded = CopySourceValue.newBuilder()

@@ -2,10 +2,12 @@ package flare.metadata.codec;
 
 import flare.model.Fault;
 
-/** What apply answers to one command. */
+/**
+ * The result of applying one command. Outcomes are saved in the replicated state for retries, so the message of a
+ * rejection is stored data. Rewording it makes peers on different releases store different bytes.
+ */
 public sealed interface Outcome {
 
-    /** @param value the command's result */
     record Accepted(Object value) implements Outcome {}
 
     record Rejected(Fault fault, String message) implements Outcome {}

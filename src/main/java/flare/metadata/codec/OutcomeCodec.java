@@ -21,12 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What apply answered, as kept for a retry and as sent to the process that asked. */
+/** Encodes outcomes, both to save them for retries and to send them to the process that submitted the command. */
 public final class OutcomeCodec {
 
     private OutcomeCodec() {}
 
-    /** Those of an entry, each behind its length. */
+    /** Encodes the outcomes of one entry, each prefixed with its length. */
     public static byte[] encodeAll(List<Outcome> outcomes) {
         List<byte[]> encoded = outcomes.stream().map(OutcomeCodec::encode).toList();
         int length =
@@ -36,21 +36,22 @@ public final class OutcomeCodec {
         return buffer.array();
     }
 
-    /** Throws {@link IOException} for bytes that are damaged or of a newer version. */
+    /** Decodes the outcomes of one entry. Throws {@link IOException} if they are corrupt or from a newer release. */
     public static List<Outcome> decodeAll(ByteBuffer encoded) throws IOException {
         List<Outcome> outcomes = new ArrayList<>();
         try {
             while (encoded.hasRemaining()) {
                 int length = encoded.getInt();
                 if (length < 0 || length > encoded.remaining()) {
-                    throw new IOException("an outcome of " + length + " bytes, " + encoded.remaining() + " are left");
+                    throw new IOException(
+                            "An outcome has length " + length + ", but only " + encoded.remaining() + " bytes remain");
                 }
                 byte[] outcome = new byte[length];
                 encoded.get(outcome);
                 outcomes.add(decode(outcome));
             }
         } catch (BufferUnderflowException e) {
-            throw new IOException("outcomes are cut off", e);
+            throw new IOException("The encoded outcomes are truncated", e);
         }
         return outcomes;
     }
@@ -97,7 +98,7 @@ public final class OutcomeCodec {
             to.getFreedBuilder();
             copies.forEach(copy -> to.getFreedBuilder().addCopies(ValueCodec.encode((Command.FreedCopy) copy)));
         } else {
-            throw new AssertionError("no encoding of the result " + value);
+            throw new AssertionError("No encoding for the result " + value);
         }
     }
 
@@ -106,11 +107,11 @@ public final class OutcomeCodec {
             OutcomeValue outcome = OutcomeValue.parseFrom(encoded);
             return Field.of("outcome", () -> decode(outcome));
         } catch (InvalidProtocolBufferException e) {
-            throw new MalformedEntryException("an outcome is not a message: " + e.getMessage(), e);
+            throw new MalformedEntryException("Cannot parse an outcome: " + e.getMessage(), e);
         }
     }
 
-    /** Of a newer version that refuses for a reason of its own, the message says more than any fault of this one. */
+    /** Maps a fault that only a newer release knows to INVALID_REQUEST. The message still gives the real reason. */
     private static Fault fault(String name) {
         return Stream.of(Fault.values())
                 .filter(fault -> fault.name().equals(name))
@@ -147,7 +148,7 @@ public final class OutcomeCodec {
                 new Outcome.Accepted(outcome.getFreed().getCopiesList().stream()
                         .map(ValueCodec::decode)
                         .toList());
-            default -> throw new MalformedEntryException("field outcome is missing or unknown to this version", null);
+            default -> throw new MalformedEntryException("Field outcome is missing or unknown to this version", null);
         };
     }
 }

@@ -10,7 +10,7 @@ import flare.model.BlobId;
 import java.util.List;
 import java.util.Optional;
 
-/** Commands about the sessions of API processes. */
+/** Specs of the commands for the sessions of API processes. */
 final class SessionSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(

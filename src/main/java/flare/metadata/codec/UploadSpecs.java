@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Commands about multipart uploads. */
+/** Specs of the commands for multipart uploads. */
 final class UploadSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(

@@ -8,7 +8,7 @@ import flare.model.user.UserName;
 import flare.model.user.UserProfile;
 import java.util.Optional;
 
-/** What users are made of, to and from Protocol Buffers. */
+/** Converts user profiles and credentials to and from Protocol Buffers. */
 public final class UserCodec {
 
     private UserCodec() {}

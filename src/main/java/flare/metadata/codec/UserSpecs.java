@@ -14,7 +14,7 @@ import flare.model.user.UserInfo;
 import java.util.List;
 import java.util.Optional;
 
-/** Commands about users, their keys and policies. */
+/** Specs of the commands for users and their keys and policies. */
 final class UserSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(

@@ -50,7 +50,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** The domain's values to and from Protocol Buffers. Decoding throws what the values' constructors throw. */
+/** Converts model values to and from Protocol Buffers. Decoding propagates the exceptions of their constructors. */
 public final class ValueCodec {
 
     private ValueCodec() {}
@@ -205,7 +205,7 @@ public final class ValueCodec {
         return row.build();
     }
 
-    /** @param latest whether it is the key's newest version, which its place tells and not the row */
+    /** Decodes a version. The caller passes {@code latest}, because the row does not store whether it is the newest. */
     public static ObjectInfo decode(ObjectKey key, ObjectRow row, boolean latest) {
         boolean only = latest && !row.getNamed() && !row.getDeleteMarker();
         return new ObjectInfo(
@@ -220,7 +220,7 @@ public final class ValueCodec {
                 row.getParts());
     }
 
-    /** By which clients know the version. */
+    /** Returns the version id that S3 clients see. */
     public static VersionId id(ObjectRow row) {
         return row.getNamed() ? new VersionId(row.getVersion()) : VersionId.NULL;
     }

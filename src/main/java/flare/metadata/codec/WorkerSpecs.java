@@ -7,7 +7,7 @@ import flare.metadata.wire.OrderWorkerOrder;
 import flare.metadata.wire.SaveCursorOrder;
 import java.util.List;
 
-/** Commands about background workers. */
+/** Specs of the commands for background workers. */
 final class WorkerSpecs {
 
     static final List<CommandSpec<?, ?>> ALL = List.of(

@@ -1,4 +1,4 @@
-/** Log entries, outcomes and values as Protocol Buffers, and the checks that a command must pass to be logged. */
+/** The Protocol Buffers encoding of log entries, outcomes and values, and the validation of commands. */
 @NullMarked
 package flare.metadata.codec;
 

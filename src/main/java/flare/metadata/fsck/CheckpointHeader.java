@@ -18,15 +18,15 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** What a checkpoint is a backup of, once it is seen that every byte of it can be read. */
+/** Verifies a checkpoint and creates the header for a backup of it. */
 public final class CheckpointHeader {
 
     private CheckpointHeader() {}
 
     /**
-     * Throws {@link DamagedStateException} where a table can't be read: that is no backup.
+     * Returns the backup header. Throws {@link DamagedStateException} if a table file is corrupt.
      *
-     * @param logDirectory an empty directory elsewhere
+     * @param logDirectory an empty directory outside the checkpoint, for RocksDB's log file
      */
     public static BackupHeader read(Path checkpoint, Path logDirectory, Instant now) throws IOException {
         TableCheck.readAll(checkpoint);
@@ -34,7 +34,7 @@ public final class CheckpointHeader {
             byte[] cluster = rows.get(Family.META, Keys.CLUSTER);
             byte[] position = rows.get(Family.META, Keys.POSITION);
             if (cluster == null || position == null) {
-                throw new IOException("there is no cluster yet whose metadata could be exported");
+                throw new IOException("Cannot export the metadata because the cluster is not initialized yet");
             }
             ClusterState state = ValueCodec.decode(EntryBatch.parse(Family.META, cluster, ClusterValue.parser()));
             PositionRow at = EntryBatch.parse(Family.META, position, PositionRow.parser());

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What has bytes in certain chunks. No row leads from a blob to what refers to it, so this walks over all contents and names. */
+/** Finds the versions and parts that use given chunks. This needs a full scan, because there is no reverse index. */
 public final class ChunkUsers {
 
     private final RowReader rows;
@@ -37,7 +37,7 @@ public final class ChunkUsers {
     private final Map<BlobId, List<Range>> ranges = new HashMap<>();
     private final List<Referent> found = new ArrayList<>();
 
-    /** Bytes of a blob. */
+    /** A byte range of a blob. */
     private record Range(long from, long until) {
 
         boolean overlaps(SliceRow slice) {
@@ -45,7 +45,7 @@ public final class ChunkUsers {
         }
     }
 
-    /** @param limit so many are enough */
+    /** Creates a search that stops after {@code limit} results. */
     public ChunkUsers(RowReader rows, int limit) {
         this.rows = rows;
         this.limit = limit;
@@ -67,7 +67,7 @@ public final class ChunkUsers {
         return List.copyOf(found);
     }
 
-    /** All chunks of a blob but the last are of one length. */
+    /** Adds the chunk's byte range. All chunks of a blob except the last have the same length. */
     private void addRange(ChunkId chunk) {
         byte[] row = rows.get(Family.CHUNK, Keys.chunk(chunk));
         byte[] first = rows.get(Family.CHUNK, Keys.chunk(new ChunkId(chunk.blob(), 0)));
@@ -86,7 +86,7 @@ public final class ChunkUsers {
                                 .anyMatch(range -> range.overlaps(slice)));
     }
 
-    /** Internal numbers. */
+    /** Returns the internal numbers of the versions that use the chunks. */
     private Set<Long> versions() {
         Set<Long> versions = new HashSet<>();
         try (RowScan scan = rows.scan(Family.EXTENTS, Keys.FIRST, Keys.LAST)) {

@@ -17,17 +17,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the rows of the metadata with each other, for everything that is recorded twice: counts of references, traces,
- * usages, objects and versions, the queues, and rows that need one another. Each scan reads in order and
- * keeps a few rows; only references need a table, which holds a set number of blobs, and as many passes as that takes.
+ * Checks the metadata for consistency. It compares all derived data (reference counts, traces, node usage, counters and
+ * queues) with the source rows, and checks that referenced rows exist. Scans need constant memory, except that
+ * references are counted in a table of bounded size, in as many passes as necessary.
  *
- * <p>Changes nothing, or has what is recorded twice be what the rows it stands for say: versions and parts say which blobs are
- * counted on, chunks and FREED and PENDING rows what each node holds. What nothing else tells
- * is not made up: {@link LostContent} stands for it.
+ * <p>A repair recomputes derived data. Versions and parts determine the references, and chunk, FREED and PENDING rows
+ * determine the node usage. Missing rows that cannot be recomputed are replaced by the placeholders of
+ * {@link LostContent}.
  */
 public final class Fsck {
 
-    /** Of a table of references: some tens of mebibytes. */
+    /** The number of blobs in the reference table, which then needs tens of MiB. */
     public static final int BLOBS_PER_PASS = 250_000;
 
     private final RowReader rows;
@@ -48,7 +48,7 @@ public final class Fsck {
         return state.read(rows -> new Fsck(rows, blobsPerPass).run());
     }
 
-    /** Puts right what it can in a state that no log is behind, in writes for a number of problems each. */
+    /** Repairs a state that has no running log, fixing up to {@code batchSize} problems per write. */
     public static void repair(RocksState state, FsckRepair repair, int blobsPerPass, int batchSize) throws IOException {
         AtomicBoolean done = new AtomicBoolean();
         while (!done.get()) {
@@ -65,10 +65,10 @@ public final class Fsck {
         return findings.report(new ReplicatedState.Position(position.getTerm(), position.getIndex()));
     }
 
-    /** Whether nothing is left to be put right. */
+    /** Runs all checks. Returns false if there were too many repairs for one batch, so that another run is needed. */
     private boolean check() {
         CountersRow counters = meta(Keys.COUNTERS, CountersRow.parser(), CountersRow.getDefaultInstance());
-        // Contents say what is referred to, and that which blobs are dead: each repair stands on the one before.
+        // The order matters: content rows determine the references, and references determine which blobs are dead.
         new FsckVersions(rows, findings).check(counters);
         if (!findings.applyRepairs()) {
             return false;

@@ -14,7 +14,7 @@ import flare.model.BucketId;
 import flare.model.ObjectKey;
 import org.jspecify.annotations.Nullable;
 
-/** Ages of versions in buckets with lifecycle rules: one for each version, and none without. */
+/** Checks that the age index has exactly one age row per version in buckets with lifecycle rules. */
 final class FsckAges {
 
     private final RowReader rows;
@@ -41,10 +41,10 @@ final class FsckAges {
                 all++;
             }
         }
-        findings.compare("ages in buckets that keep them", all, found);
+        findings.compare("age index rows", all, found);
     }
 
-    /** How many rows it has. */
+    /** Checks one bucket and returns the number of its index rows. */
     private long bucket(BucketRow bucket) {
         BucketId id = new BucketId(bucket.getId());
         String name = "bucket " + bucket.getName();
@@ -54,9 +54,10 @@ final class FsckAges {
                 ? LifecycleRow.getDefaultInstance()
                 : EntryBatch.parse(Family.AGE, stored, LifecycleRow.parser());
         if (stored == null || row.getRules() != bucket.getRules()) {
-            // Begun anew, the rules find what is due again.
+            // Resetting the lifecycle state makes the worker find all due versions again.
             findings.problem(
-                    name + " has lifecycle rules " + bucket.getRules() + ", its ages are kept for " + row.getRules(),
+                    name + " has lifecycle rule set " + bucket.getRules() + ", but its age index is for rule set "
+                            + row.getRules(),
                     batch -> batch.put(
                             Family.AGE,
                             stateKey,
@@ -65,7 +66,7 @@ final class FsckAges {
                                     .build()));
         }
         if (bucket.getRules() != 0 && rows.get(Family.DOCUMENT, LifecycleQueries.document(id)) == null) {
-            findings.problem("the lifecycle rules of " + name + " are lost");
+            findings.problem("the lifecycle rules of " + name + " are missing");
         }
         long ages = 0;
         long rechecks = 0;
@@ -84,7 +85,7 @@ final class FsckAges {
         long counted = bucket.getObjects() + bucket.getVersions();
         if (LifecycleQueries.isComplete(row) && ages != counted) {
             findings.compare(
-                    "ages of versions of " + name,
+                    "age index rows of " + name,
                     ages,
                     counted,
                     batch -> batch.put(
@@ -101,8 +102,7 @@ final class FsckAges {
         ObjectRow row = versions.byNumber(new BucketId(bucket.getId()), key, number);
         if (row == null || (!Keys.isRecheck(rowKey) && row.getModifiedMillis() != Keys.millisOfAge(rowKey))) {
             findings.problem(
-                    "version " + number + " of " + bucket.getName() + "/" + key + " has an age, and is not there or of"
-                            + " another",
+                    "the age index has a stale row for version " + number + " of " + bucket.getName() + "/" + key,
                     batch -> batch.delete(Family.AGE, rowKey));
         }
     }

@@ -23,8 +23,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blobs with their chunks and every copy that is recorded: located, being made, or to be deleted. Blobs, chunks and the rows
- * of each node are in one order and are walked through together.
+ * Checks blobs against their chunks and their located, PENDING and FREED copies. All of these rows sort by blob id (per
+ * node for PENDING and FREED), so they are read in a single merged scan.
  */
 final class FsckCopies {
 
@@ -42,7 +42,7 @@ final class FsckCopies {
         this.usages = new FsckUsages(rows, findings);
     }
 
-    /** The FREED or PENDING rows of one node, in the order of their chunks. */
+    /** A scan over the FREED or PENDING rows of one node, in chunk order. */
     private static final class Copies implements AutoCloseable {
 
         private final Family family;
@@ -105,7 +105,7 @@ final class FsckCopies {
         usages.check(counters);
     }
 
-    /** Nodes are met by seeking from one to the next, so that rows of one that is not in the node map are not missed. */
+    /** Opens one scan per node. Nodes are found by seeking, to include those that are missing from the node map. */
     private void openScans(Family family) {
         List<NodeId> nodes = new ArrayList<>();
         try (RowScan scan = rows.scan(family, Keys.FIRST, Keys.LAST)) {
@@ -119,17 +119,17 @@ final class FsckCopies {
         nodes.forEach(node -> scans.add(new Copies(rows, family, node)));
     }
 
-    /** Passes over chunks of blobs before {@code until}, which have no row. */
+    /** Reports and skips the chunks that sort before {@code until}, because their blobs have no row. */
     private boolean reportChunksWithoutBlob(RowScan chunkRows, boolean more, @Nullable BlobId until) {
         boolean atRow = more;
         while (atRow && (until == null || Keys.chunkOf(chunkRows.key()).blob().compareTo(until) < 0)) {
-            findings.problem("chunk " + Keys.chunkOf(chunkRows.key()) + " is of a blob that does not exist");
+            findings.problem("chunk " + Keys.chunkOf(chunkRows.key()) + " belongs to a blob that does not exist");
             atRow = chunkRows.next();
         }
         return atRow;
     }
 
-    /** The FREED and PENDING rows of a blob, and on the way those of blobs before it that have no row. */
+    /** Counts a blob's FREED and PENDING rows, and also checks the rows of missing blobs that sort before it. */
     private long traces(@Nullable BlobId blob, boolean exists) {
         long traces = 0;
         for (Copies copies : scans) {
@@ -151,10 +151,10 @@ final class FsckCopies {
         if (copies.family == Family.PENDING) {
             usage.pending++;
             if (!ofBlob) {
-                findings.problem(copies + ": there is no such blob");
+                findings.problem(copies + " belongs to a blob that does not exist");
             }
             if (rows.get(Family.FREED, Keys.copy(copies.node, chunk)) != null) {
-                findings.problem(copies + " is to be deleted as well");
+                findings.problem(copies + " is also scheduled for deletion");
             }
         } else {
             usage.freed++;
@@ -166,7 +166,7 @@ final class FsckCopies {
                 && EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser())
                         .getNodesList()
                         .contains(copies.node.value())) {
-            findings.problem(copies + " is located there as well");
+            findings.problem(copies + " is also recorded as a location");
         }
     }
 
@@ -176,7 +176,7 @@ final class FsckCopies {
         private final BlobRow row;
         private long located;
         private long firstLocated = Long.MAX_VALUE;
-        /** Of a chunk that is not the last; all but that have one length. 0: none was met. */
+        /** The length of every chunk except the last, or 0 if it is not known yet. */
         private long fullLength;
 
         private long bytes;
@@ -186,7 +186,7 @@ final class FsckCopies {
             this.row = row;
         }
 
-        /** Whether the scan is at a row behind the blob's chunks. */
+        /** Checks the blob's chunks. Returns true if the scan has more rows after them. */
         boolean chunks(RowScan scan, boolean more) {
             boolean atRow = more;
             int expected = 0;
@@ -198,7 +198,7 @@ final class FsckCopies {
                     reportMissing(
                             expected,
                             chunk.ordinal(),
-                            "blob " + id + " lacks chunks " + expected + " to " + (chunk.ordinal() - 1));
+                            "blob " + id + " is missing chunks " + expected + " to " + (chunk.ordinal() - 1));
                 }
                 expected = chunk.ordinal() + 1;
                 chunk(chunk, found);
@@ -208,7 +208,8 @@ final class FsckCopies {
                 reportMissing(
                         expected,
                         row.getChunks(),
-                        "blob " + id + " has chunks up to " + (expected - 1) + ", recorded are " + row.getChunks());
+                        "blob " + id + " should have " + row.getChunks() + " chunks, but the last one found is "
+                                + (expected - 1));
             }
             return atRow;
         }
@@ -235,10 +236,10 @@ final class FsckCopies {
             if (copies > 0) {
                 firstLocated = Math.min(firstLocated, chunk.ordinal());
             } else if (row.getReferences() > 0) {
-                findings.problem("chunk " + chunk + " is in use, and no node is known to have a copy");
+                findings.problem("chunk " + chunk + " is in use, but no node is known to have a copy");
             }
             if (new HashSet<>(found.getNodesList()).size() != copies) {
-                findings.problem("chunk " + chunk + " has a node twice: " + found.getNodesList());
+                findings.problem("chunk " + chunk + " lists a node twice: " + found.getNodesList());
             }
             for (int node : found.getNodesList()) {
                 FsckUsages.Usage usage = usages.of(new NodeId(node));
@@ -259,8 +260,10 @@ final class FsckCopies {
                             .getWantedCopies();
             if (wanted != row.getWantedCopies()) {
                 findings.problem(
-                        "chunk " + chunk + " has " + copies + " copies of " + row.getWantedCopies() + " and is "
-                                + (wanted < 0 ? "not in the repair queue" : "there with " + wanted + " wanted"),
+                        "chunk " + chunk + " has " + copies + " of " + row.getWantedCopies() + " copies, but is "
+                                + (wanted < 0
+                                        ? "not in the repair queue"
+                                        : "queued for repair with " + wanted + " wanted"),
                         batch -> batch.put(
                                 Family.REPAIR,
                                 Keys.repair(copies, chunk),
@@ -273,7 +276,7 @@ final class FsckCopies {
         void check(long transitional) {
             long traces = located + transitional;
             findings.compare(
-                    "traces of blob " + id,
+                    "copy records of blob " + id,
                     row.getTraces(),
                     traces,
                     FsckReferences.change(id, changed -> changed.setTraces(traces)));
@@ -282,7 +285,7 @@ final class FsckCopies {
             if (row.getReferences() > 0) {
                 if (deadRow != null) {
                     findings.problem(
-                            "blob " + id + " is counted on " + row.getReferences() + " times, and is dead",
+                            "blob " + id + " has " + row.getReferences() + " references, but is marked dead",
                             batch -> batch.delete(Family.DEAD, Keys.blob(id)));
                 }
                 return;
@@ -294,8 +297,8 @@ final class FsckCopies {
             dead += deadRow != null || (forgotten && findings.repairs()) ? 1 : 0;
             if (forgotten) {
                 findings.problem(
-                        "blob " + id + " is counted on by nobody, and its chunk " + firstLocated
-                                + " has copies that nobody frees",
+                        "blob " + id + " has no references, but the copies of its chunk " + firstLocated
+                                + " are not queued for deletion",
                         batch -> batch.put(Family.DEAD, Keys.blob(id), DeadRow.getDefaultInstance()));
             }
         }
@@ -313,7 +316,7 @@ final class FsckCopies {
                 counters.getRepairs(),
                 repairs,
                 batch -> batch.counters().setRepairs(repairs));
-        findings.compare("dead blobs in their queue", count(Family.DEAD), dead);
+        findings.compare("length of the dead blob queue", count(Family.DEAD), dead);
         findings.compare(
                 "dead blobs",
                 counters.getDeadBlobs(),
@@ -321,7 +324,7 @@ final class FsckCopies {
                 batch -> batch.counters().setDeadBlobs(dead));
     }
 
-    /** The row's chunk must have that many copies, and want another number. */
+    /** Checks that a queued chunk has the number of copies in its queue key, and wants a different number. */
     private void queued(byte[] key) {
         byte[] chunkKey = Arrays.copyOfRange(key, Integer.BYTES, key.length);
         ChunkId chunk = Keys.chunkOf(chunkKey);
@@ -336,8 +339,8 @@ final class FsckCopies {
         int under = ByteBuffer.wrap(key).getInt();
         if (wanted == 0 || copies == 0 || copies == wanted || copies != under) {
             findings.problem(
-                    "chunk " + chunk + " has " + copies + " copies of " + wanted + " and is in the repair queue under "
-                            + under,
+                    "chunk " + chunk + " has " + copies + " of " + wanted
+                            + " copies, but is queued for repair as having " + under,
                     batch -> batch.delete(Family.REPAIR, key));
         }
     }

@@ -10,15 +10,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a check met: everything counted, the first problems kept. In a check that repairs also what puts a problem right, which is
- * done between two scans.
+ * Counts the rows and problems of a check, and keeps the descriptions of the first problems. When repairing, it also
+ * collects the repairs, which are applied between scans.
  */
 public final class FsckFindings {
 
-    /** Who has more than so many looks at the kinds, not at each. */
+    /** The maximum number of problems that are described individually. */
     static final int MAX_REPORTED = 1_000;
 
-    /** So many are held, and written at once. */
+    /** The maximum number of repairs that are held in memory and written in one batch. */
     public static final int REPAIR_BATCH_SIZE = 100_000;
 
     private final FsckRepair applyRepairs;
@@ -38,10 +38,7 @@ public final class FsckFindings {
         this.batchSize = 0;
     }
 
-    /**
-     * @param target of what repairs
-     * @param batchSize remedies that are held; what is behind them waits for another check
-     */
+    /** Creates findings that collect up to {@code batchSize} repairs. Further repairs need another run. */
     FsckFindings(FsckRepair applyRepairs, EntryBatch target, int batchSize) {
         this.applyRepairs = applyRepairs;
         this.target = target;
@@ -52,13 +49,13 @@ public final class FsckFindings {
         return applyRepairs != FsckRepair.NONE;
     }
 
-    /** A version has no content: what it referred to is not known any more. */
+    /** Reports a version without content. Its references are unknown, so no reference count may be lowered. */
     void missingContent(String message, @Nullable Consumer<EntryBatch> remedy) {
         contentsMissing = true;
         problem(message, remedy);
     }
 
-    /** What a count of references is to be; to be asked once all contents have been looked at. */
+    /** Returns the reference count to store. Must only be called after all content rows have been checked. */
     long references(long recorded, long counted) {
         boolean lowers = applyRepairs == FsckRepair.ALL && !contentsMissing;
         return repairs() && (counted > recorded || lowers) ? counted : recorded;
@@ -75,7 +72,9 @@ public final class FsckFindings {
         }
     }
 
-    /** @param remedy where other rows tell what is right; the next check must not meet the problem again. */
+    /**
+     * Reports a problem with its repair, if one is possible. After the repair, a new check must not find the problem.
+     */
     void problem(String message, @Nullable Consumer<EntryBatch> remedy) {
         problem(message);
         if (repairs() && remedy != null) {
@@ -87,19 +86,19 @@ public final class FsckFindings {
         }
     }
 
-    /** A figure that is kept, against what the rows it stands for come to. */
+    /** Reports a problem if a recorded value differs from the value computed from the rows. */
     void compare(String subject, long recorded, long counted) {
         compare(subject, recorded, counted, null);
     }
 
-    /** @param remedy has the figure kept be what was counted */
+    /** Compares the values, with a repair that stores the computed one. */
     void compare(String subject, long recorded, long counted, @Nullable Consumer<EntryBatch> remedy) {
         if (recorded != counted) {
-            problem(subject + ": recorded are " + recorded + ", the rows come to " + counted, remedy);
+            problem(subject + ": recorded " + recorded + ", counted " + counted, remedy);
         }
     }
 
-    /** Between two scans: none may be open. Whether that was all there is to put right so far. */
+    /** Applies the collected repairs. No scan may be open. Returns false if some repairs did not fit into the batch. */
     boolean applyRepairs() {
         EntryBatch batch = target;
         if (batch != null) {

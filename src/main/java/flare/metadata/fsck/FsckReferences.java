@@ -23,8 +23,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Whether each blob is counted on as often as contents and parts refer to it (I2), and holds the bytes they want of it. Blobs
- * are taken in passes by a hash of their ids, so that the table of a pass is bounded.
+ * Checks each blob's reference count (I2) and size against the versions and parts that refer to it. Blobs are split
+ * into passes by a hash of their id, which bounds the memory per pass.
  */
 final class FsckReferences {
 
@@ -41,10 +41,7 @@ final class FsckReferences {
         this.blobsPerPass = blobsPerPass;
     }
 
-    /**
-     * @param end of the bytes that are wanted
-     * @param bytes of all slices
-     */
+    /** The number of slices that refer to a blob, their highest end offset and their total length. */
     private record Referenced(long references, long end, long bytes) {
 
         static final Referenced NOTHING = new Referenced(0, 0, 0);
@@ -68,26 +65,26 @@ final class FsckReferences {
                     blobBytes,
                     batch -> batch.counters().setBlobBytes(blobBytes));
             findings.compare(
-                    "bytes of blobs that nothing refers to",
+                    "bytes of unreferenced blobs",
                     counters.getDeadBytes(),
                     deadBytes,
                     batch -> batch.counters().setDeadBytes(deadBytes));
             findings.compare(
-                    "bytes held by slices",
+                    "unused bytes of partly referenced blobs",
                     counters.getHeldBytes(),
                     heldBytes,
                     batch -> batch.counters().setHeldBytes(heldBytes));
         }
     }
 
-    /** Reclaim would try to free one that does not exist, again and again. */
+    /** Finds queued dead blobs that do not exist, because reclaim would retry them forever. */
     private void deadBlobs() {
         try (RowScan scan = rows.scan(Family.DEAD, Keys.FIRST, Keys.LAST)) {
             while (scan.next()) {
                 byte[] key = scan.key();
                 if (rows.get(Family.BLOB, key) == null) {
                     findings.problem(
-                            "blob " + Keys.blobOf(key) + " is dead, and does not exist",
+                            "blob " + Keys.blobOf(key) + " is marked dead, but does not exist",
                             batch -> batch.delete(Family.DEAD, key));
                 }
             }
@@ -149,22 +146,22 @@ final class FsckReferences {
                         references == blob.getReferences() ? null : count(id, blob, references));
                 if (counted) {
                     findings.compare(
-                            "bytes referred to of blob " + id,
+                            "referenced bytes of blob " + id,
                             blob.getReferredBytes(),
                             found.bytes(),
                             change(id, row -> row.setReferredBytes(found.bytes())));
                     add(blob, references, found.bytes());
                 }
                 if (found.end() > blob.getSize()) {
-                    findings.problem("blob " + id + " has " + blob.getSize() + " bytes, and one up to " + found.end()
-                            + " is referred to");
+                    findings.problem("blob " + id + " has " + blob.getSize() + " bytes, but is referenced up to offset "
+                            + found.end());
                 }
             }
         }
         wanted.forEach((id, found) -> {
             BlobRow blob = LostContent.blob(rows, id, found.references(), counted ? found.bytes() : 0, found.end());
             findings.problem(
-                    "blob " + id + " does not exist, and " + found.references() + " contents or parts refer to it",
+                    "blob " + id + " does not exist, but has " + found.references() + " references",
                     batch -> batch.put(Family.BLOB, Keys.blob(id), blob));
             if (counted && findings.repairs()) {
                 add(blob, found.references(), found.bytes());
@@ -177,10 +174,7 @@ final class FsckReferences {
         return blob.getReferences() > 0 ? count : count.andThen(batch -> restoreLocations(id, blob.getChunks(), batch));
     }
 
-    /**
-     * Nobody counted on the blob, so its copies may be FREED: those not yet deleted are located where they were. Left as they
-     * are, they would go with the next reclaim.
-     */
+    /** Turns the FREED copies of a blob that was wrongly dead back into locations, before reclaim deletes them. */
     private static void restoreLocations(BlobId id, int chunks, EntryBatch batch) {
         for (int ordinal = 0; ordinal < chunks; ordinal++) {
             byte[] key = Keys.chunk(id, ordinal);
@@ -200,7 +194,7 @@ final class FsckReferences {
         }
     }
 
-    /** Changes the blob's row as it is by then. */
+    /** Returns a repair that changes the blob's row as it is when the repair runs. */
     static Consumer<EntryBatch> change(BlobId id, Consumer<BlobRow.Builder> change) {
         return batch -> {
             byte[] key = Keys.blob(id);
@@ -210,7 +204,7 @@ final class FsckReferences {
             change.accept(row);
             BlobRow after = row.build();
             batch.put(Family.BLOB, key, after);
-            // Once all bytes are counted, their sums are compared with the rows.
+            // If counting is complete, the totals are checked and repaired separately.
             if (!SpaceTally.isComplete(batch.counters())) {
                 batch.space().blob(key, before, after);
             }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
 
-/** What each node holds, as the rows of copies come to, against what is kept count of. */
+/** Checks the recorded usage of each node against the usage computed from its copies. */
 final class FsckUsages {
 
     static final class Usage {
@@ -36,7 +36,7 @@ final class FsckUsages {
         return usages.computeIfAbsent(node, id -> new Usage());
     }
 
-    /** Once all copies are counted. */
+    /** Compares the usage. Must be called after all copies have been counted. */
     void check(CountersRow counters) {
         Usage all = new Usage();
         try (RowScan scan = rows.scan(Family.USAGE, Keys.FIRST, Keys.LAST)) {
@@ -59,9 +59,9 @@ final class FsckUsages {
                     recorded.getFreedBytes(),
                     counted.freedBytes,
                     UsageRow.Builder::setFreedBytes);
-            compare("copies being made", node, recorded.getPending(), counted.pending, UsageRow.Builder::setPending);
+            compare("pending copies", node, recorded.getPending(), counted.pending, UsageRow.Builder::setPending);
             if (rows.get(Family.NODE, Keys.node(node)) == null) {
-                findings.problem("node " + node + " holds copies and is not in the node map");
+                findings.problem("node " + node + " holds copies, but is not in the node map");
             }
             all.freed += counted.freed;
             all.pending += counted.pending;
@@ -72,7 +72,7 @@ final class FsckUsages {
                 all.freed,
                 batch -> batch.counters().setFreed(all.freed));
         findings.compare(
-                "copies being made",
+                "pending copies",
                 counters.getPending(),
                 all.pending,
                 batch -> batch.counters().setPending(all.pending));

@@ -23,8 +23,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buckets with their objects, versions and uploads, each with its content; users by their number. Uploads may be of a bucket
- * that was deleted: they expire.
+ * Checks buckets, versions, uploads, their content and the number of users. Uploads of a deleted bucket are valid,
+ * because they remain until they expire.
  */
 final class FsckVersions {
 
@@ -58,15 +58,15 @@ final class FsckVersions {
         }
         long inBuckets = objects;
         findings.compare(
-                "objects of the cluster",
+                "objects in the cluster",
                 counters.getObjects(),
                 inBuckets,
                 batch -> batch.counters().setObjects(inBuckets));
-        findings.compare("objects in buckets that are there", count(Family.OBJECT), objects);
-        findings.compare("older versions in buckets that are there", count(Family.VERSION), versions);
-        findings.compare("names of buckets", count(Family.BUCKET_NAME), buckets);
-        findings.compare("contents of versions", count(Family.EXTENTS), contents);
-        findings.compare("null versions that are not their key's newest", count(Family.NULL_VERSION), nullVersions);
+        findings.compare("object rows", count(Family.OBJECT), objects);
+        findings.compare("noncurrent version rows", count(Family.VERSION), versions);
+        findings.compare("bucket name rows", count(Family.BUCKET_NAME), buckets);
+        findings.compare("content rows", count(Family.EXTENTS), contents);
+        findings.compare("null version index rows", count(Family.NULL_VERSION), nullVersions);
         long users = count(Family.USER);
         findings.compare(
                 "users", counters.getUsers(), users, batch -> batch.counters().setUsers(users));
@@ -74,12 +74,12 @@ final class FsckVersions {
         long uploadBytes = parts();
         if (counted) {
             findings.compare(
-                    "bytes of the cluster's objects",
+                    "bytes of all objects",
                     counters.getBytes(),
                     bytes,
                     batch -> batch.counters().setBytes(bytes));
             findings.compare(
-                    "bytes of the cluster's older versions",
+                    "bytes of all noncurrent versions",
                     counters.getOlderBytes(),
                     olderBytes,
                     batch -> batch.counters().setOlderBytes(olderBytes));
@@ -91,14 +91,14 @@ final class FsckVersions {
         }
     }
 
-    /** The number of its objects. */
+    /** Checks one bucket and returns the number of its objects. */
     private long bucket(BucketRow bucket) {
         String name = "bucket " + bucket.getName();
         byte[] id = rows.get(Family.BUCKET_NAME, Keys.name(bucket.getName()));
         if (id == null || ByteBuffer.wrap(id).getLong() != bucket.getId()) {
-            // Two of one name would be the same problem: nothing tells which of them it is to be.
+            // If the name belongs to another bucket, there is no repair, because either bucket could be the right one.
             findings.problem(
-                    name + " with id " + bucket.getId() + " is not found by its name",
+                    name + " with id " + bucket.getId() + " is missing from the name index",
                     id == null ? batch -> batch.addBucket(bucketBuilder(batch, bucket)) : null);
         }
         byte[] from = Keys.number(bucket.getId());
@@ -112,7 +112,7 @@ final class FsckVersions {
         long older = versions(Family.VERSION, bucket, from);
         long ofOlder = rowBytes;
         findings.compare(
-                "older versions of " + name,
+                "noncurrent versions of " + name,
                 bucket.getVersions(),
                 older,
                 batch -> bucketBuilder(batch, bucket).setVersions(older));
@@ -142,7 +142,7 @@ final class FsckVersions {
                     ofObjects,
                     batch -> bucketBuilder(batch, bucket).setBytes(ofObjects));
             findings.compare(
-                    "bytes of older versions of " + name,
+                    "bytes of noncurrent versions of " + name,
                     bucket.getOlderBytes(),
                     ofOlder,
                     batch -> bucketBuilder(batch, bucket).setOlderBytes(ofOlder));
@@ -169,7 +169,7 @@ final class FsckVersions {
         return sum;
     }
 
-    /** How many there are; their bytes are left behind. */
+    /** Checks the bucket's rows in one family. Returns their number and stores their total size in {@code rowBytes}. */
     private long versions(Family family, BucketRow bucket, byte[] from) {
         rowBytes = 0;
         long count = 0;
@@ -182,10 +182,10 @@ final class FsckVersions {
                 rowBytes += row.getSize();
                 String name = "version " + row.getVersion() + " of " + bucket.getName() + "/" + ObjectKey.of(key);
                 if (family == Family.VERSION && Keys.numberOfVersion(scan.key()) != row.getVersion()) {
-                    findings.problem(name + " stands where version " + Keys.numberOfVersion(scan.key()) + " should");
+                    findings.problem(name + " is stored under the key of version " + Keys.numberOfVersion(scan.key()));
                 }
                 if (family == Family.OBJECT && row.getDeleteMarker()) {
-                    findings.problem(name + " is a delete marker, and stands among objects");
+                    findings.problem(name + " is a delete marker, but is stored as a current object");
                 }
                 if (family == Family.VERSION && !row.getNamed()) {
                     nullVersion(new BucketId(bucket.getId()), key, row, name);
@@ -202,11 +202,11 @@ final class FsckVersions {
         nullVersions++;
         byte[] number = rows.get(Family.NULL_VERSION, Keys.object(bucket, key));
         if (number == null || ByteBuffer.wrap(number).getLong() != row.getVersion()) {
-            // Of two null versions nothing tells which it is to be.
+            // If the key has another null version, there is no repair, because either could be the right one.
             boolean other = new VersionRows(rows).olderNull(bucket, ObjectKey.of(key)) != null;
             byte[] found = Keys.number(row.getVersion());
             findings.problem(
-                    name + " is a null version that is not found as one",
+                    name + " is missing from the null version index",
                     other ? null : batch -> batch.put(Family.NULL_VERSION, Keys.object(bucket, key), found));
         }
     }
@@ -226,7 +226,7 @@ final class FsckVersions {
         }
         findings.compare("bytes of " + name, row.getSize(), bytes(extents));
         if (row.getExtras().hasEncryption() && hasPlainBytes(extents)) {
-            findings.problem(name + " says that it is encrypted, and has bytes that are not");
+            findings.problem(name + " is marked as encrypted, but has unencrypted bytes");
         }
     }
 
@@ -251,12 +251,12 @@ final class FsckVersions {
                 || upload.hasCompleted()
                 || upload.getBucket() != bucket.getId()
                 || !Arrays.equals(upload.getKey().toByteArray(), Keys.keyOfVersion(key))) {
-            findings.problem("upload " + number + " of bucket " + bucket.getName()
-                    + " is open, and not found as such by its id");
+            findings.problem("open upload " + number + " of bucket " + bucket.getName()
+                    + " has no matching row in the upload id index");
         }
     }
 
-    /** Those of buckets that are gone, too: they stay until they expire. */
+    /** Checks all open uploads by id, including those of deleted buckets. */
     private void openUploads() {
         long open = 0;
         try (RowScan scan = rows.scan(Family.UPLOAD_ID, Keys.FIRST, Keys.LAST)) {
@@ -271,7 +271,8 @@ final class FsckVersions {
                             ObjectKey.of(row.getKey().toByteArray()),
                             new UploadId(number));
                     if (rows.get(Family.UPLOAD, key) == null) {
-                        findings.problem("upload " + number + " is open by its id, and not found at its key");
+                        findings.problem("upload " + number
+                                + " is open according to the upload id index, but has no row under its key");
                     }
                 }
             }
@@ -279,7 +280,7 @@ final class FsckVersions {
         findings.compare("open uploads", count(Family.UPLOAD), open);
     }
 
-    /** Parts belong to uploads that are open. Answers their bytes. */
+    /** Checks that every part belongs to an open upload, and returns the total size of all parts. */
     private long parts() {
         long sum = 0;
         long upload = -1;
@@ -288,7 +289,7 @@ final class FsckVersions {
                 findings.row();
                 long number = ByteBuffer.wrap(scan.key()).getLong();
                 if (number != upload && !isOpen(number)) {
-                    findings.problem("upload " + number + " has parts and is not open");
+                    findings.problem("upload " + number + " has parts, but is not open");
                 }
                 upload = number;
                 sum += UploadRows.part(scan).getInfo().getSize();

@@ -18,17 +18,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What a repair puts where rows are gone that every version has: commands count on them, and one that met a gap would stop each peer, at
- * each start again. What is read of it is an error; the version can be overwritten, copied and deleted like any other.
+ * Placeholders for missing content, blob and chunk rows. Commands require these rows, and applying a command that finds
+ * one missing would stop every peer, again after each restart. A version with a placeholder cannot be read, but it can
+ * be overwritten, copied and deleted.
  */
 final class LostContent {
 
-    /** Of blobs that no process ever wrote. */
+    /** The session id of placeholder blobs, which no process ever has. */
     private static final long NO_SESSION = 0;
 
     private LostContent() {}
 
-    /** All of the version's bytes, in a blob that has none. */
+    /** Returns extents that place all of the version's bytes in a placeholder blob. */
     static ExtentsRow of(ObjectRow version) {
         ExtentsRow.Builder extents = ExtentsRow.newBuilder();
         return version.getSize() == 0
@@ -45,17 +46,17 @@ final class LostContent {
                 .anyMatch(slice -> !slice.hasInline() && slice.getSession() == NO_SESSION);
     }
 
-    /** Of all chunks but the last, as this one tells; 0 if it does not. */
+    /** Derives the length of every chunk except the last from one chunk. Returns 0 if that is not possible. */
     static long fullLength(BlobRow blob, ChunkId chunk, long length) {
         boolean last = chunk.ordinal() == blob.getChunks() - 1;
         return !last ? length : chunk.ordinal() == 0 ? 0 : (blob.getSize() - length) / chunk.ordinal();
     }
 
     /**
-     * Rows of chunks that have none: copies of such a chunk are orphans, which are deleted. They name no copy. What the bytes were to come
-     * to, and with that whether a copy is good, nobody knows any more.
+     * Returns rows for missing chunks, which keep remaining copies from being deleted as orphans. The rows have no
+     * locations, because the checksums are lost and the copies cannot be verified.
      *
-     * @param fullLength length of all but the last; 0: not known
+     * @param fullLength the length of every chunk except the last, or 0 if unknown
      */
     static Map<ChunkId, ChunkRow> chunks(BlobId id, BlobRow blob, int from, int to, long fullLength) {
         Map<ChunkId, ChunkRow> chunks = new LinkedHashMap<>();
@@ -70,11 +71,7 @@ final class LostContent {
         return chunks;
     }
 
-    /**
-     * A blob's row, from its chunks as far as there are any.
-     *
-     * @param end of the bytes that are referred to
-     */
+    /** Rebuilds a blob's row from its remaining chunks. {@code end} is the highest offset that is referenced. */
     static BlobRow blob(RowReader rows, BlobId id, long references, long referredBytes, long end) {
         int chunks = 0;
         long size = 0;

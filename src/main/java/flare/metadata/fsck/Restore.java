@@ -23,14 +23,14 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a restore changes in a backup's rows: the epoch rises, and all sessions that were opened before have ended, whether
- * the backup knows them or not; the cluster is of this version's feature level, like a new one, since an older version does
- * not know which these are; and nothing is deleted from disks until an operator says so, since what the backup does not name
- * may be all that is left of something.
+ * Changes the rows of a backup during a restore. It increments the epoch and ends all earlier sessions, including those
+ * that the backup does not know. It raises the feature level to this release's, because older releases cannot tell
+ * which sessions a restore ended. It also pauses deletion from disks until an operator resumes it, because a chunk that
+ * the backup does not know may be the only remaining copy of some data.
  */
 public final class Restore {
 
-    /** @param sessions closed */
+    /** The result of a restore, including the number of sessions that it closed. */
     public record Done(Position position, int epoch, int sessions) {}
 
     private final UUID cluster;
@@ -41,7 +41,7 @@ public final class Restore {
         this.cluster = cluster;
     }
 
-    /** One write. */
+    /** Applies all changes in one atomic write. */
     public static Done of(RocksState state, UUID cluster, Position to) throws IOException {
         Restore restore = new Restore(cluster);
         state.change(to, restore::apply);
@@ -52,12 +52,12 @@ public final class Restore {
         EntryBatch batch = entry.batch();
         byte @Nullable [] row = batch.get(Family.META, Keys.CLUSTER);
         if (row == null) {
-            throw new IllegalStateException("the backup has no cluster");
+            throw new IllegalStateException("The backup contains no cluster state");
         }
         ClusterState before = ValueCodec.decode(EntryBatch.parse(Family.META, row, ClusterValue.parser()));
         if (!before.clusterId().equals(cluster)) {
-            throw new IllegalStateException(
-                    "the backup says that it is of cluster " + cluster + ", its rows are of " + before.clusterId());
+            throw new IllegalStateException("The backup's header names cluster " + cluster
+                    + ", but its rows belong to cluster " + before.clusterId());
         }
         epoch = before.epoch() + 1;
         batch.put(

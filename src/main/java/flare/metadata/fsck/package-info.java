@@ -1,6 +1,4 @@
-/**
- * Reads all rows of a state: checks and repairs them, finds what refers to chunks, and prepares backups and restores.
- */
+/** Full scans of the state: consistency checks and repairs, finding the users of chunks, backup and restore. */
 @NullMarked
 package flare.metadata.fsck;
 

@@ -19,7 +19,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Slice;
 
-/** The rows of a checkpoint, which nothing changes any more. What is scanned goes past the caches: it is read once. */
+/** Read-only access to the rows of a checkpoint. Scans bypass the block cache, because each row is read only once. */
 public final class CheckpointRows implements RowReader, AutoCloseable {
 
     private final DBOptions options = new DBOptions().setParanoidChecks(true);
@@ -40,7 +40,7 @@ public final class CheckpointRows implements RowReader, AutoCloseable {
         }
         db = RocksDB.openReadOnly(options, directory.toString(), descriptors, opened);
         for (Family family : families) {
-            // The default family has no rows: it stands for one that is not there yet.
+            // A family that does not exist yet is mapped to the default family, which is always empty.
             handles.put(family, opened.get(existing.indexOf(family) + 1));
         }
     }
@@ -53,15 +53,12 @@ public final class CheckpointRows implements RowReader, AutoCloseable {
         return open(directory, logDirectory, EnumSet.allOf(Family.class));
     }
 
-    /**
-     * @param logDirectory where RocksDB writes its own log, so that the checkpoint stays as it is
-     * @param families that are read
-     */
+    /** Opens the given families. RocksDB logs to {@code logDirectory}, so that the checkpoint is not modified. */
     public static CheckpointRows open(Path directory, Path logDirectory, Set<Family> families) throws IOException {
         try {
             return new CheckpointRows(directory, logDirectory, families);
         } catch (RocksDBException e) {
-            throw Store.failure("the checkpoint " + directory + " can't be opened", e);
+            throw Store.failure("Cannot open checkpoint " + directory, e);
         }
     }
 
@@ -78,7 +75,7 @@ public final class CheckpointRows implements RowReader, AutoCloseable {
         try {
             return db.get(handle(family), key);
         } catch (RocksDBException e) {
-            throw new UncheckedIOException(Store.failure("a row of " + family.id() + " can't be read", e));
+            throw new UncheckedIOException(Store.failure("Cannot read a row in column family " + family.id(), e));
         }
     }
 

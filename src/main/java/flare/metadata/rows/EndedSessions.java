@@ -6,9 +6,9 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The ids of sessions that were issued and have ended: all that is kept of them, for ever, since it decides between an
- * orphan and an alarm (I14). A few bytes each, many to a row, and apart from the live ones, which are listed every few
- * seconds. A row is keyed by its highest id and holds all ended ids above the highest of the row before.
+ * The ids of all ended sessions. They are kept forever, because they distinguish an orphan from a copy of unknown
+ * origin (I14). They are stored compactly, and separately from the live sessions, which are listed every few seconds.
+ * Each row is keyed by its highest id, and holds all ended ids above the previous row's key.
  */
 public final class EndedSessions {
 
@@ -22,7 +22,7 @@ public final class EndedSessions {
         }
     }
 
-    /** Does nothing if the id is there. */
+    /** Adds the id unless it is already present. */
     static void add(EntryBatch batch, long id) {
         long highest = batch.counters().getHighestEndedSession();
         if (id > highest) {
@@ -52,7 +52,7 @@ public final class EndedSessions {
         List<Long> ids;
         try (RowScan scan = batch.scan(Family.META, Keys.ended(id), Keys.prefixEnd(Keys.ENDED))) {
             if (!scan.next()) {
-                throw new IllegalStateException("no row of ended sessions covers id " + id);
+                throw new IllegalStateException("No row of ended sessions covers id " + id);
             }
             ids = decode(scan.value());
         }

@@ -25,8 +25,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatchWithIndex;
 
 /**
- * The effects of one log entry on their way into one write. Reads see what the entry has written so far. Rows that nearly
- * every command changes (counters, sessions, buckets, usage) are kept as builders and written once, by {@link #finish}.
+ * Collects the effects of one log entry into one atomic write. Reads see the entry's earlier writes. Frequently changed
+ * rows (counters, sessions, buckets and usage) are cached as builders and written once by {@link #finish}.
  */
 public final class EntryBatch implements RowReader, AutoCloseable {
 
@@ -61,7 +61,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         try {
             batch.put(store.writeHandle(family), key, value);
         } catch (RocksDBException e) {
-            throw new UncheckedIOException(Store.failure("a row of " + family.id() + " can't be kept", e));
+            throw new UncheckedIOException(Store.failure("Cannot write a row in column family " + family.id(), e));
         }
     }
 
@@ -76,7 +76,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         try {
             batch.delete(store.handle(family), key);
         } catch (RocksDBException e) {
-            throw new UncheckedIOException(Store.failure("a row of " + family.id() + " can't be deleted", e));
+            throw new UncheckedIOException(Store.failure("Cannot delete a row in column family " + family.id(), e));
         }
     }
 
@@ -89,8 +89,8 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         try {
             return parser.parseFrom(row);
         } catch (InvalidProtocolBufferException e) {
-            throw new UncheckedIOException(
-                    new MalformedEntryException("a row of " + family.id() + " is damaged: " + e.getMessage(), e));
+            throw new UncheckedIOException(new MalformedEntryException(
+                    "A row in column family " + family.id() + " is damaged: " + e.getMessage(), e));
         }
     }
 
@@ -102,7 +102,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         return space;
     }
 
-    /** Null if never issued, or ended before this entry. Changes to the builder are kept. */
+    /** Returns the session's mutable row, or null if the session never existed or ended before this entry. */
     public SessionRow.@Nullable Builder session(long id) {
         SessionRow.Builder known = sessions.get(id);
         if (known == null && id > 0) {
@@ -116,7 +116,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         return known;
     }
 
-    /** All with a row, and those opened in this entry. */
+    /** Returns all stored sessions and those opened in this entry. */
     public Collection<SessionRow.Builder> sessions() {
         try (RowScan scan = scan(Family.SESSION, Keys.FIRST, Keys.LAST)) {
             while (scan.next()) {
@@ -131,7 +131,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         firstSavedResults.put(id, 0L);
     }
 
-    /** Null if there is none. Changes to the builder are kept. */
+    /** Returns the bucket's mutable row, or null if the bucket does not exist. */
     public BucketRow.@Nullable Builder bucket(BucketId id) {
         BucketRow.Builder known = buckets.get(id.value());
         if (known == null) {
@@ -146,7 +146,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
 
     public void addBucket(BucketRow.Builder bucket) {
         buckets.put(bucket.getId(), bucket);
-        // The owner beside the id, so that listing one's own buckets reads no others' rows.
+        // Store the owner with the id, so that listing one owner's buckets does not read the rows of other buckets.
         byte[] owner = bucket.getOwnerBytes().toByteArray();
         byte[] value = ByteBuffer.allocate(8 + owner.length)
                 .putLong(bucket.getId())
@@ -168,7 +168,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         });
     }
 
-    /** Forgets what sessions have heard, and writes what was held back. */
+    /** Deletes the outcomes that sessions have acknowledged, and adds the cached rows to the batch. */
     public void finish() {
         sessions.forEach((id, session) -> {
             long from = firstSavedResults.getOrDefault(id, 0L);
@@ -188,7 +188,7 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         put(Family.META, Keys.COUNTERS, counters.build());
     }
 
-    /** Deletes rows one by one: how many there can be is bounded by what was put. */
+    /** Deletes a range row by row. The caller must know that the number of rows is bounded. */
     public void deleteAll(Family family, byte[] from, byte[] to) {
         try (RowScan scan = scan(family, from, to)) {
             while (scan.next()) {
@@ -197,13 +197,13 @@ public final class EntryBatch implements RowReader, AutoCloseable {
         }
     }
 
-    /** All at once, and the position that the state is at with it. */
+    /** Writes the batch atomically, together with the new position. */
     public void write(PositionRow position) throws IOException {
         put(Family.META, Keys.POSITION, position);
         try {
             store.write(batch, listedDeleted);
         } catch (RocksDBException e) {
-            throw Store.failure("entry " + position.getIndex() + " can't be written to the metadata", e);
+            throw Store.failure("Cannot write entry " + position.getIndex() + " to the metadata store", e);
         }
     }
 

@@ -3,17 +3,17 @@ package flare.metadata.rows;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The column families. Split by size and rate of change, so that listing reads small rows only and moving a copy
- * rewrites one small row. Keys are in {@link Keys}.
+ * The RocksDB column families. Data is split by size and rate of change, so that listing reads only small rows and
+ * moving a copy rewrites one small row. {@link Keys} defines the row keys.
  */
 public enum Family {
-    /** Position, cluster, counters, ended sessions, background workers. */
+    /** The log position, cluster state, counters, master keys, ended sessions and worker state. */
     META("meta", false),
     BUCKET("bucket", false),
     BUCKET_NAME("bucket-name", false),
-    /** The newest version of each key, where that is no delete marker. The others are in VERSION: listing never meets them. */
+    /** The current version of each key. All other versions are in VERSION, so that listing objects never reads them. */
     OBJECT("object", true),
-    /** By version: inline bytes or slices. */
+    /** The content of each version, as inline bytes or slices of blobs. */
     EXTENTS("extents", false),
     BLOB("blob", false),
     CHUNK("chunk", false),
@@ -29,22 +29,22 @@ public enum Family {
     ABANDONED("abandoned", true),
     /** Open multipart uploads, by bucket and key. */
     UPLOAD("upload", true),
-    /** By upload: where its row is while it is open, and for a while how it ended. */
+    /** Uploads by id, including the results of recently completed ones. */
     UPLOAD_ID("upload-id", true),
-    /** By upload and number. */
+    /** The parts of open uploads, by upload id and part number. */
     PART("part", true),
-    /** Versions that are not their key's newest, and all delete markers; of a key the newest first. */
+    /** Noncurrent versions and all delete markers, newest first within each key. */
     VERSION("version", true),
-    /** By key: which of the rows in VERSION is the null version, if one is. */
+    /** The number of each key's null version, if that version is in VERSION. */
     NULL_VERSION("null-version", true),
-    /** By bucket and kind: a document of its configuration. Apart, since the bucket's row changes with every object. */
+    /** Bucket configuration documents. They are separate from the bucket row, which changes with every write. */
     DOCUMENT("document", false),
-    /** Users with keys and policies, by canonical id. */
+    /** Users with their keys and policies, by canonical id. */
     USER("user", false),
     USER_NAME("user-name", false),
-    /** By access key: whose it is. */
+    /** The owner of each access key. */
     ACCESS_KEY("access-key", false),
-    /** By bucket and the time they were written: versions in buckets with lifecycle rules; and those buckets. */
+    /** The age index and the lifecycle state of buckets that have lifecycle rules. */
     AGE("age", true, true);
 
     private final String id;
@@ -62,8 +62,8 @@ public enum Family {
     }
 
     /**
-     * Whether it is made with its first row. Older versions of Flare refuse a store that has a family they don't know, and must be
-     * able to open it as long as the cluster's feature level is theirs.
+     * Returns true if the family is only created for its first row. Older releases reject a store with unknown
+     * families, and must be able to open the store until the feature level is raised.
      */
     boolean isCreatedLazily() {
         return createdLazily;
@@ -77,12 +77,12 @@ public enum Family {
         return id;
     }
 
-    /** Whether clients list it, and so must not wait for a scan over what deletes leave behind, wherever they begin. */
+    /** Returns true if clients list this family, so that scans starting anywhere must not be slowed by tombstones. */
     boolean isListed() {
         return this == OBJECT || this == VERSION || this == UPLOAD;
     }
 
-    /** Whether it is scanned from an end where rows go away, and so over what deletes leave behind. */
+    /** Returns true if scans regularly cross deleted rows, so that tombstones must be compacted early. */
     boolean isQueue() {
         return queue;
     }

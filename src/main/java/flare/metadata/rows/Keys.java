@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.UUID;
 
 /**
- * Row keys. Numbers are big-endian and never negative, so that byte order is the order of the values; object keys follow
- * their bucket's id as they are.
+ * Builds and parses row keys. Numbers are big-endian and never negative, so that byte order equals numeric order.
+ * Object keys follow their bucket id without any escaping.
  */
 public final class Keys {
 
@@ -21,14 +21,14 @@ public final class Keys {
     public static final byte[] CLUSTER = name("cluster");
     public static final byte[] COUNTERS = name("counters");
     public static final byte[] MASTER_KEYS = name("master-keys");
-    /** What keys of rows of {@link EndedSessions} begin with. */
+    /** The key prefix of the rows of {@link EndedSessions}. */
     static final byte[] ENDED = name("ended/");
 
     private static final String WORKER = "worker/";
-    /** Below every key. */
+    /** Sorts before every key. */
     public static final byte[] FIRST = {};
-    /** Above every key: none begins with this byte. */
-    @SuppressWarnings("MutablePublicArray") // nobody writes to keys
+    /** Sorts after every key, because no key starts with this byte. */
+    @SuppressWarnings("MutablePublicArray") // Keys are never modified.
     public static final byte[] LAST = {(byte) 0xff};
 
     private static final int BLOB_BYTES = 16;
@@ -64,7 +64,7 @@ public final class Keys {
         return object(bucket, key.bytes());
     }
 
-    /** A key or the beginning of one. */
+    /** Returns the row key for an object key or a prefix of one. */
     public static byte[] object(BucketId bucket, byte[] key) {
         return ByteBuffer.allocate(8 + key.length)
                 .putLong(bucket.value())
@@ -73,8 +73,8 @@ public final class Keys {
     }
 
     /**
-     * A version behind its key: the key's end is marked by a NUL, which no key has, so that rows are in the order of keys;
-     * then the number's complement, so that the newest comes first.
+     * Returns the row key of a version. The object key is terminated by NUL, which no object key contains, so that rows
+     * sort by object key. The version number is inverted, so that the newest version sorts first.
      */
     public static byte[] version(BucketId bucket, byte[] key, long version) {
         return ByteBuffer.allocate(8 + key.length + VERSION_TAIL)
@@ -85,7 +85,7 @@ public final class Keys {
                 .array();
     }
 
-    /** What all versions of the key begin with. */
+    /** Returns the prefix shared by all versions of the key. */
     public static byte[] versions(BucketId bucket, byte[] key) {
         return ByteBuffer.allocate(8 + key.length + 1)
                 .putLong(bucket.value())
@@ -102,7 +102,7 @@ public final class Keys {
         return ~ByteBuffer.wrap(row, row.length - 8, 8).getLong();
     }
 
-    /** As a version's, but of a key the oldest comes first. */
+    /** Returns the row key of an upload. It has the layout of a version's key, but the oldest upload sorts first. */
     public static byte[] upload(BucketId bucket, ObjectKey key, UploadId upload) {
         return version(bucket, key.bytes(), ~upload.number());
     }
@@ -123,7 +123,7 @@ public final class Keys {
                 .array();
     }
 
-    /** Of a bucket whose ages are kept, before all ages: no bucket has the number 0. */
+    /** Returns the key of a bucket's lifecycle state. It sorts before all age rows, because no bucket has id 0. */
     public static byte[] lifecycleState(BucketId bucket) {
         return ByteBuffer.allocate(16).putLong(0).putLong(bucket.value()).array();
     }
@@ -132,22 +132,22 @@ public final class Keys {
         return new BucketId(ByteBuffer.wrap(row, 8, 8).getLong());
     }
 
-    /** Of a version, by the time it was written. */
+    /** Returns the key of a version's age row, which sorts by the time the version was written. */
     public static byte[] age(BucketId bucket, long millis, long version, byte[] key) {
         return ageRow(bucket, AGE, millis, version, key);
     }
 
-    /** What ages from that time on begin with. */
+    /** Returns the lower bound of the age rows from the given time on. */
     public static byte[] ages(BucketId bucket, long millis) {
         return ageRow(bucket, AGE, millis, 0, FIRST);
     }
 
-    /** Of a version to be looked at again from a time on, whatever its age; before all ages of its bucket. */
+    /** Returns the key of a recheck that is due at the given time. Rechecks sort before the bucket's age rows. */
     public static byte[] recheck(BucketId bucket, long millis, long version, byte[] key) {
         return ageRow(bucket, RECHECK, millis, version, key);
     }
 
-    /** Versions of several keys may have one number. */
+    /** Includes the object key, because versions of different keys can have the same number. */
     private static byte[] ageRow(BucketId bucket, byte kind, long millis, long version, byte[] key) {
         return ByteBuffer.allocate(AGE_PREFIX_BYTES + key.length)
                 .putLong(bucket.value())
@@ -233,7 +233,7 @@ public final class Keys {
         return ByteBuffer.allocate(16).putLong(session).putLong(sequence).array();
     }
 
-    /** The first key that does not begin with {@code prefix}; empty bytes have none but {@link #LAST}. */
+    /** Returns the first key after all keys that start with {@code prefix}, or {@link #LAST} if the prefix is empty. */
     public static byte[] prefixEnd(byte[] prefix) {
         for (int last = prefix.length - 1; last >= 0; last--) {
             if (prefix[last] != (byte) 0xff) {
@@ -245,7 +245,7 @@ public final class Keys {
         return LAST;
     }
 
-    /** The first key after {@code key}. */
+    /** Returns the smallest key that is greater than {@code key}. */
     public static byte[] after(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }

@@ -2,11 +2,11 @@ package flare.metadata.rows;
 
 import org.jspecify.annotations.Nullable;
 
-/** Rows as of one moment: a snapshot, or the store under the batch of the entry that is being applied. */
+/** A consistent view of the rows: either a snapshot, or the store with the writes of the entry being applied. */
 public interface RowReader {
 
     byte @Nullable [] get(Family family, byte[] key);
 
-    /** Rows with keys from {@code from}, inclusive, up to {@code to}, exclusive, in order. */
+    /** Scans the rows from {@code from} (inclusive) to {@code to} (exclusive) in key order. */
     RowScan scan(Family family, byte[] from, byte[] to);
 }

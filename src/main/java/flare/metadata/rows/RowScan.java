@@ -7,21 +7,21 @@ import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** A walk over rows in key order. Starts before the first row. */
+/** An iterator over rows in key order. It is initially positioned before the first row. */
 public final class RowScan implements AutoCloseable {
 
     private final RocksIterator iterator;
     private final List<? extends AbstractNativeReference> owned;
     private boolean started;
 
-    /** @param owned native objects that the iterator needs and that go with it */
+    /** Creates a scan that closes the native objects in {@code owned} together with the iterator. */
     RowScan(RocksIterator iterator, byte[] from, List<? extends AbstractNativeReference> owned) {
         this.iterator = iterator;
         this.owned = owned;
         iterator.seek(from);
     }
 
-    /** Moves to the next row; false behind the last. */
+    /** Moves to the next row. Returns false if there is none. */
     public boolean next() {
         if (started) {
             iterator.next();
@@ -30,14 +30,14 @@ public final class RowScan implements AutoCloseable {
         return isAtRow();
     }
 
-    /** Moves on to the first row whose key is not below {@code key}; false behind the last. */
+    /** Moves to the first row at or after {@code key}. Returns false if there is none. */
     public boolean seek(byte[] key) {
         iterator.seek(key);
         started = true;
         return isAtRow();
     }
 
-    /** Moves back to the last row whose key is below {@code key}; false before the first. */
+    /** Moves to the last row before {@code key}. Returns false if there is none. */
     public boolean seekBefore(byte[] key) {
         iterator.seekForPrev(key);
         if (iterator.isValid() && Arrays.equals(iterator.key(), key)) {
@@ -55,7 +55,7 @@ public final class RowScan implements AutoCloseable {
             iterator.status();
             return false;
         } catch (RocksDBException e) {
-            throw new UncheckedIOException(Store.failure("a scan failed", e));
+            throw new UncheckedIOException(Store.failure("Cannot scan the metadata", e));
         }
     }
 

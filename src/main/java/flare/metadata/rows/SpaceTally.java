@@ -9,14 +9,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps count of bytes. States that are older than this count have rows that are in no sum: {@code SpaceCommands} walks over
- * them family by family, in the order of their keys. What is before the walk is counted, and each change there changes the
- * sums; what is behind it is not, and may change as it likes. So the sums are right whenever the walk ends, and each replica
- * has the same.
+ * Maintains the byte totals. Rows written before space accounting existed are not in the totals, so
+ * {@code SpaceCommands} scans them family by family in key order. A change to a row that the scan has passed updates
+ * the totals, and a change to any other row does not. The totals are therefore correct when the scan ends, and
+ * identical on all peers.
  */
 public final class SpaceTally {
 
-    /** Those that refer to blobs come before the blobs, whose held bytes are known only when all that refers to them is. */
+    /** The order of the scan. Rows that refer to blobs come first, because a blob's unused bytes depend on them. */
     public static final List<Family> SCAN_ORDER =
             List.of(Family.EXTENTS, Family.PART, Family.BLOB, Family.OBJECT, Family.VERSION);
 
@@ -34,7 +34,7 @@ public final class SpaceTally {
         return counters.getSpacePhase() > SCAN_ORDER.size();
     }
 
-    /** Whether a row at that place is in the sums, or is to be when it is put there. */
+    /** Returns true if the scan has passed this key, so that a row with this key is included in the totals. */
     public boolean isCounted(Family family, byte[] key) {
         int phase = counters.getSpacePhase();
         int familyPhase = SCAN_ORDER.indexOf(family) + 1;
@@ -45,7 +45,7 @@ public final class SpaceTally {
                 && Arrays.compareUnsigned(key, counters.getSpacePosition().toByteArray()) <= 0;
     }
 
-    /** Bytes came to a place of OBJECT, or went. */
+    /** Records a change in the size of a row in OBJECT. */
     public void object(BucketRow.Builder bucket, byte[] key, long change) {
         if (isCounted(Family.OBJECT, key)) {
             addObject(bucket, change);
@@ -57,7 +57,7 @@ public final class SpaceTally {
         counters.setBytes(counters.getBytes() + change);
     }
 
-    /** Bytes came to a place of VERSION, or went. */
+    /** Records a change in the size of a row in VERSION. */
     public void older(BucketRow.Builder bucket, byte[] key, long change) {
         if (isCounted(Family.VERSION, key)) {
             addOlder(bucket, change);
@@ -69,7 +69,7 @@ public final class SpaceTally {
         counters.setOlderBytes(counters.getOlderBytes() + change);
     }
 
-    /** Bytes came to a place of PART, or went; the bucket may be gone. */
+    /** Records a change in the size of a row in PART. The bucket is null if it was deleted. */
     public void part(BucketRow.@Nullable Builder bucket, byte[] key, long change) {
         if (isCounted(Family.PART, key)) {
             addPart(bucket, change);
@@ -83,7 +83,7 @@ public final class SpaceTally {
         counters.setUploadBytes(counters.getUploadBytes() + change);
     }
 
-    /** A blob's row becomes another, comes, or goes. */
+    /** Records that a blob's row was created, changed or deleted. */
     public void blob(byte[] key, @Nullable BlobRow before, @Nullable BlobRow after) {
         if (isCounted(Family.BLOB, key)) {
             if (before != null) {
@@ -104,10 +104,7 @@ public final class SpaceTally {
         }
     }
 
-    /**
-     * What no slice has of a blob that some have, at least: where slices overlap it is more, and only all of them together
-     * would tell how much.
-     */
+    /** Returns a lower bound on the bytes of a blob that no slice uses. The real number is higher if slices overlap. */
     static long held(BlobRow blob) {
         return Math.max(0, blob.getSize() - blob.getReferredBytes());
     }

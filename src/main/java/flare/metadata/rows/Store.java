@@ -41,33 +41,30 @@ import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 
 /**
- * RocksDB with the families of the state machine.
+ * The RocksDB database of the state machine.
  *
- * <p>Without a write-ahead log: the Raft log is one already, and entries behind the position in the store are applied
- * again after a crash. Flushes are atomic over all families, or the position could get ahead of the rows it stands for
+ * <p>The write-ahead log is disabled, because after a crash the entries that follow the stored position are replayed
+ * from the Raft log. Flushes are atomic across all families, so that the position never gets ahead of the rows
  * (docs/decisions/0008-the-state-machines-store.md).
  */
 public final class Store implements AutoCloseable {
 
-    /**
-     * @param writeBufferBytes for rows not yet on disk, all families together
-     * @param blockCacheBytes for rows read from disk
-     */
+    /** The sizes of the write buffer and the block cache. All families share both. */
     public record Memory(long writeBufferBytes, long blockCacheBytes) {}
 
     private static final double FILTER_BITS_PER_KEY = 10;
-    /** A file in which this many of so many consecutive keys are deletes is compacted soon: scans must not wade. */
+    /** A file with many tombstones in a window of this many keys is compacted early, to keep scans fast. */
     private static final long DELETES_WINDOW = 16_384;
 
     private static final long DELETES_TRIGGER = 8_192;
     private static final double DELETES_SHARE = 0.5;
     /**
-     * Deletes of a listed family in memory: nothing compacts there, and each costs every scan across it near 0.1 µs. Past
-     * so many all is flushed, and the files are compacted as above.
+     * The number of tombstones in a listed family's memtable that triggers a flush. Memtables are never compacted, and
+     * each tombstone adds about 0.1 µs to every scan that crosses it.
      */
     static final long MAX_DELETES_IN_MEMORY = 32_768;
 
-    /** What was not flushed is applied again after a crash, some thousands of entries a second as long as the JVM is cold. */
+    /** Limits the replay after a crash, which applies only a few thousand entries per second on a cold JVM. */
     static final int MAX_ENTRIES_IN_MEMORY = 10_000;
 
     private static final String DELETES_IN_MEMORY = "rocksdb.num-deletes-active-mem-table";
@@ -75,7 +72,7 @@ public final class Store implements AutoCloseable {
     private final List<AbstractNativeReference> owned = new ArrayList<>();
     private final Map<Family, ColumnFamilyHandle> handles = new ConcurrentHashMap<>();
 
-    /** Families that are made with their first row; until then the default one is read, which has none. */
+    /** The lazily created families that do not exist yet. Reads of them use the empty default family. */
     private final Set<Family> notCreated = EnumSet.noneOf(Family.class);
 
     private final ColumnFamilyOptions queueOptions;
@@ -83,14 +80,13 @@ public final class Store implements AutoCloseable {
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
     private final DBOptions options;
     private final RocksDB db;
-    /** Written since the last flush for one of these limits. */
+    /** The number of entries written since one of the limits above triggered a flush. */
     private int entriesInMemory;
 
     static {
         RocksDB.loadLibrary();
     }
 
-    /** @param existing families that the directory has */
     private Store(Path directory, Memory memory, Set<String> existing) throws RocksDBException {
         Cache cache = own(new LRUCache(memory.blockCacheBytes));
         ColumnFamilyOptions plain = familyOptions(cache, false);
@@ -124,7 +120,7 @@ public final class Store implements AutoCloseable {
         opened.forEach(this::own);
     }
 
-    /** Those that are made at the start, and those made later that are there. */
+    /** Returns the families to open, which excludes lazily created families that are not in {@code existing}. */
     static List<Family> families(Set<String> existing) {
         return Stream.of(Family.values())
                 .filter(family -> !family.isCreatedLazily() || existing.contains(family.id()))
@@ -161,7 +157,7 @@ public final class Store implements AutoCloseable {
         return reference;
     }
 
-    /** Opens or creates the store; refuses one that a newer version has given more families. */
+    /** Opens or creates the store. Fails if a newer release has added column families. */
     public static Store open(Path directory, Memory memory) throws IOException {
         Files.createDirectories(directory);
         try {
@@ -172,21 +168,22 @@ public final class Store implements AutoCloseable {
                 unknown.remove(family.id());
             }
             if (!unknown.isEmpty()) {
-                throw new IOException("the metadata in " + directory + " has rows of kinds this version does not know, "
-                        + unknown + ": start a newer version on this node");
+                throw new IOException("The metadata in " + directory
+                        + " has column families that this version of Flare does not know: " + unknown
+                        + ". Start a newer version on this node.");
             }
             return new Store(directory, memory, existing);
         } catch (RocksDBException e) {
-            IOException failure = failure("the metadata in " + directory + " can't be opened", e);
+            IOException failure = failure("Cannot open the metadata in " + directory, e);
             if (failure instanceof DamagedStateException) {
-                // RocksDB does not always name the table; reading them all does.
+                // RocksDB does not always name the corrupt file, so read all files to find it.
                 TableCheck.readAll(directory);
             }
             throw failure;
         }
     }
 
-    /** What RocksDB says, as a {@link DamagedStateException} where it found damage. */
+    /** Converts a RocksDB error to an IOException, which is a {@link DamagedStateException} for corruption. */
     static IOException failure(String problem, RocksDBException cause) {
         String message = problem + ": " + cause.getMessage();
         boolean damaged = cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption;
@@ -197,7 +194,7 @@ public final class Store implements AutoCloseable {
         try {
             return db.get(handle(family), at, key);
         } catch (RocksDBException e) {
-            throw new UncheckedIOException(failure("a row of " + family.id() + " can't be read", e));
+            throw new UncheckedIOException(failure("Cannot read a row in column family " + family.id(), e));
         }
     }
 
@@ -205,11 +202,11 @@ public final class Store implements AutoCloseable {
         try {
             return batch.getFromBatchAndDB(db, handle(family), latest, key);
         } catch (RocksDBException e) {
-            throw new UncheckedIOException(failure("a row of " + family.id() + " can't be read", e));
+            throw new UncheckedIOException(failure("Cannot read a row in column family " + family.id(), e));
         }
     }
 
-    /** @param at null: the latest */
+    /** Scans the snapshot {@code at}, or the latest state if it is null. */
     RowScan scan(Family family, byte[] from, byte[] to, @Nullable Snapshot at) {
         Slice bound = new Slice(to);
         ReadOptions bounded = new ReadOptions().setIterateUpperBound(bound);
@@ -234,7 +231,7 @@ public final class Store implements AutoCloseable {
         return handle;
     }
 
-    /** For a row to be put; makes the family where it is not there yet. Called by the thread that writes. */
+    /** Returns the handle for writing to a family, and creates the family if needed. Only for the writing thread. */
     ColumnFamilyHandle writeHandle(Family family) throws RocksDBException {
         ColumnFamilyHandle handle = handle(family);
         if (notCreated.contains(family)) {
@@ -245,11 +242,7 @@ public final class Store implements AutoCloseable {
         return handle;
     }
 
-    /**
-     * Called by one thread.
-     *
-     * @param listedDeleted families that the batch deletes rows of and that clients list
-     */
+    /** Writes a batch from the single writing thread. {@code listedDeleted} are the listed families it deletes from. */
     void write(WriteBatchWithIndex batch, Set<Family> listedDeleted) throws RocksDBException {
         db.write(unlogged, batch);
         entriesInMemory++;
@@ -287,7 +280,7 @@ public final class Store implements AutoCloseable {
                 checkpoint.createCheckpoint(directory.toString());
             }
         } catch (RocksDBException e) {
-            throw failure("no checkpoint of the metadata in " + directory, e);
+            throw failure("Cannot create a metadata checkpoint in " + directory, e);
         }
     }
 
@@ -301,7 +294,7 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** Rows that never reached the disk are in the Raft log; flushing spares the replay. */
+    /** Closes the store. Rows that were not flushed are recovered from the Raft log. */
     @Override
     public void close() {
         for (AbstractNativeReference reference : owned) {

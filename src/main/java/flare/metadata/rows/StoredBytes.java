@@ -5,8 +5,8 @@ import flare.model.ByteRange;
 import flare.model.CiphertextSize;
 
 /**
- * Which bytes of its blob a slice needs. Slices, parts and versions count the bytes that clients know; blobs and chunks count
- * those that are stored, and with encryption there are more of these.
+ * Maps a slice to the range of its blob that it needs. Slices, parts and versions count plaintext bytes, whereas blobs
+ * and chunks count stored bytes, which include the overhead of encryption.
  */
 public final class StoredBytes {
 
@@ -20,7 +20,7 @@ public final class StoredBytes {
         return isPlain(slice) ? slice.getLength() : pieces(slice).length();
     }
 
-    /** The first byte after them. */
+    /** Returns the exclusive end of the stored range. */
     public static long end(SliceRow slice) {
         return offset(slice) + length(slice);
     }

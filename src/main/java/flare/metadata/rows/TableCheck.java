@@ -10,14 +10,14 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
-/** Reads RocksDB's sorted tables back, block by block, whatever is in them. */
+/** Verifies the block checksums of RocksDB's table files. */
 public final class TableCheck {
 
     private static final String TABLE = ".sst";
 
     private TableCheck() {}
 
-    /** Throws {@link DamagedStateException} if a table among {@code files} fails one of its own block checksums. */
+    /** Throws {@link DamagedStateException} if a table file among {@code files} has a block with a wrong checksum. */
     public static void read(Path directory, Collection<String> files) throws IOException {
         try (Options options = new Options()) {
             for (String file : files) {
@@ -41,7 +41,7 @@ public final class TableCheck {
             reader.open(table.toString());
             reader.verifyChecksum();
         } catch (RocksDBException e) {
-            throw Store.failure(table + " can't be read back", e);
+            throw Store.failure("Cannot verify " + table, e);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** The rows of the state and their keys. Only here is RocksDB used. */
+/** The rows of the state machine and their keys. This is the only metadata package that uses RocksDB. */
 @NullMarked
 package flare.metadata.rows;
 

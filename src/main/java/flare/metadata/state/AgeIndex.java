@@ -13,15 +13,16 @@ import flare.model.VersionLock.Retention;
 import java.util.Optional;
 
 /**
- * Which versions are how old, in buckets that ask for it: so that what is due can be read without all the rest. Each version has one
- * row by the time it was written. That row stands for the version's own age, and for when the one before it became noncurrent.
+ * An index of versions by age in buckets with lifecycle rules, so that due versions are found without a full scan. Each
+ * version has one row, keyed by the time it was written. That time is also when its predecessor became noncurrent.
  *
- * <p>What makes a version due at another time than its age does has a row as well, a look: its tags change, its lock ends, it is its
- * key's newest again, or as a delete marker alone. Rows go with their version.
+ * <p>A version gets an additional <em>recheck</em> row if something other than its age can make it due: its tags
+ * change, its lock ends, it becomes the newest version again, or it is a delete marker with no versions left behind it.
+ * All of these rows are removed with the version.
  */
 final class AgeIndex {
 
-    /** Looks that are wanted as soon as can be. */
+    /** The time of a recheck that is due immediately. */
     private static final long NOW = 0;
 
     private final ApplyContext entry;
@@ -34,7 +35,7 @@ final class AgeIndex {
         this.versions = versions;
     }
 
-    /** The version came, or has another place. */
+    /** Indexes a version that was added or moved. */
     void add(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row) {
         if (bucket.getAged()) {
             batch.put(Family.AGE, ageKey(bucket, key, row), Keys.FIRST);
@@ -44,7 +45,7 @@ final class AgeIndex {
         }
     }
 
-    /** The version is gone. */
+    /** Removes the index rows of a deleted version. */
     void remove(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row) {
         if (bucket.getAged()) {
             batch.delete(Family.AGE, ageKey(bucket, key, row));
@@ -60,8 +61,9 @@ final class AgeIndex {
     }
 
     /**
-     * After the log's time was set back, a version can have a later date than its successor. When it is removed, its
-     * predecessor becomes noncurrent since that earlier date, which the rules may have passed already.
+     * Schedules a recheck of a removed version's predecessor if its dates are out of order. After the log time was set
+     * back, a version can have a later date than its successor. Removing it makes the predecessor noncurrent as of that
+     * earlier date, which the lifecycle worker may already have processed.
      */
     private void recheckPredecessorIfMisdated(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow removed) {
         BucketId id = new BucketId(bucket.getId());
@@ -74,7 +76,7 @@ final class AgeIndex {
         }
     }
 
-    /** The version, whose row is still as it was, gets other tags or another lock. */
+    /** Updates the index for changed tags or a changed lock. Must be called before the version's row is replaced. */
     void update(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow row) {
         ObjectRow before =
                 bucket.getAged() ? versions.byNumber(new BucketId(bucket.getId()), key, row.getVersion()) : null;
@@ -91,7 +93,7 @@ final class AgeIndex {
         }
     }
 
-    /** A version has left others behind: one of them may be the newest now, or a delete marker alone. */
+    /** Schedules a recheck if a removal made another version the newest, or left only a delete marker. */
     void afterRemoval(BucketRowOrBuilder bucket, ObjectKey key, ObjectRow removed) {
         if (bucket.getAged() && bucket.getVersions() > 0) {
             BucketId id = new BucketId(bucket.getId());
@@ -106,7 +108,7 @@ final class AgeIndex {
         batch.put(Family.AGE, recheckKey(bucket, key, row, NOW), Keys.number(entry.version()));
     }
 
-    /** When its lock ends by itself. */
+    /** Returns the end of the version's retention period, if it has one. */
     private static Optional<Long> retainedUntil(ObjectRow row) {
         return ValueCodec.decode(row.getExtras())
                 .lock()

@@ -7,8 +7,9 @@ import flare.metadata.state.ReplicatedState.Position;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.time.Instant;
+import java.util.function.Supplier;
 
-/** What the commands of one entry share while they are applied. */
+/** The state shared by the commands of one log entry while they are applied. */
 public final class ApplyContext {
 
     private final EntryBatch batch;
@@ -34,7 +35,9 @@ public final class ApplyContext {
         return time.stampMillis();
     }
 
-    /** What has passed for certain: by it locks end. */
+    /**
+     * Returns a lower bound on the real time. Locks expire by this time, so that a fast clock cannot end them early.
+     */
     Instant earliestNow() {
         return Instant.ofEpochMilli(Math.min(time.stampMillis(), time.earliestMillis()));
     }
@@ -48,12 +51,14 @@ public final class ApplyContext {
         commandIndex = indexInEntry;
     }
 
-    /** Unique and rising: of two writes of one key in one entry, each makes its own version. */
+    /**
+     * Returns a unique, increasing number for the current command, so that two writes in one entry get two versions.
+     */
     long version() {
         return position.index() * EntryCodec.MAX_COMMANDS + commandIndex;
     }
 
-    /** A coordinator's command acts in its own term only. */
+    /** Rejects a coordinator's command that is applied in a different term than it was issued in. */
     void requireTerm(long term) {
         require(
                 term == position.term(),
@@ -61,8 +66,10 @@ public final class ApplyContext {
                 () -> "a command of term " + term + " came to be applied in term " + position.term());
     }
 
-    /** Refuses. Always before the command's first write, or half a command would take effect. */
-    static void require(boolean condition, Fault fault, java.util.function.Supplier<String> message) {
+    /**
+     * Rejects the command unless the condition holds. Call it before the command's first write, which is not undone.
+     */
+    static void require(boolean condition, Fault fault, Supplier<String> message) {
         if (!condition) {
             throw new FlareException(fault, message.get());
         }

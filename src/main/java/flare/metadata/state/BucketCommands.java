@@ -20,7 +20,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Buckets and their configuration. */
+/** Applies commands that create, delete and configure buckets. */
 final class BucketCommands {
 
     static final Effects<BucketCommands> HANDLERS = new Effects<BucketCommands>()
@@ -66,7 +66,7 @@ final class BucketCommands {
         return id;
     }
 
-    /** Uploads that nobody finished don't hold it, as in S3; UploadExpiry finds and aborts them. */
+    /** Deletes a bucket. As in S3, open uploads do not prevent this; upload expiry aborts them later. */
     Command.Done delete(Command.DeleteBucket delete) {
         BucketRow.Builder bucket = get(delete.bucket());
         ApplyContext.require(
@@ -107,7 +107,9 @@ final class BucketCommands {
         return new Command.Done();
     }
 
-    /** NO_SUCH_BUCKET if the id is not, or no longer, that of a bucket (I5). */
+    /**
+     * Returns the bucket's row. Fails with NO_SUCH_BUCKET if no bucket has this id, even if its name was reused (I5).
+     */
     BucketRow.Builder get(BucketId id) {
         BucketRow.Builder bucket = batch.bucket(id);
         if (bucket == null) {
@@ -120,7 +122,7 @@ final class BucketCommands {
         return bucket.getDocumentsList().contains(DocumentKind.ENCRYPTION.name());
     }
 
-    /** Whoever wrote the object may not have known yet what the bucket says. */
+    /** Rejects a plaintext object if the bucket encrypts by default. The writer may have missed a recent change. */
     static void requireEncrypted(BucketRowOrBuilder bucket, boolean encrypted) {
         ApplyContext.require(
                 encrypted || !encrypts(bucket),
@@ -136,7 +138,7 @@ final class BucketCommands {
                 () -> "bucket " + bucket.getName() + " has no object lock: versions in it can't be locked");
     }
 
-    /** Refuses what can't be asked for a new version. */
+    /** Rejects a lock that cannot be set on a new version in this bucket. */
     void requireLockable(BucketRowOrBuilder bucket, VersionLock requested) {
         if (!requested.isNone()) {
             requireLock(bucket);
@@ -151,7 +153,7 @@ final class BucketCommands {
                 () -> "a version is retained until a time to come, not until " + retention.until());
     }
 
-    /** What locks a version that is written now: as was asked for, else as the bucket says. */
+    /** Returns the requested lock, with the bucket's default retention if none was requested. */
     VersionLock lockForNewVersion(BucketRowOrBuilder bucket, VersionLock requested) {
         if (!bucket.hasLock() || requested.retention().isPresent()) {
             return requested;

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Answers about buckets, from one snapshot. */
+/** Runs queries about buckets on one snapshot. */
 final class BucketQueries {
 
     private final RowReader rows;
@@ -47,7 +47,7 @@ final class BucketQueries {
         return find(name).map(id -> info(existing(id), true));
     }
 
-    /** Walks over the names of all buckets with the prefix, but reads only the rows of those it answers. */
+    /** Scans the names of all buckets with the prefix, but reads the rows of only those that it returns. */
     Query.BucketPage list(Query.ListBuckets list) {
         CopyQueries.checkLimit(list.limit());
         byte[] prefix = Keys.name(list.prefix());
@@ -78,7 +78,7 @@ final class BucketQueries {
     private BucketRow existing(BucketId id) {
         BucketRow row = row(id);
         if (row == null) {
-            throw new IllegalStateException("a name leads to bucket " + id.value() + ", which has no row");
+            throw new IllegalStateException("The name index refers to bucket " + id.value() + ", which has no row");
         }
         return row;
     }
@@ -96,7 +96,8 @@ final class BucketQueries {
             for (String kind : row.getDocumentsList()) {
                 byte[] document = rows.get(Family.DOCUMENT, Keys.document(id, kind));
                 if (document == null) {
-                    throw new IllegalStateException("document " + kind + " of bucket " + row.getName() + " is lost");
+                    throw new IllegalStateException(
+                            "The " + kind + " document of bucket " + row.getName() + " is missing");
                 }
                 documents.put(DocumentKind.valueOf(kind), new Document(document));
             }

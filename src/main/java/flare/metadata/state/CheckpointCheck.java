@@ -15,21 +15,21 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
 
-/** Opens a checkpoint before the log it replaces is purged: what can't be opened is no snapshot. */
+/** Verifies that a checkpoint can be opened before the log entries that it replaces are purged. */
 final class CheckpointCheck {
 
     private CheckpointCheck() {}
 
     /** Opens the checkpoint as a restore would, and throws if it does not hold the state at {@code expected}. */
     static void opensAt(Path directory, Position expected) throws IOException {
-        // RocksDB writes its own log wherever it opens something; the checkpoint must stay as it is.
+        // RocksDB writes a log file whenever it opens a database, and the checkpoint must not be modified.
         Path logDirectory = directory.resolveSibling(directory.getFileName() + ".notes");
         Files.createDirectories(logDirectory);
         try (CheckpointRows rows = CheckpointRows.open(directory, logDirectory, EnumSet.of(Family.META))) {
             Position found = position(rows);
             if (!found.equals(expected)) {
                 throw new IOException(
-                        "checkpoint " + directory + " holds the state at " + found + ", expected " + expected);
+                        "Checkpoint " + directory + " contains the state at " + found + ", expected " + expected);
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();

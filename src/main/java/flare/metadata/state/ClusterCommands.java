@@ -23,7 +23,7 @@ import java.io.UncheckedIOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster's identity, settings and feature level, and the node map. */
+/** Applies commands that change the cluster's identity, settings, feature level and node map. */
 final class ClusterCommands {
 
     static final Effects<ClusterCommands> HANDLERS = new Effects<ClusterCommands>()
@@ -109,7 +109,7 @@ final class ClusterCommands {
         return active;
     }
 
-    /** A blob of another number of copies than is wanted now, of a process that did not know yet: it is to be aligned. */
+    /** Restarts the policy worker if a new blob was written with an outdated number of wanted copies. */
     void onBlobCreated(int wantedCopies) {
         if (workers.haveCopiesChanged()) {
             ClusterState cluster = cluster();
@@ -134,8 +134,8 @@ final class ClusterCommands {
                         + raise.level());
         requireSupported(raise.level());
         try {
-            // The others go on in the new level; what this version does not know it must not apply.
-            FeatureLevel.check("the cluster", raise.level());
+            // The other peers continue at the new level, so this peer must stop if it does not support it.
+            FeatureLevel.check("The cluster", raise.level());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -188,7 +188,7 @@ final class ClusterCommands {
         NodeRow node = node(update.node());
         ApplyContext.require(
                 !isRemoved(node), Fault.CONFLICT, () -> "node " + update.node() + " was removed from the cluster");
-        // Several processes see the same start of a node: who tells it again is right, too.
+        // Several processes report the same start of a node, so an identical report is accepted.
         boolean same = update.incarnation() == node.getIncarnation()
                 && update.url().toString().equals(node.getUrl());
         ApplyContext.require(
@@ -331,7 +331,7 @@ final class ClusterCommands {
                 && one.getWeight() == other.getWeight();
     }
 
-    /** NO_SUCH_NODE. */
+    /** Returns the node's row. Fails with NO_SUCH_NODE. */
     NodeRow node(NodeId id) {
         NodeRow node = find(id);
         ApplyContext.require(node != null, Fault.NO_SUCH_NODE, () -> "there is no node " + id);
@@ -344,7 +344,7 @@ final class ClusterCommands {
         return row == null ? null : EntryBatch.parse(Family.NODE, row, NodeRow.parser());
     }
 
-    /** Whether rows may name the node: it is in the map and has not left. */
+    /** Returns true if the node exists and was not removed, so that rows may refer to it. */
     boolean isMember(NodeId id) {
         NodeRow node = find(id);
         return node != null && !isRemoved(node);

@@ -3,10 +3,10 @@ package flare.metadata.state;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** How a listing rolls keys up: those that share the text from the prefix up to the delimiter are one common prefix. */
+/** Groups the keys of a listing. Keys that are equal up to the first delimiter after the prefix form one group. */
 record CommonPrefixes(byte[] prefix, byte[] delimiter) {
 
-    /** The text up to the first delimiter behind the prefix, with it; null if there is none. */
+    /** Returns the key up to and including the first delimiter after the prefix, or null if there is none. */
     byte @Nullable [] prefixOf(byte[] key) {
         if (delimiter.length == 0) {
             return null;
@@ -20,10 +20,7 @@ record CommonPrefixes(byte[] prefix, byte[] delimiter) {
         return null;
     }
 
-    /**
-     * The common prefix that a mark of a listing is or lies in: behind such a mark the listing goes on behind all of it, as S3
-     * has it. Null if there is none.
-     */
+    /** Returns the common prefix that contains the marker, or null. As in S3, the listing continues after all of it. */
     byte @Nullable [] enclosing(byte[] mark) {
         boolean isInside =
                 mark.length >= prefix.length && Arrays.equals(mark, 0, prefix.length, prefix, 0, prefix.length);

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Copies of chunks: where they are, which come and which go (I12), and which chunks lack some. */
+/** Applies commands that add and remove the copies of chunks (I12), and maintains the repair queue. */
 final class CopyCommands {
 
     static final Effects<CopyCommands> HANDLERS = new Effects<CopyCommands>()
@@ -131,7 +131,7 @@ final class CopyCommands {
         return adopted;
     }
 
-    /** The node's copy counts from now on. */
+    /** Records the node as a location of the chunk. */
     private void addLocation(ChunkId id, NodeId node, int wanted) {
         ChunkRow chunk = chunk(id);
         changeUsage(node, 1, chunk.getLength());
@@ -144,13 +144,13 @@ final class CopyCommands {
         batch.put(Family.CHUNK, Keys.chunk(id), updated.build());
     }
 
-    /** So many of the files that a node was left with are accounted for. */
+    /** Subtracts copies that are now accounted for from those that the node may have kept while it was LOST. */
     private void reduceLeftBehind(NodeId node, long files) {
         UsageRow.Builder usage = batch.usage(node);
         usage.setLeftBehind(Math.max(0, usage.getLeftBehind() - files));
     }
 
-    /** FREED, unless something else is said of the copy already or its node left the cluster. */
+    /** Marks a copy FREED, unless it already has a record or its node was removed. Returns true if it was marked. */
     boolean free(NodeId node, ChunkId chunk) {
         if (!cluster.isMember(node) || CopyRecords.recorded(batch, node, chunk) != null) {
             return false;
@@ -181,7 +181,10 @@ final class CopyCommands {
         return new Command.Done();
     }
 
-    /** The rows of a blob nobody counts on go with the last trace of its copies (I13): no more than its creation put. */
+    /**
+     * Decrements the blob's traces, which count its located, PENDING and FREED copies. The rows of a dead blob are
+     * deleted with its last trace (I13). This deletes no more rows than the blob's creation wrote.
+     */
     private void removeTrace(BlobId id) {
         BlobRow blob = blob(id);
         if (blob == null) {
@@ -244,7 +247,7 @@ final class CopyCommands {
         byte[] key = pending(abandon.target(), abandon.chunk(), abandon.pendingIndex());
         batch.delete(Family.PENDING, key);
         countPending(abandon.target(), -1);
-        // The node deletes smaller generations only, and this copy's is its PENDING index.
+        // The node deletes only copies with a smaller generation, and this copy's generation is its PENDING index.
         putFreed(
                 abandon.target(),
                 abandon.chunk(),
@@ -262,7 +265,7 @@ final class CopyCommands {
         return drop(retire.chunk(), retire.node(), retire.others(), OptionalLong.empty());
     }
 
-    /** @param others copies that must stay */
+    /** Drops the node's copy, provided that the copies on {@code others} still exist. */
     private Command.Done drop(ChunkId id, NodeId node, List<NodeId> others, OptionalLong checkedAt) {
         int wanted = liveBlob(id).getWantedCopies();
         ChunkRow chunk = chunk(id);
@@ -311,7 +314,7 @@ final class CopyCommands {
         return changed;
     }
 
-    /** All of its chunks at once: the queue always agrees with what the blob wants. */
+    /** Updates all chunks of the blob at once, so that the repair queue always matches the blob's wanted copies. */
     private void align(BlobId id, BlobRow blob, int wanted) {
         for (int ordinal = 0; ordinal < blob.getChunks(); ordinal++) {
             ChunkId chunk = new ChunkId(id, ordinal);
@@ -344,7 +347,7 @@ final class CopyCommands {
     private ChunkRow chunk(ChunkId id) {
         byte[] row = batch.get(Family.CHUNK, Keys.chunk(id));
         if (row == null) {
-            throw new IllegalStateException("chunk " + id + " has no row, though its blob has");
+            throw new IllegalStateException("Chunk " + id + " has no row, although its blob has one");
         }
         return EntryBatch.parse(Family.CHUNK, row, ChunkRow.parser());
     }
@@ -364,7 +367,7 @@ final class CopyCommands {
         return row == null ? null : EntryBatch.parse(family, row, CopyRow.parser());
     }
 
-    /** 0 where the chunk has no row: nothing else tells how long its copies are. */
+    /** Returns the chunk's length, or 0 if the chunk has no row and its length is therefore unknown. */
     private long length(ChunkId id) {
         byte[] row = batch.get(Family.CHUNK, Keys.chunk(id));
         return row == null
@@ -394,7 +397,7 @@ final class CopyCommands {
         usage.setCopies(usage.getCopies() + copies).setBytes(usage.getBytes() + bytes);
     }
 
-    /** A chunk stands in the repair queue, under its number of copies, while it has some but not as many as wanted. */
+    /** Updates the repair queue, which holds each chunk that has at least one copy but not the wanted number. */
     void requeue(ChunkId chunk, int before, int after, int wanted) {
         if (before > 0 && before != wanted) {
             batch.delete(Family.REPAIR, Keys.repair(before, chunk));

@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Answers about chunks and their copies, from one snapshot. Each costs what it answers. */
+/** Runs queries about chunks and their copies on one snapshot. The cost of each is proportional to its result. */
 final class CopyQueries {
 
     private final RowReader rows;
@@ -63,7 +63,7 @@ final class CopyQueries {
 
     static void checkLimit(int limit) {
         if (limit < 1) {
-            throw new FlareException(Fault.INVALID_ARGUMENT, "a limit of " + limit + " is not allowed: 1 or more is");
+            throw new FlareException(Fault.INVALID_ARGUMENT, "Invalid limit " + limit + "; it must be at least 1");
         }
     }
 
@@ -72,8 +72,8 @@ final class CopyQueries {
     }
 
     /**
-     * With the copies of a dead blob that a pinned read may still use: a long object's chunk list is read as the read goes
-     * on, and by then the blob may be dead and its copies FREED.
+     * Lists chunks, including the FREED copies that a pinned read may still use. A read of a large object fetches its
+     * chunks page by page, and the blob may be deleted in the meantime.
      */
     private List<ChunkRecord> readableChunks(BlobId blob, int fromOrdinal, int limit) {
         List<ChunkRecord> chunks = new ArrayList<>();

@@ -14,12 +14,12 @@ import flare.model.ChunkId;
 import flare.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** What the records say of a copy on a node (I12, I14). */
+/** Determines the {@link CopyStatus} of a copy on a node from the stored rows (I12, I14). */
 final class CopyRecords {
 
     private CopyRecords() {}
 
-    /** Null if no record names the copy. */
+    /** Returns LOCATED, PENDING or FREED, or null if no row refers to the copy. */
     static @Nullable CopyStatus recorded(RowReader rows, NodeId node, ChunkId chunk) {
         byte[] row = rows.get(Family.CHUNK, Keys.chunk(chunk));
         if (row != null
@@ -35,7 +35,9 @@ final class CopyRecords {
         return rows.get(Family.FREED, key) == null ? null : CopyStatus.FREED;
     }
 
-    /** All sessions of a lower one have ended, also those that a restored backup does not know. */
+    /**
+     * Returns the cluster epoch. All sessions of earlier epochs have ended, even those missing from a restored backup.
+     */
     private static int epoch(RowReader rows) {
         byte[] cluster = rows.get(Family.META, Keys.CLUSTER);
         return cluster == null
@@ -43,7 +45,7 @@ final class CopyRecords {
                 : EntryBatch.parse(Family.META, cluster, ClusterValue.parser()).getEpoch();
     }
 
-    /** Sessions of lower numbers, too: a backup that is restored twice makes the same epoch both times. */
+    /** Returns the index of the last restore. Older sessions have ended, even if restoring twice repeated an epoch. */
     private static long restoredAt(RowReader rows) {
         byte[] counters = rows.get(Family.META, Keys.COUNTERS);
         return counters == null
@@ -51,7 +53,7 @@ final class CopyRecords {
                 : EntryBatch.parse(Family.META, counters, CountersRow.parser()).getRestoredAt();
     }
 
-    /** @param session of the chunk's blob; null: never issued, or ended */
+    /** Returns the copy's status. {@code session} is the row of the blob's session, or null if it has no row. */
     static CopyStatus status(RowReader rows, @Nullable SessionRowOrBuilder session, NodeId node, ChunkId chunk) {
         CopyStatus recorded = recorded(rows, node, chunk);
         if (recorded != null) {

@@ -26,12 +26,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One page of versions that became due by a bucket's lifecycle rules, found by their ages. */
+/** Uses the age index to find one page of versions that are due under a bucket's lifecycle rules. */
 final class DueVersions {
 
     private record VersionKey(ObjectKey key, long version) {}
 
-    /** Of rows of {@link Family#AGE}: from the first key on and before the second. */
+    /** A range of {@link Family#AGE} keys, with an exclusive end. */
     private record Range(byte[] from, byte[] to) {}
 
     private final RowReader rows;
@@ -69,7 +69,7 @@ final class DueVersions {
         return toPage(numbered.get().number(), Optional.empty());
     }
 
-    /** The oldest first: each is noncurrent by its successor, which must still be there when it goes. */
+    /** Orders the versions oldest first, because a noncurrent version only expires while its successor still exists. */
     private Query.DueVersions toPage(long rules, Optional<byte[]> next) {
         List<Query.DueVersion> oldestFirst = due.values().stream()
                 .sorted(Comparator.comparingLong(match -> match.expiry().version()))
@@ -91,7 +91,7 @@ final class DueVersions {
         return ranges;
     }
 
-    /** Where to go on, if the page is full. */
+    /** Reads one range of the index. Returns the key to continue after if the page is full. */
     private Optional<byte[]> read(Range range, LifecycleRules rules) {
         byte[] from = list.after()
                 .map(Keys::after)
@@ -151,7 +151,7 @@ final class DueVersions {
         }
     }
 
-    /** A new version pushes others out of the number that is kept. */
+    /** Evaluates all noncurrent versions, because a new version can push older ones past the number to keep. */
     private void evaluateAllNoncurrent(ObjectKey key, ObjectRow newest, LifecycleRules rules) {
         ObjectRow successor = newest;
         int newer = 0;

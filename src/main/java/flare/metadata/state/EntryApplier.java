@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Applies the commands of one log entry to its batch, in order. Pure but for the rows it reads and writes. */
+/** Applies the commands of one log entry to its batch in order. It has no effects other than on that batch. */
 final class EntryApplier {
 
     static final Effects<EntryApplier> HANDLERS = new Effects<EntryApplier>()
@@ -74,7 +74,7 @@ final class EntryApplier {
     }
 
     private Outcome applyOnce(Envelope envelope) {
-        // Ending a session twice is the same as once, and must work for one that has ended.
+        // Ending a session is idempotent, and must also succeed if the session has already ended.
         boolean repeatable = envelope.session() == 0
                 || envelope.command() instanceof Command.CloseSession
                 || envelope.command() instanceof Command.ExpireSession;
@@ -99,7 +99,7 @@ final class EntryApplier {
         }
     }
 
-    /** By a fault that all processes of the cluster can read. */
+    /** Converts the failure to an outcome, using a fault that is known at the cluster's feature level. */
     private Outcome rejection(FlareException failure) {
         Fault fault = failure.fault();
         ClusterState state = fault.since() == 1 ? null : cluster.cluster();

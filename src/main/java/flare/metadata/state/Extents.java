@@ -25,12 +25,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What an extents row says. */
+/** Reads, cuts and joins extents rows, which describe the content of a version or part. */
 final class Extents {
 
     private Extents() {}
 
-    /** In order; not for a row whose bytes are all inline. */
+    /** Returns the extents in order. Must not be called for a row whose content is entirely inline. */
     static List<Query.Extent> of(ExtentsRow row) {
         List<Query.Extent> extents = new ArrayList<>(row.getSlicesCount());
         List<WrappedKey> keys = keys(row);
@@ -63,7 +63,7 @@ final class Extents {
                 : row.getKeysList().stream().map(KeyCodec::decode).toList();
     }
 
-    /** The same content with its keys wrapped anew, in their order. */
+    /** Returns the same content with its wrapped keys replaced in order. */
     static ExtentsRow withKeys(ExtentsRow row, List<WrappedKey> keys) {
         ApplyContext.require(
                 keys.size() == row.getKeysCount(),
@@ -75,12 +75,12 @@ final class Extents {
                 .build();
     }
 
-    /** Whether no byte of it is kept as it is. */
+    /** Returns true if the content has no plaintext bytes. */
     static boolean isFullyEncrypted(ExtentsRow row) {
         return row.getInline().isEmpty() && row.getSlicesList().stream().allMatch(SliceRow::hasSeal);
     }
 
-    /** Content that was encrypted together, of a size in plain bytes. */
+    /** Marks stored content as one encrypted unit with the given plaintext size. */
     static ExtentsRow withEncryption(ExtentsRow stored, Salt salt, long size, WrappedKeyValue key) {
         SliceRow.Builder slice = stored.hasInline()
                 ? SliceRow.newBuilder().setInline(stored.getInline())
@@ -90,11 +90,11 @@ final class Extents {
         return ExtentsRow.newBuilder().addKeys(key).addSlices(slice).build();
     }
 
-    /** Keys of a content that is put together of slices of others, each key once. */
+    /** Collects the distinct keys of content that is assembled from slices of other content. */
     private static final class KeyTable {
         private final Map<WrappedKeyValue, Integer> indexes = new LinkedHashMap<>();
 
-        /** The slice of a content with those keys, as it is among these. */
+        /** Returns the slice with its key index translated from {@code keys} to this table. */
         SliceRow remap(SliceRow slice, List<WrappedKeyValue> keys) {
             if (!slice.hasSeal()) {
                 return slice;
@@ -112,7 +112,7 @@ final class Extents {
         }
     }
 
-    /** The extents of some of the bytes. */
+    /** Returns the extents of a byte range. */
     static ExtentsRow cut(ExtentsRow row, ByteRange range) {
         ExtentsRow.Builder cut = ExtentsRow.newBuilder();
         if (row.hasInline()) {
@@ -126,7 +126,7 @@ final class Extents {
             long until = Math.min(range.end() - start, slice.getLength());
             if (from < until) {
                 SliceRow.Builder piece = slice.toBuilder().setLength(until - from);
-                // What was encrypted together is opened together: it is not cut where it is.
+                // Encrypted inline bytes are decrypted as a unit, so only their offset and length change.
                 if (slice.hasInline() && !slice.hasSeal()) {
                     piece.setInline(slice.getInline().substring((int) from, (int) until));
                 } else {
@@ -139,7 +139,7 @@ final class Extents {
         return cut.addAllKeys(keys.keys()).build();
     }
 
-    /** The parts end to end. What is small and all here becomes inline, like an object put whole. */
+    /** Concatenates the parts. If they are all inline and small enough in total, the result is inline too. */
     static ExtentsRow join(List<PartRow> parts) {
         ExtentsRow.Builder joined = ExtentsRow.newBuilder();
         ByteString inline = ByteString.EMPTY;
@@ -169,7 +169,7 @@ final class Extents {
         return joined.addAllKeys(keys.keys()).build();
     }
 
-    /** Bytes that are in the row itself. */
+    /** Returns the number of content bytes that are stored in the row itself. */
     static long inlineBytes(ExtentsRow row) {
         return row.getInline().size()
                 + row.getSlicesList().stream()
@@ -187,7 +187,7 @@ final class Extents {
         return parts;
     }
 
-    /** Empty where the object was not made of such a part. */
+    /** Returns the part with this number, or empty if the object has no such part. */
     static Optional<ObjectPart> part(ExtentsRow row, int number) {
         long offset = 0;
         for (PartSizeRow part : row.getPartsList()) {

@@ -12,7 +12,7 @@ import flare.model.Fault;
 import flare.model.MasterKey;
 import java.util.List;
 
-/** Master keys, all in one row: there are few, and whoever changes one must have seen the others. */
+/** Reads and replaces the master keys. They share one row, because they are few and are changed as a whole. */
 final class KeyCommands {
 
     static final Effects<KeyCommands> HANDLERS =

@@ -22,8 +22,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Lifecycle rules, and what goes by them. Rules are not understood here, or two versions of Flare that understand them differently
- * would have different states: who asks for a version to go says all that must be so for it, and that is what is looked at.
+ * Applies commands that set lifecycle rules and expire versions. The rules are never interpreted here, because two
+ * releases that interpret them differently would end up with different states. Instead, each expiry lists the
+ * conditions under which the version is due, and only those are checked.
  */
 final class LifecycleCommands {
 
@@ -33,10 +34,10 @@ final class LifecycleCommands {
             .on(Command.ExpireVersions.class, LifecycleCommands::expire)
             .on(Command.PassMidnight.class, LifecycleCommands::pass);
 
-    /** Where the rules are among the bucket's documents. They are none of those that come with each request, being too large. */
+    /** The document kind of the rules. Unlike other documents, they are too large to load for every request. */
     static final String DOCUMENT = "LIFECYCLE";
 
-    /** Families in the order in which the ages of their rows are entered. */
+    /** The column families whose rows are added to the age index, in order. */
     static final List<Family> SCAN_ORDER = List.of(Family.OBJECT, Family.VERSION);
 
     private final ApplyContext entry;
@@ -78,8 +79,8 @@ final class LifecycleCommands {
     }
 
     /**
-     * Treats the rules of every bucket as new, after the time was set back. Passes in the wrong future recorded midnights that
-     * have not come, and used up the looks at locks that have not ended. The walk enters those looks again.
+     * Restarts the lifecycle rules of every bucket after the time was set back. While the time was ahead, future
+     * midnights were marked as processed, and the rechecks of active locks were consumed. Indexing again restores them.
      */
     void restartAll() {
         Map<BucketId, Long> ruled = new LinkedHashMap<>();
@@ -95,7 +96,7 @@ final class LifecycleCommands {
         ruled.forEach((bucket, rules) -> put(bucket, LifecycleRow.newBuilder().setRules(rules)));
     }
 
-    /** All that is kept of a bucket that goes; it has no versions any more. */
+    /** Removes the lifecycle rows of a bucket that is being deleted and therefore has no versions. */
     static void remove(EntryBatch batch, BucketRow.Builder bucket) {
         if (bucket.getAged()) {
             BucketId id = new BucketId(bucket.getId());
@@ -141,7 +142,9 @@ final class LifecycleCommands {
         return row.getWalked() < SCAN_ORDER.size();
     }
 
-    /** Goes on in the family that the walk is in, and to the next where that ends before the limit; answers how many rows. */
+    /**
+     * Indexes up to {@code limit} rows of the current family, advancing to the next at its end. Returns their number.
+     */
     private int indexPage(BucketRow.Builder bucket, LifecycleRow.Builder row, int limit) {
         Family family = SCAN_ORDER.get(row.getWalked());
         byte[] all = Keys.number(bucket.getId());
@@ -208,7 +211,7 @@ final class LifecycleCommands {
         put(bucket, row.toBuilder().setHandledMillis(Math.max(row.getHandledMillis(), midnight.toEpochMilli())));
     }
 
-    /** In each doubt a version stays. */
+    /** Expires the version if all conditions of the expiry still hold. Returns true if it did. */
     private boolean expireIfDue(BucketRow.Builder bucket, Command.Expiry expiry) {
         BucketId id = new BucketId(bucket.getId());
         ObjectKey key = expiry.key();
@@ -254,7 +257,8 @@ final class LifecycleCommands {
     private LifecycleRow row(BucketId bucket) {
         byte[] row = batch.get(Family.AGE, Keys.lifecycleState(bucket));
         if (row == null) {
-            throw new IllegalStateException("bucket " + bucket.value() + " has lifecycle rules, and no row of them");
+            throw new IllegalStateException(
+                    "Bucket " + bucket.value() + " has lifecycle rules but no lifecycle state row");
         }
         return EntryBatch.parse(Family.AGE, row, LifecycleRow.parser());
     }

@@ -20,23 +20,23 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Answers about buckets' lifecycle rules, from one snapshot. */
+/** Runs queries about lifecycle rules on one snapshot. */
 public final class LifecycleQueries {
 
     private final RowReader rows;
-    /** Uploads of one bucket are asked for one after the other. */
+    /** The decoded rules by bucket id, cached because one query checks many uploads of the same bucket. */
     private final Map<Long, Query.NumberedRules> read = new HashMap<>();
 
     LifecycleQueries(RowReader rows) {
         this.rows = rows;
     }
 
-    /** Where the rules are. */
+    /** Returns the key of the bucket's rules in {@link Family#DOCUMENT}. */
     public static byte[] document(BucketId bucket) {
         return Keys.document(bucket, LifecycleCommands.DOCUMENT);
     }
 
-    /** Whether the ages of all versions are entered. */
+    /** Returns true if all of the bucket's versions are in the age index. */
     public static boolean isComplete(LifecycleRow row) {
         return row.getRules() != 0 && row.getWalked() == LifecycleCommands.SCAN_ORDER.size();
     }
@@ -55,14 +55,14 @@ public final class LifecycleQueries {
     private Query.NumberedRules read(BucketRow bucket) {
         byte[] document = rows.get(Family.DOCUMENT, document(new BucketId(bucket.getId())));
         if (document == null) {
-            throw new IllegalStateException("the lifecycle rules of bucket " + bucket.getName() + " are lost");
+            throw new IllegalStateException("The lifecycle rules of bucket " + bucket.getName() + " are missing");
         }
         return new Query.NumberedRules(
                 bucket.getRules(),
                 LifecycleCodec.decode(EntryBatch.parse(Family.DOCUMENT, document, LifecycleValue.parser())));
     }
 
-    /** Whether any key has more than its newest version. */
+    /** Returns true if the bucket has noncurrent versions or delete markers. */
     boolean hasOlderVersions(BucketId id) {
         BucketRow bucket = bucket(id);
         return bucket != null && bucket.getVersions() > 0;
@@ -73,7 +73,7 @@ public final class LifecycleQueries {
         return row == null ? null : EntryBatch.parse(Family.BUCKET, row, BucketRow.parser());
     }
 
-    /** The midnight up to which the bucket's rules have been acted on. */
+    /** Returns the last midnight for which the bucket's rules were applied. */
     Optional<Instant> processedUntil(BucketId bucket) {
         byte[] row = rows.get(Family.AGE, Keys.lifecycleState(bucket));
         return row == null
@@ -104,7 +104,7 @@ public final class LifecycleQueries {
                 LifecycleRow row = EntryBatch.parse(Family.AGE, scan.value(), LifecycleRow.parser());
                 BucketRow bucket = bucket(id);
                 if (bucket == null) {
-                    throw new IllegalStateException("bucket " + id.value() + " has ages, and no row");
+                    throw new IllegalStateException("Bucket " + id.value() + " has an age index but no bucket row");
                 }
                 found.add(new Query.LifecycleBucket(
                         id, new BucketName(bucket.getName()), row.getRules(), isComplete(row), processedUntil(row)));

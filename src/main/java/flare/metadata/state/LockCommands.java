@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Object lock: which buckets have it, and what is said of one version later. That a locked version stays is seen to where
- * versions leave, in {@link VersionCommands}.
+ * Applies commands that enable object lock and change the lock of a version. {@link VersionCommands} enforces the locks
+ * when versions are removed.
  */
 final class LockCommands {
 

@@ -30,8 +30,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Multipart uploads. A part holds its references like a version does; completing moves them to the object, so that the
- * blobs' rows stay untouched however many parts there are.
+ * Applies commands for multipart uploads. A part holds blob references just as a version does. Completing an upload
+ * transfers them to the object, so the blob rows need no update regardless of the number of parts.
  */
 final class MultipartCommands {
 
@@ -43,11 +43,11 @@ final class MultipartCommands {
             .on(Command.AbortUpload.class, MultipartCommands::abort)
             .on(Command.ExpireUploads.class, MultipartCommands::expire);
 
-    /** Open uploads of one bucket. */
+    /** The maximum number of open uploads per bucket. */
     static final int MAX_UPLOADS = 100_000;
-    /** Extents of one version: as many as can be read as one row. */
+    /** The maximum number of extents per version, which must be readable as a single row. */
     static final int MAX_EXTENTS = 50_000;
-    /** Bytes of one version that are in its row and not in blobs. */
+    /** The maximum number of a version's bytes that are stored in its row instead of in blobs. */
     static final long MAX_INLINE_BYTES = 4L << 20;
 
     private final ApplyContext entry;
@@ -118,7 +118,7 @@ final class MultipartCommands {
         ExtentsRow all = objects.references().extents(source.getVersion());
         ExtentsRow extents =
                 Extents.cut(copy.keys().isEmpty() ? all : Extents.withKeys(all, copy.keys()), copy.range());
-        // Into an upload that is not encrypted bytes come as they are.
+        // An unencrypted upload accepts both plaintext and encrypted source bytes unchanged.
         requireMatchingEncryption(copy.upload(), key, false, Extents.isFullyEncrypted(extents));
         checkLimits(extents);
         checkQuota(bucket, copy.upload(), copy.number(), copy.range().length());
@@ -133,7 +133,7 @@ final class MultipartCommands {
         return ValueCodec.decode(upload.getExtras()).encryption();
     }
 
-    /** An object that says it is encrypted has no byte that is not. */
+    /** Rejects plaintext in an encrypted upload, and newly encrypted content in an upload that has no key. */
     private static void requireMatchingEncryption(
             UploadRef upload, Optional<WrappedKey> key, boolean needsKey, boolean hasNoPlainByte) {
         ApplyContext.require(
@@ -155,7 +155,9 @@ final class MultipartCommands {
         }
     }
 
-    /** An MD5 that is known, or what no other part has and no client takes for an MD5. */
+    /**
+     * Returns the source's ETag if it is the MD5 of these bytes, or else a unique value that does not look like an MD5.
+     */
     private String etag(ObjectRow source, Command.CopyPart copy) {
         boolean whole = copy.range().length() == source.getSize();
         return whole && source.getEtag().indexOf('-') < 0
@@ -171,7 +173,7 @@ final class MultipartCommands {
         return batch.space().isCounted(Family.PART, Keys.part(upload.id(), number));
     }
 
-    /** In place of the part of that number. */
+    /** Stores a part, replacing any part with the same number. */
     private PartInfo storePart(UploadRef upload, PartInfo part, ExtentsRow extents) {
         byte[] key = Keys.part(upload.id(), part.number());
         byte[] old = batch.get(Family.PART, key);
@@ -211,7 +213,7 @@ final class MultipartCommands {
         selectParts(complete, used, unused);
         ExtentsRow extents = Extents.join(used);
         checkLimits(extents);
-        // Its bytes are counted already.
+        // The parts' bytes already count toward the quota.
         objects.versions().checkQuota(bucket, upload.key(), 0);
         used.forEach(part -> moveToObject(upload, part));
         unused.forEach(part -> release(upload, part));
@@ -240,7 +242,9 @@ final class MultipartCommands {
         return object;
     }
 
-    /** What the part refers to becomes the object's: the blobs' rows stay as they are where both places are counted, or neither. */
+    /**
+     * Transfers a part's references to the object. Blob rows change only if just one of the two is in the byte totals.
+     */
     private void moveToObject(UploadRef upload, PartRow part) {
         int number = part.getInfo().getNumber();
         boolean counted = objects.isCounted();
@@ -256,7 +260,9 @@ final class MultipartCommands {
         count(upload, number, -part.getInfo().getSize());
     }
 
-    /** Parts that are there, as they were judged; INVALID_PART where one is another by now. */
+    /**
+     * Splits the stored parts into used and unused. Fails with INVALID_PART if a listed part has changed or is gone.
+     */
     private void selectParts(Command.CompleteUpload complete, List<PartRow> used, List<PartRow> unused) {
         List<Command.PartRef> wanted = complete.parts();
         try (RowScan scan = rows.parts(complete.upload().id(), 0)) {
@@ -288,7 +294,7 @@ final class MultipartCommands {
                         + MAX_EXTENTS + " with " + MAX_INLINE_BYTES + " are allowed");
     }
 
-    /** The upload's row and its parts' go. */
+    /** Deletes the rows of the upload and its parts. */
     private void close(UploadRef upload) {
         batch.deleteAll(
                 Family.PART,
@@ -309,7 +315,7 @@ final class MultipartCommands {
         return new Command.Done();
     }
 
-    /** Also of a bucket that is gone. */
+    /** Releases the parts and deletes the upload. The bucket may already have been deleted. */
     private void discard(UploadRef upload) {
         List<PartRow> unused = new ArrayList<>();
         try (RowScan scan = rows.parts(upload.id(), 0)) {

@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Objects: put, copied, changed and deleted, under the conditions their users set. */
+/** Applies commands that put, copy, amend and delete objects, and checks their preconditions. */
 final class ObjectCommands {
 
     static final Effects<ObjectCommands> HANDLERS = new Effects<ObjectCommands>()
@@ -95,15 +95,15 @@ final class ObjectCommands {
         return add(bucket, put.key(), created, extents);
     }
 
-    /** Whether bytes are kept count of where the content of a version that is written now will be. */
+    /** Returns true if the extents of a version written by the current command are included in the byte totals. */
     boolean isCounted() {
         return batch.space().isCounted(Family.EXTENTS, Keys.number(entry.version()));
     }
 
-    /** What a version that is about to be written will say of itself. */
+    /** The metadata of a version that is about to be written. */
     record NewVersion(long size, String etag, ObjectAttributes attributes, ObjectExtras extras, int parts) {}
 
-    /** Makes the extents, whose references are the caller's to count, the key's newest version. */
+    /** Stores the extents as the key's newest version. The caller must have counted their blob references. */
     ObjectInfo add(BucketRow.Builder bucket, ObjectKey key, NewVersion created, ExtentsRow extents) {
         VersionId id = VersionCommands.assignsVersionIds(bucket) ? new VersionId(entry.version()) : VersionId.NULL;
         ObjectInfo info = new ObjectInfo(
@@ -151,7 +151,7 @@ final class ObjectCommands {
         return add(bucket, copy.key(), created, extents);
     }
 
-    /** The version whose bytes are to be shared: still the one that was seen. */
+    /** Returns the source of a copy. Fails with CONFLICT if it is no longer the expected version. */
     ObjectRow source(Command.CopySource source) {
         ObjectRow row = versions.rows().readable(buckets.get(source.bucket()), source.key(), source.version());
         ApplyContext.require(
@@ -196,7 +196,7 @@ final class ObjectCommands {
         return deleteKey(bucket, delete.key());
     }
 
-    /** Removes the key, or hides it where the bucket has versions. */
+    /** Deletes the object, or adds a delete marker if the bucket is versioned. */
     Deletion deleteKey(BucketRow.Builder bucket, ObjectKey key) {
         ObjectRow current = versions.rows().current(new BucketId(bucket.getId()), key);
         if (BucketCommands.versioning(bucket) == Versioning.UNVERSIONED) {
@@ -234,10 +234,10 @@ final class ObjectCommands {
     }
 
     /**
-     * The content becomes extents; its blob, if it is one, is made with the one reference that they are.
+     * Converts new content to extents. For blob content, also creates the blob with one reference.
      *
-     * @param key that the content is encrypted with, if it is
-     * @param counted whether bytes are kept count of where the extents will be
+     * @param key the key that the content is encrypted with, if any
+     * @param counted true if the row that will hold the extents is included in the byte totals
      */
     ExtentsRow storeContent(Command.NewContent content, long size, Optional<WrappedKey> key, boolean counted) {
         if (content instanceof Command.NewContent.Encrypted sealed) {

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One page of a bucket's keys. A common prefix costs one seek however many keys it stands for; the walk is bounded to the
- * prefix asked for, so that it never wades through what lies behind it.
+ * Reads one page of a bucket's objects. A common prefix costs one seek regardless of how many keys it contains. The
+ * scan has an upper bound, so that it never reads past the requested prefix.
  */
 final class ObjectListing {
 
@@ -64,7 +64,7 @@ final class ObjectListing {
         return new Query.ObjectPage(objects, commonPrefixes, Optional.empty());
     }
 
-    /** Behind the mark: behind the whole common prefix of this listing, if it lies in one. */
+    /** Returns the first row key after the marker, or after the whole common prefix that contains the marker. */
     private byte[] start() {
         byte[] prefix = row(list.prefix());
         if (list.after().length == 0) {

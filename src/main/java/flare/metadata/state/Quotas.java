@@ -9,7 +9,7 @@ import flare.model.Fault;
 import flare.model.Quota;
 import java.util.Optional;
 
-/** How much buckets may hold. Exact, since the rows that count it are changed by the very commands that are judged. */
+/** Sets and enforces bucket quotas. They are exact, because the command that is checked also updates the totals. */
 final class Quotas {
 
     static final Effects<Quotas> HANDLERS = new Effects<Quotas>().on(Command.SetQuota.class, Quotas::set);
@@ -37,10 +37,10 @@ final class Quotas {
     }
 
     /**
-     * Refuses what would take the bucket past its quota. What takes nothing more always goes, however full the bucket is.
+     * Rejects a change that would exceed the bucket's quota. A change that adds nothing is always allowed.
      *
-     * @param bytes that come, less those that go with what is replaced
-     * @param versions likewise
+     * @param bytes the net change in bytes
+     * @param versions the net change in the number of versions
      */
     static void check(BucketRowOrBuilder bucket, long bytes, long versions) {
         if (!bucket.hasQuota()) {

@@ -11,8 +11,8 @@ import flare.metadata.wire.SliceRow;
 import flare.model.BlobId;
 
 /**
- * What versions and parts count on: each slice of an extents row is one reference to its blob. A count never rises from 0
- * (I2), and a blob at 0 is dead.
+ * Blob reference counting. Each slice in the extents of a version or part is one reference to its blob. A blob with no
+ * references is dead, and its count never rises again (I2).
  */
 final class References {
 
@@ -27,7 +27,7 @@ final class References {
     ExtentsRow extents(long version) {
         byte[] row = batch.get(Family.EXTENTS, Keys.number(version));
         if (row == null) {
-            throw new IllegalStateException("version " + version + " has no extents");
+            throw new IllegalStateException("Version " + version + " has no extents");
         }
         return EntryBatch.parse(Family.EXTENTS, row, ExtentsRow.parser());
     }
@@ -36,7 +36,7 @@ final class References {
         batch.put(Family.EXTENTS, Keys.number(version), extents);
     }
 
-    /** The version's extents go, and what they count on with them. */
+    /** Deletes the version's extents and releases their references. */
     void drop(long version) {
         ExtentsRow extents = extents(version);
         byte[] key = Keys.number(version);
@@ -44,11 +44,7 @@ final class References {
         release(extents, batch.space().isCounted(Family.EXTENTS, key));
     }
 
-    /**
-     * For another holder of the same slices.
-     *
-     * @param counted whether bytes are kept count of where the holder is
-     */
+    /** Adds references for another row with the same slices. {@code counted} is true if it is in the byte totals. */
     void share(ExtentsRow extents, boolean counted) {
         for (SliceRow slice : extents.getSlicesList()) {
             if (!slice.hasInline()) {
@@ -57,7 +53,7 @@ final class References {
         }
     }
 
-    /** @param counted whether bytes were kept count of where the holder was */
+    /** Releases the references of a deleted row. {@code counted} is true if it was in the byte totals. */
     void release(ExtentsRow extents, boolean counted) {
         for (SliceRow slice : extents.getSlicesList()) {
             if (!slice.hasInline()) {
@@ -66,7 +62,7 @@ final class References {
         }
     }
 
-    /** The holder stays, or moved to where bytes are kept count of, or moved away from such a place. */
+    /** Adds the slices' bytes to the byte totals, or subtracts them, without changing reference counts. */
     void recount(ExtentsRow extents, boolean counted) {
         for (SliceRow slice : extents.getSlicesList()) {
             if (!slice.hasInline()) {
@@ -79,8 +75,8 @@ final class References {
         BlobId id = new BlobId(slice.getSession(), slice.getCounter());
         BlobRow blob = copies.blob(id);
         if (blob == null || blob.getReferences() < 1) {
-            throw new IllegalStateException("an extent refers to blob " + id + ", which "
-                    + (blob == null ? "does not exist" : "nobody counts on"));
+            throw new IllegalStateException("An extent refers to blob " + id + ", which "
+                    + (blob == null ? "does not exist" : "has no references"));
         }
         long references = blob.getReferences() + change;
         byte[] key = Keys.blob(id);

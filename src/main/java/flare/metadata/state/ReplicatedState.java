@@ -11,51 +11,52 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The state machine proper: log entries in, queries answered from one snapshot each. Knows no Raft and no clock.
- * Implemented over RocksDB; a plain map model is its twin in tests.
+ * The state machine, which applies log entries and runs each query on one snapshot. It depends on neither Raft nor a
+ * clock. The production implementation uses RocksDB, and tests compare it with an in-memory model.
  */
 public interface ReplicatedState extends AutoCloseable {
 
-    /** Term and index of the last entry whose effects are here; (0, 0) when fresh. */
+    /** Returns the position of the last applied entry, or (0, 0) for a new state. */
     Position applied();
 
-    /** The time of the last entry applied, which the next one is not before; 0 when fresh. Any thread. */
+    /** Returns the log time of the last applied entry, or 0 for a new state. Thread-safe. */
     long stampMillis();
 
     /**
-     * Applies one log entry: its commands in order, each seeing the effects of those before it, all effects and the
-     * position in one atomic batch. Deterministic; never throws on user data; an {@link IOException} means the disk or the
-     * store failed and the process must stop. Called by one thread at a time.
+     * Applies the commands of one log entry in order, each seeing the effects of the previous ones. All effects and the
+     * position are written in one atomic batch. This method is deterministic and never throws because of user data. An
+     * {@link IOException} means that storage failed and the process must stop. Only one thread may call it at a time.
      *
-     * @param time when the leader took the entry; apply uses max(stamp, last applied stamp) unless a command resets it
-     * @return one outcome a command, in order
+     * @param time the time at which the leader accepted the entry. The log time never decreases unless a command resets
+     *     it.
+     * @return one outcome per command, in order
      */
     List<Outcome> apply(Position position, LogTime time, List<Envelope> commands) throws IOException;
 
-    /** The same where the clock is above doubt. */
+    /** Applies an entry whose timestamp is fully trusted. */
     default List<Outcome> apply(Position position, long stampMillis, List<Envelope> commands) throws IOException {
         return apply(position, LogTime.of(stampMillis), commands);
     }
 
-    /** Moves the position over an entry without commands (a configuration or a leader's first entry). */
+    /** Advances the position past an entry without commands, such as a configuration change. */
     void skip(Position position) throws IOException;
 
-    /** Any thread. Throws {@link flare.model.FlareException} for the query's refusals. */
+    /** Runs a query, and throws {@link flare.model.FlareException} if the query fails. Thread-safe. */
     <R> R query(Query<R> query);
 
     /** Writes a consistent, fsynced copy of the state to a directory that does not exist yet. */
     void checkpoint(Path directory) throws IOException;
 
     /**
-     * Reads a checkpoint back before the log that led to it is purged: that it opens at {@code position}, and every byte
-     * of {@code files}. Throws {@link DamagedStateException} where the disk does not give what was written.
+     * Verifies that a checkpoint opens at {@code position} and that all of {@code files} can be read, before the log is
+     * purged. Throws {@link DamagedStateException} if the data is corrupt.
      */
     void check(Path checkpoint, Position position, Collection<String> files) throws IOException;
 
     @Override
     void close();
 
-    /** A place in the log. */
+    /** A position in the Raft log. */
     record Position(long term, long index) {
 
         @Override

@@ -29,11 +29,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The state machine over RocksDB. Owns one directory from {@link #open} to {@link #close}; to put another state in its
- * place, close it, replace the directory and open that.
+ * The state machine on RocksDB. It owns its directory until it is closed. To install another state, close it, replace
+ * the directory and open it again.
  *
- * <p>All effects of an entry and its position are one write. Queries run beside apply, each on its own snapshot; closing
- * waits for both where they are under way, later ones are refused.
+ * <p>The effects of an entry and its position are written atomically. Queries run concurrently with apply, each on its
+ * own snapshot. Closing waits for operations in flight, and later operations fail.
  */
 public final class RocksState implements ReplicatedState {
 
@@ -54,14 +54,14 @@ public final class RocksState implements ReplicatedState {
         return open(Store.open(directory, memory));
     }
 
-    /** The state that the store holds; owns the store, also when it throws. */
+    /** Opens the state in {@code store} and takes ownership of the store, even if this method throws. */
     public static RocksState open(Store store) throws IOException {
         try (SnapshotReader rows = new SnapshotReader(store)) {
             byte[] cluster = rows.get(Family.META, Keys.CLUSTER);
             if (cluster != null) {
                 int level = EntryBatch.parse(Family.META, cluster, ClusterValue.parser())
                         .getFeatureLevel();
-                FeatureLevel.check("the metadata in this directory", level);
+                FeatureLevel.check("The metadata in this directory", level);
             }
             byte[] position = rows.get(Family.META, Keys.POSITION);
             return new RocksState(
@@ -91,18 +91,20 @@ public final class RocksState implements ReplicatedState {
     /**
      * {@inheritDoc}
      *
-     * <p>An entry at or below {@link #applied} changes nothing: its effects are here, and whoever waited for its outcomes
-     * is gone; each is answered UNAVAILABLE.
+     * <p>An entry at or below {@link #applied} is ignored. Nobody is waiting for its outcomes anymore, so all of them
+     * are UNAVAILABLE.
      */
     @Override
     public List<Outcome> apply(Position position, LogTime time, List<Envelope> commands) throws IOException {
         if (position.index() <= applied.index()) {
             Outcome again = new Outcome.Rejected(
-                    Fault.UNAVAILABLE, "entry " + position.index() + " is applied already, up to " + applied.index());
+                    Fault.UNAVAILABLE,
+                    "Entry " + position.index() + " was already applied; the state is at entry " + applied.index());
             return commands.stream().map(command -> again).toList();
         }
         if (commands.size() > EntryCodec.MAX_COMMANDS) {
-            throw new IllegalArgumentException(commands.size() + " commands in entry " + position.index());
+            throw new IllegalArgumentException(
+                    "Entry " + position.index() + " has too many commands: " + commands.size());
         }
         long nowMillis = Math.max(time.stampMillis(), lastStampMillis);
         closeLock.readLock().lock();
@@ -134,15 +136,17 @@ public final class RocksState implements ReplicatedState {
         }
     }
 
-    /** Ratis may apply still while it is closed: what RocksDB has freed must not be touched. */
+    /** Fails after {@link #close}, because Ratis may still apply entries and must not touch freed native memory. */
     private EntryBatch openBatch() throws IOException {
         if (closed) {
-            throw new IOException("the metadata is closed");
+            throw new IOException("The metadata store is closed");
         }
         return new EntryBatch(store);
     }
 
-    /** For a state that no log is behind: one write, as if an entry at the position had said so. */
+    /**
+     * Writes a change atomically as if it were the entry at {@code position}. Only for a state without a running log.
+     */
     public void change(Position position, Consumer<ApplyContext> change) throws IOException {
         try (EntryBatch batch = new EntryBatch(store)) {
             change.accept(new ApplyContext(batch, position, LogTime.of(lastStampMillis)));
@@ -173,12 +177,12 @@ public final class RocksState implements ReplicatedState {
         return read(rows -> new StateQueries(rows).execute(query));
     }
 
-    /** What the reader makes of all rows as they are now. */
+    /** Runs the reader on a snapshot of all rows. */
     public <R> R read(Function<RowReader, R> reader) {
         closeLock.readLock().lock();
         try {
             if (closed) {
-                throw new FlareException(Fault.UNAVAILABLE, "the metadata is closed");
+                throw new FlareException(Fault.UNAVAILABLE, "The metadata store is closed");
             }
             try (SnapshotReader rows = new SnapshotReader(store)) {
                 return reader.apply(rows);
@@ -193,7 +197,7 @@ public final class RocksState implements ReplicatedState {
         closeLock.readLock().lock();
         try {
             if (closed) {
-                throw new IOException("the metadata is closed");
+                throw new IOException("The metadata store is closed");
             }
             store.checkpoint(directory);
         } finally {

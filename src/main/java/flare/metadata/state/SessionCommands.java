@@ -16,10 +16,11 @@ import flare.model.ChunkRecord;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Sessions of API processes: their marks, and what they have been answered. */
+/** Applies commands for the sessions of API processes, and saves outcomes so that retries are not applied twice. */
 public final class SessionCommands {
 
     static final Effects<SessionCommands> HANDLERS = new Effects<SessionCommands>()
@@ -28,7 +29,7 @@ public final class SessionCommands {
             .on(Command.CloseSession.class, SessionCommands::close)
             .on(Command.ExpireSession.class, SessionCommands::expire);
 
-    /** Bits of a session id below the cluster's epoch. */
+    /** The number of low bits in a session id that hold its number. The high bits hold the cluster epoch. */
     private static final int EPOCH_SHIFT = 48;
 
     private final ApplyContext entry;
@@ -36,12 +37,12 @@ public final class SessionCommands {
     private final ClusterCommands cluster;
     private final CopyCommands copies;
 
-    /** The cluster's epoch when the session was opened. */
+    /** Returns the cluster epoch in which the session was opened. */
     static long epoch(long session) {
         return session >>> EPOCH_SHIFT;
     }
 
-    /** Rising with the log's index, over all epochs. */
+    /** Returns the session's number, which increases with the log index across all epochs. */
     static long number(long session) {
         return session & ((1L << EPOCH_SHIFT) - 1);
     }
@@ -55,7 +56,7 @@ public final class SessionCommands {
 
     long open(Command.OpenSession open) {
         ClusterState state = cluster.cluster();
-        // Two openings in one entry must not become one session.
+        // Two sessions that are opened in the same entry need different numbers.
         long number = Math.max(entry.index(), batch.counters().getLastSession() + 1);
         batch.counters().setLastSession(number);
         long id = ((long) (state == null ? 0 : state.epoch()) << EPOCH_SHIFT) | number;
@@ -91,16 +92,16 @@ public final class SessionCommands {
     }
 
     /**
-     * The coordinator sees a renewal as a change of this stamp, which must therefore change also while the entries' time
-     * stands still: after the leader's clock was set back that may take hours.
+     * Returns a renewal time that is later than the previous one. The coordinator detects renewals by a change in this
+     * value, and the log time can stand still for hours after the leader's clock was set back.
      */
     private long nextRenewalTime(long lastMillis) {
         return Math.max(entry.nowMillis(), lastMillis + 1);
     }
 
     /**
-     * A blob that was committed keeps the copies it has, and goes on without the others; one that was not must never be,
-     * even before the mark rises.
+     * Frees the reported copies, except for those that are located or PENDING. If the blob is not committed, also
+     * prevents it from being committed before the write mark passes it.
      */
     private void abandon(Command.NewContent.Blob blob, long writeMark) {
         boolean committed = batch.get(Family.BLOB, Keys.blob(blob.id())) != null;
@@ -123,7 +124,7 @@ public final class SessionCommands {
         return end(batch, expire.session());
     }
 
-    /** Ends a session; once ended it stays so. */
+    /** Ends a session permanently. Does nothing if it has already ended. */
     public static Command.Done end(EntryBatch batch, long id) {
         SessionRow.Builder session = batch.session(id);
         if (session == null) {
@@ -145,7 +146,7 @@ public final class SessionCommands {
         return new FlareException(Fault.UNAVAILABLE, "session " + id + " is not live");
     }
 
-    /** I7: the session lives, and has not said that the blob's outcome is known. */
+    /** Rejects a new blob unless its session is live and still has the blob in flight (I7). */
     void checkNewBlob(BlobId blob) {
         SessionRow.Builder session = live(blob.session());
         if (session == null) {
@@ -162,8 +163,8 @@ public final class SessionCommands {
     }
 
     /**
-     * What is to be answered without executing the command: the first answer to this operation, or a refusal. Empty: the
-     * operation is new.
+     * Returns the saved outcome of a retried operation, or a rejection if the session has ended or the operation was
+     * already acknowledged. Returns empty if the operation is new and must be executed.
      */
     Optional<Outcome> earlierOutcome(Envelope envelope) {
         SessionRow.Builder session = live(envelope.session());
@@ -186,7 +187,7 @@ public final class SessionCommands {
         try {
             return OutcomeCodec.decode(saved);
         } catch (MalformedEntryException e) {
-            throw new java.io.UncheckedIOException(e);
+            throw new UncheckedIOException(e);
         }
     }
 

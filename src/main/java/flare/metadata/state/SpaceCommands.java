@@ -18,7 +18,7 @@ import flare.model.BucketId;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The walk that brings rows into the sums of {@link SpaceTally} which were there before these. */
+/** Scans the rows that predate space accounting and adds them to the totals in {@link SpaceTally}. */
 final class SpaceCommands {
 
     static final Effects<SpaceCommands> HANDLERS =
@@ -43,7 +43,9 @@ final class SpaceCommands {
         return !SpaceTally.isComplete(batch.counters());
     }
 
-    /** Goes on in the family that the walk is in, and to the next where that ends before the limit; answers how many rows. */
+    /**
+     * Counts up to {@code limit} rows of the current family, advancing to the next at its end. Returns their number.
+     */
     private int countPage(int limit) {
         CountersRow.Builder counters = batch.counters();
         int phase = Math.max(1, counters.getSpacePhase());
@@ -89,7 +91,7 @@ final class SpaceCommands {
         long id = ByteBuffer.wrap(key).getLong();
         BucketRow.Builder bucket = batch.bucket(new BucketId(id));
         if (bucket == null) {
-            throw new IllegalStateException("a version is of bucket " + id + ", which has no row");
+            throw new IllegalStateException("A version belongs to bucket " + id + ", which has no row");
         }
         return bucket;
     }

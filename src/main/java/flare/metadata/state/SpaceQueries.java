@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Answers about bytes, from one snapshot. */
+/** Runs queries about space usage on one snapshot. */
 final class SpaceQueries {
 
     private final RowReader rows;
@@ -46,7 +46,7 @@ final class SpaceQueries {
                 freed());
     }
 
-    /** A part of a sum would look like one. */
+    /** Returns 0 until counting is complete, because a partial total would be mistaken for the real one. */
     private long ifCounted(long bytes) {
         return counted ? bytes : 0;
     }
@@ -85,7 +85,7 @@ final class SpaceQueries {
     private Query.BucketSpace bucket(BucketId id) {
         byte[] row = rows.get(Family.BUCKET, Keys.bucket(id));
         if (row == null) {
-            throw new IllegalStateException("a name leads to bucket " + id.value() + ", which has no row");
+            throw new IllegalStateException("The name index refers to bucket " + id.value() + ", which has no row");
         }
         BucketRow bucket = EntryBatch.parse(Family.BUCKET, row, BucketRow.parser());
         return new Query.BucketSpace(

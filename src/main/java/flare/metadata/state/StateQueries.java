@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /** Answers about cluster, sessions, buckets and objects, from one snapshot. */
 final class StateQueries {
 
-    /** Chunks answered with an opened object: most objects need no second query. */
+    /** The number of chunks returned with an opened object, so that most reads need no second query. */
     static final int FIRST_CHUNKS = 64;
 
     private final RowReader rows;
@@ -174,7 +174,7 @@ final class StateQueries {
         return bucket;
     }
 
-    /** What is replaced may go. */
+    /** Checks the quota, assuming that the write frees the key's current version. */
     private boolean checkQuota(Query.CheckQuota check) {
         BucketRow bucket = bucket(check.bucket());
         if (bucket.hasQuota()) {
@@ -223,7 +223,7 @@ final class StateQueries {
     private ExtentsRow extents(ObjectInfo info) {
         ExtentsRow extents = read(Family.EXTENTS, Keys.number(info.version()), ExtentsRow.parser());
         if (extents == null) {
-            throw new IllegalStateException("version " + info.version() + " of " + info.key() + " has no extents");
+            throw new IllegalStateException("Version " + info.version() + " of " + info.key() + " has no extents");
         }
         return extents;
     }
@@ -244,12 +244,12 @@ final class StateQueries {
         return extent instanceof Query.EncryptedSlice sealed ? sealed.stored() : extent;
     }
 
-    /** The first by a point read: with the usual object of one chunk, no iterator is needed. */
+    /** Starts with point reads, because most objects have a single chunk and then need no iterator. */
     private List<ChunkRecord> firstChunks(BlobId blob) {
         ChunkId first = new ChunkId(blob, 0);
         ChunkRow row = read(Family.CHUNK, Keys.chunk(first), ChunkRow.parser());
         if (row == null) {
-            throw new IllegalStateException("chunk " + first + " has no row, though an object refers to it");
+            throw new IllegalStateException("Chunk " + first + " has no row, although an object refers to it");
         }
         if (read(Family.CHUNK, Keys.chunk(blob, 1), ChunkRow.parser()) == null) {
             return List.of(CopyQueries.record(first, row));
@@ -284,7 +284,7 @@ final class StateQueries {
     private Query.Sessions sessions() {
         List<Query.SessionInfo> live = new ArrayList<>();
         PositionRow position = read(Family.META, Keys.POSITION, PositionRow.parser());
-        // No mark is above it; and where none holds anything back, a session opened later still reads from here on.
+        // No read mark is higher than this, and a session that is opened later starts reading here.
         long lowest = position == null ? 0 : position.getIndex() + 1;
         try (RowScan scan = rows.scan(Family.SESSION, Keys.FIRST, Keys.LAST)) {
             while (scan.next()) {

@@ -27,7 +27,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Answers about multipart uploads, from one snapshot. Each costs what it answers. */
+/** Runs queries about multipart uploads on one snapshot. */
 final class UploadQueries {
 
     private final RowReader rows;
@@ -128,7 +128,10 @@ final class UploadQueries {
         return Arrays.compareUnsigned(behind, prefix) > 0 ? behind : prefix;
     }
 
-    /** Looks at {@code limit} uploads, open and finished ones, and answers those that are due: too old, forgotten, or without their bucket. */
+    /**
+     * Examines up to {@code limit} uploads. Returns the open uploads that are too old or whose bucket was deleted, and
+     * the completed uploads whose result has expired.
+     */
     Query.OldUploads old(Query.ListOldUploads list) {
         CopyQueries.checkLimit(list.limit());
         long now = nowMillis();
@@ -154,7 +157,7 @@ final class UploadQueries {
         return new Query.OldUploads(due, createdBefore, Optional.empty());
     }
 
-    /** The number of its bucket's lifecycle rules if it is due. One that they are about expires by them, sooner or later than others. */
+    /** Returns the number of the bucket's rule set if the upload is due, unless a lifecycle rule covers the upload. */
     private Optional<Long> expires(UploadIdRow row, long createdBefore) {
         byte[] found = rows.get(Family.BUCKET, Keys.bucket(new BucketId(row.getBucket())));
         if (found == null) {
@@ -179,7 +182,7 @@ final class UploadQueries {
         CopyQueries.checkLimit(list.limit());
         List<Query.DueUpload> due = new ArrayList<>();
         Optional<Query.NumberedRules> rules = lifecycles.rules(list.bucket());
-        // A pass that began before the time was set back asks about a midnight that has not come.
+        // A lifecycle pass that started before the time was set back may ask about a midnight in the future.
         boolean premature = list.midnight().toEpochMilli() > nowMillis();
         if (premature || rules.filter(known -> known.rules().abortsUploads()).isEmpty()) {
             return due;

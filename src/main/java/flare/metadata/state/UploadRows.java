@@ -22,10 +22,10 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Rows of uploads: open ones by key, all by their number, which leads to the row by key or to how the upload ended. */
+/** Reads upload rows. Each upload has a row by id, and open uploads also have a row by bucket and key. */
 public final class UploadRows {
 
-    /** So long, in the log's time, a finished upload answers a repeated completion as it did the first. */
+    /** The period, in log time, during which a repeated completion returns the original result. */
     static final Duration RESULT_RETENTION = Duration.ofDays(1);
 
     private final RowReader rows;
@@ -34,7 +34,7 @@ public final class UploadRows {
         this.rows = rows;
     }
 
-    /** NO_SUCH_UPLOAD if it never was, is aborted, or is another key's. */
+    /** Returns the row by id. Fails with NO_SUCH_UPLOAD if there is none or it belongs to another bucket or key. */
     UploadIdRow byId(UploadRef upload) {
         UploadIdRow row = byId(upload.id());
         if (row == null
@@ -51,7 +51,7 @@ public final class UploadRows {
         return row == null ? null : EntryBatch.parse(Family.UPLOAD_ID, row, UploadIdRow.parser());
     }
 
-    /** NO_SUCH_UPLOAD also if it is finished. */
+    /** Returns the row of an open upload. Fails with NO_SUCH_UPLOAD if the upload is unknown or completed. */
     UploadRow open(UploadRef upload) {
         byId(upload);
         byte[] row = rows.get(Family.UPLOAD, Keys.upload(upload.bucket(), upload.key(), upload.id()));
@@ -66,7 +66,7 @@ public final class UploadRows {
                 Fault.NO_SUCH_UPLOAD, "there is no upload " + upload.id() + " of key " + upload.key());
     }
 
-    /** What the upload became; empty while it is open, or when that is too long ago. */
+    /** Returns the object that the upload produced, or empty if the upload is open or its result has expired. */
     static Optional<ObjectInfo> completed(UploadIdRow row, long nowMillis) {
         if (!row.hasCompleted() || isResultExpired(row, nowMillis)) {
             return Optional.empty();

@@ -20,7 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Users with their keys and policies. A name and an access key are one user's: rows beside the user's lead to it. */
+/** Applies commands for users and their keys and policies. Index rows keep names and access keys unique. */
 final class UserCommands {
 
     static final Effects<UserCommands> HANDLERS = new Effects<UserCommands>()

@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Answers about users, from one snapshot. */
+/** Runs queries about users on one snapshot. */
 final class UserQueries {
 
     private final RowReader rows;
@@ -93,7 +93,7 @@ final class UserQueries {
     private UserRow existing(Family from, byte[] id) {
         UserRow user = row(id);
         if (user == null) {
-            throw new IllegalStateException("a row of " + from.id() + " leads to user "
+            throw new IllegalStateException("A row in " + from.id() + " refers to user "
                     + new String(id, StandardCharsets.UTF_8) + ", which has no row");
         }
         return user;

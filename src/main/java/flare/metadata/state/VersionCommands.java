@@ -13,8 +13,8 @@ import flare.model.ObjectKey;
 import flare.model.VersionLock;
 
 /**
- * How the versions of one key follow each other; the places of their rows are those of {@link VersionRows}. The only place where
- * versions leave the state, and so where locked ones are kept, whoever asks.
+ * Adds, removes and replaces the versions of a key, using the layout of {@link VersionRows}. Every change to a version
+ * goes through this class, so it enforces object lock for all commands (I16).
  */
 final class VersionCommands {
 
@@ -36,12 +36,12 @@ final class VersionCommands {
         return rows;
     }
 
-    /** Whether a version that is written now gets an id of its own. */
+    /** Returns true if new versions get their own version id instead of the null id. */
     static boolean assignsVersionIds(BucketRow.Builder bucket) {
         return BucketCommands.versioning(bucket) == Versioning.ENABLED;
     }
 
-    /** Refuses another version of the key that the bucket has no room for. It may take the place of the null version. */
+    /** Rejects a new version that would exceed the quota, allowing for the null version that it may replace. */
     void checkQuota(BucketRow.Builder bucket, ObjectKey key, long bytes) {
         if (!bucket.hasQuota()) {
             return;
@@ -54,10 +54,7 @@ final class VersionCommands {
         Quotas.check(bucket, bytes - (replaced == null ? 0 : replaced.getSize()), replaced == null ? 1 : 0);
     }
 
-    /**
-     * Makes the row its key's newest. One with an id of its own keeps what was there; a null version takes the place of the
-     * null version before it, wherever that is.
-     */
+    /** Adds the row as its key's newest version. If it is a null version, it replaces any existing null version. */
     void add(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
         BucketId id = new BucketId(bucket.getId());
         ObjectRow current = rows.current(id, key);
@@ -94,9 +91,9 @@ final class VersionCommands {
     }
 
     /**
-     * Removes exactly this version; the next newest takes its place. ACCESS_DENIED while it is locked.
+     * Removes the version, and makes the next newest one current. Fails with ACCESS_DENIED if the version is locked.
      *
-     * @param bypass whether governance is lifted
+     * @param bypass true to bypass governance retention
      */
     void remove(BucketRow.Builder bucket, ObjectKey key, ObjectRow row, boolean bypass) {
         VersionLock lock = ValueCodec.decode(row.getExtras()).lock();
@@ -120,12 +117,12 @@ final class VersionCommands {
         ages.afterRemoval(bucket, key, row);
     }
 
-    /** @param bypass whether governance is lifted */
+    /** Returns true if a legal hold or retention protects the version. {@code bypass} ignores governance retention. */
     boolean isLocked(ObjectRow row, boolean bypass) {
         return ValueCodec.decode(row.getExtras()).lock().preventsDeletion(entry.earliestNow(), bypass);
     }
 
-    /** The row with another content in the same place. */
+    /** Replaces the row of an existing version, for example to change its tags or lock. */
     void replace(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
         BucketId id = new BucketId(bucket.getId());
         ObjectRow current = rows.current(id, key);
@@ -146,10 +143,12 @@ final class VersionCommands {
                 + ", and stays";
     }
 
-    /** A null version that another takes the place of. Buckets with object lock name all that is written, and replace none. */
+    /**
+     * Drops a replaced null version. It cannot be locked, because buckets with object lock never write null versions.
+     */
     private void dropReplaced(BucketRow.Builder bucket, ObjectKey key, ObjectRow row) {
         if (isLocked(row, false)) {
-            throw new IllegalStateException("version " + row.getVersion() + " is locked and would be replaced");
+            throw new IllegalStateException("Cannot replace version " + row.getVersion() + " because it is locked");
         }
         drop(bucket, key, row);
     }

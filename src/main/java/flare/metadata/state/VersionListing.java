@@ -19,8 +19,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One page of a bucket's versions: two walks in step, over the newest and over the others. Each row met is a result or
- * begins a common prefix, behind which both walks go on with one seek each.
+ * Reads one page of a bucket's versions by merging a scan of the current versions with a scan of the others. Each row
+ * is either a result or the start of a common prefix, which both scans then skip with one seek.
  */
 final class VersionListing {
 
@@ -94,7 +94,7 @@ final class VersionListing {
         return new Query.VersionPage(found, commonPrefixes, Optional.empty());
     }
 
-    /** Whether the page begins among this key's versions, so that what it meets first need not be the newest. */
+    /** Returns true if the page resumes within this key's versions, so that its first row may not be the newest. */
     private boolean isResumed(byte[] key) {
         return Arrays.equals(key, list.after().key());
     }
@@ -113,7 +113,9 @@ final class VersionListing {
         return later(prefix, isNewestAfterMarker(mark) ? row : Keys.after(row));
     }
 
-    /** Who deletes each page before asking for the next has brought up an older version, which no page has shown. */
+    /**
+     * Returns true if the current version is older than the marker, as when a client deletes each page that it lists.
+     */
     private boolean isNewestAfterMarker(byte[] mark) {
         ObjectKey key = ObjectKey.of(mark);
         return list.after()
@@ -135,7 +137,7 @@ final class VersionListing {
         Optional<VersionId> version = list.after().version();
         long number = version.map(id -> versions.number(bucket, ObjectKey.of(mark), id))
                 .orElse(0L);
-        // Versions are numbered from 1 on: behind the mark's versions begins where number 0 would be.
+        // Version numbers start at 1, so number 0 sorts after all versions of the marker's key.
         return later(prefix, Keys.after(Keys.version(bucket, mark, number)));
     }
 

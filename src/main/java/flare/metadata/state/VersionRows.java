@@ -21,13 +21,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a key's versions are: the newest, unless it is a delete marker, in OBJECT; all others in VERSION, the newest
- * first; and which of those is the null version in NULL_VERSION. Numbers rise with every version written, so that what is
- * written last is the newest.
+ * Reads the versions of a key. The newest version is in OBJECT, unless it is a delete marker. All others are in
+ * VERSION, newest first, and NULL_VERSION points to the null version among them. Version numbers increase with every
+ * write.
  */
 public final class VersionRows {
 
-    /** Rows of one key that are read to count its versions: of more delete markers in a row something stays that might go. */
+    /** The maximum number of rows to scan per key. With more delete markers than this, a due version may be kept. */
     static final int MAX_SCANNED = 1000;
 
     private final RowReader rows;
@@ -36,13 +36,13 @@ public final class VersionRows {
         this.rows = rows;
     }
 
-    /** What a plain reader of the key gets; null where the key does not exist or a delete marker hides it. */
+    /** Returns the current version, or null if the key does not exist or its newest version is a delete marker. */
     @Nullable
     ObjectRow current(BucketId bucket, ObjectKey key) {
         return parse(Family.OBJECT, rows.get(Family.OBJECT, Keys.object(bucket, key)));
     }
 
-    /** The newest of those in VERSION. */
+    /** Returns the key's newest row in VERSION. */
     @Nullable
     ObjectRow newestOlder(BucketId bucket, ObjectKey key) {
         byte[] from = Keys.versions(bucket, key.bytes());
@@ -51,26 +51,26 @@ public final class VersionRows {
         }
     }
 
-    /** One of those in VERSION, by its number. */
+    /** Returns the row in VERSION with this number. */
     @Nullable
     ObjectRow older(BucketId bucket, ObjectKey key, long number) {
         return parse(Family.VERSION, rows.get(Family.VERSION, Keys.version(bucket, key.bytes(), number)));
     }
 
-    /** By its number, wherever it is. */
+    /** Returns the current or noncurrent version with this number. */
     public @Nullable ObjectRow byNumber(BucketId bucket, ObjectKey key, long number) {
         ObjectRow current = current(bucket, key);
         return current != null && current.getVersion() == number ? current : older(bucket, key, number);
     }
 
-    /** The key's newest version or delete marker. */
+    /** Returns the key's newest version or delete marker. */
     @Nullable
     ObjectRow newest(BucketId bucket, ObjectKey key) {
         ObjectRow current = current(bucket, key);
         return current == null ? newestOlder(bucket, key) : current;
     }
 
-    /** The next newer one; null for the newest. */
+    /** Returns the next newer version, or null for the newest. */
     @Nullable
     ObjectRow successor(BucketId bucket, ObjectKey key, long number) {
         byte[] prefix = Keys.versions(bucket, key.bytes());
@@ -85,7 +85,7 @@ public final class VersionRows {
         return current == null || current.getVersion() == number ? null : current;
     }
 
-    /** The next older one; null for the oldest. */
+    /** Returns the next older version, or null for the oldest. */
     @Nullable
     ObjectRow predecessor(BucketId bucket, ObjectKey key, long number) {
         byte[] from = Keys.after(Keys.version(bucket, key.bytes(), number));
@@ -94,7 +94,7 @@ public final class VersionRows {
         }
     }
 
-    /** The next older ones, up to a limit. */
+    /** Returns up to {@link #MAX_SCANNED} older versions, newest first. */
     List<ObjectRow> olderThan(BucketId bucket, ObjectKey key, long number) {
         List<ObjectRow> older = new ArrayList<>();
         byte[] from = Keys.after(Keys.version(bucket, key.bytes(), number));
@@ -106,7 +106,7 @@ public final class VersionRows {
         return older;
     }
 
-    /** Whether a delete marker is all that there is of its key. */
+    /** Returns true if the row is a delete marker and the key has no other versions. */
     boolean isAlone(BucketId bucket, ObjectKey key, ObjectRow marker) {
         ObjectRow newest = newest(bucket, key);
         return marker.getDeleteMarker()
@@ -116,8 +116,8 @@ public final class VersionRows {
     }
 
     /**
-     * How many versions there are between this one and the key's newest. Delete markers don't count, nor does what is past the
-     * limits: then there are more than it says.
+     * Counts the noncurrent versions that are newer than this one, excluding delete markers. The result is a lower
+     * bound, because counting stops at {@code max} versions or {@link #MAX_SCANNED} rows.
      */
     int countNewerNoncurrent(BucketId bucket, ObjectKey key, long number, int max) {
         byte[] from = Keys.versions(bucket, key.bytes());
@@ -133,7 +133,7 @@ public final class VersionRows {
         return count;
     }
 
-    /** The null version, if it is in VERSION. */
+    /** Returns the null version if it is in VERSION. */
     public @Nullable ObjectRow olderNull(BucketId bucket, ObjectKey key) {
         byte[] number = rows.get(Family.NULL_VERSION, Keys.object(bucket, key));
         ObjectRow row = number == null
@@ -142,7 +142,7 @@ public final class VersionRows {
         return row == null || row.getNamed() ? null : row;
     }
 
-    /** By the id that clients have; a marker as well. */
+    /** Returns the version or delete marker with this S3 version id. */
     @Nullable
     ObjectRow find(BucketId bucket, ObjectKey key, VersionId id) {
         ObjectRow current = current(bucket, key);
@@ -157,10 +157,9 @@ public final class VersionRows {
     }
 
     /**
-     * The object that a reader means. NO_SUCH_KEY, NO_SUCH_VERSION; METHOD_NOT_ALLOWED for a delete marker named by its
-     * id. A delete marker that stands in the way is named by the refusal.
-     *
-     * @param version empty: the newest
+     * Returns the version to read, by default the newest. Fails with NO_SUCH_KEY or NO_SUCH_VERSION, and with
+     * METHOD_NOT_ALLOWED if the id names a delete marker. If a delete marker causes the failure, the exception carries
+     * its id.
      */
     ObjectRow readable(BucketRowOrBuilder bucket, ObjectKey key, Optional<VersionId> version) {
         BucketId id = new BucketId(bucket.getId());
@@ -188,13 +187,13 @@ public final class VersionRows {
         return row;
     }
 
-    /** Whether the key is there to be read, and its version is older than the one of that number. */
+    /** Returns true if the key has a current version that is older than the given number. */
     boolean isNewestBefore(BucketId bucket, ObjectKey key, long number) {
         ObjectRow newest = current(bucket, key);
         return newest != null && newest.getVersion() < number;
     }
 
-    /** Whether the row, which is there, is its key's newest. */
+    /** Returns true if the row is the newest of its key. */
     boolean isLatest(BucketId bucket, ObjectKey key, ObjectRow row) {
         ObjectRow newest = current(bucket, key);
         if (newest == null) {
@@ -203,7 +202,9 @@ public final class VersionRows {
         return newest != null && newest.getVersion() == row.getVersion();
     }
 
-    /** The internal number of a version that may be gone; of the null version one above all then, since any may have been older. */
+    /**
+     * Returns the number of a version that may be deleted. A deleted null version is treated as newer than all others.
+     */
     long number(BucketId bucket, ObjectKey key, VersionId id) {
         if (!id.isNull()) {
             return id.number();

@@ -8,7 +8,7 @@ import flare.metadata.rows.Family;
 import flare.metadata.rows.Keys;
 import flare.metadata.wire.WorkerRow;
 
-/** What background workers keep over terms, and what operators want of them. */
+/** Applies commands that save a worker's progress and that start, pause and resume workers. */
 public final class WorkerCommands {
 
     static final Effects<WorkerCommands> HANDLERS = new Effects<WorkerCommands>()
@@ -38,10 +38,7 @@ public final class WorkerCommands {
         return new Command.Done();
     }
 
-    /**
-     * Starts anew what depends on where chunks belong, but does not end a pause. Until the worker has kept something there
-     * is nothing that it could have finished.
-     */
+    /** Restarts rebalancing without ending a pause. A worker that has no cursor yet has nothing to restart. */
     void nodesChanged() {
         WorkerRow.Builder row = row(WorkerCursor.REBALANCE);
         if (row.hasCursor()) {
@@ -53,7 +50,7 @@ public final class WorkerCommands {
         put(WorkerCursor.POLICY, row(WorkerCursor.POLICY).setStarted(entry.version()));
     }
 
-    /** Whether the wanted copies ever changed: only then can a process write by what they were before. */
+    /** Returns true if the wanted number of copies ever changed. Only then can a process use an outdated number. */
     boolean haveCopiesChanged() {
         return batch.get(Family.META, Keys.worker(WorkerCursor.POLICY)) != null;
     }

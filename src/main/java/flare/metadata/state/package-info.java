@@ -1,4 +1,4 @@
-/** The state machine: what commands do to the rows, and what queries read from them. Deterministic, without a clock. */
+/** The state machine, which applies commands to the rows and runs queries. It is deterministic and has no clock. */
 @NullMarked
 package flare.metadata.state;
 

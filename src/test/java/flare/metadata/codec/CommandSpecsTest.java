@@ -45,7 +45,7 @@ class CommandSpecsTest {
                 .isInstanceOfSatisfying(
                         FlareException.class,
                         refusal -> assertThat(refusal.fault()).isEqualTo(Fault.NOT_IMPLEMENTED))
-                .hasMessageContaining("DrainNode needs feature level 2 and the cluster is of level 1")
+                .hasMessageContaining("DrainNode needs feature level 2, but the cluster is at level 1")
                 .hasMessageContaining("'flare settings set feature-level=2'");
         assertThat(CommandSpecs.of(drain).allowedAt(2, drain)).isEqualTo(drain);
     }

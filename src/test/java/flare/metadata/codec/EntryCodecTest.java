@@ -161,7 +161,7 @@ final class EntryCodecTest {
                 .isInstanceOf(IOException.class)
                 .hasMessage(
                         "A log entry has feature level %d, but this version of Flare supports only up to %d. Start a newer"
-                                + " version on this node",
+                                + " version on this node.",
                         FeatureLevel.SUPPORTED + 1, FeatureLevel.SUPPORTED);
     }
 

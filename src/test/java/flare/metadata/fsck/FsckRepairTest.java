@@ -163,7 +163,7 @@ class FsckRepairTest {
             assertThat(replica.fsck(100).first())
                     .singleElement()
                     .asString()
-                    .isEqualTo("chunk " + Keys.chunkOf(chunk) + " is in use, and no node is known to have a copy");
+                    .isEqualTo("chunk " + Keys.chunkOf(chunk) + " is in use, but no node is known to have a copy");
         }
     }
 

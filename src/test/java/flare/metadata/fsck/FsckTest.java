@@ -113,7 +113,7 @@ class FsckTest {
             assertThat(replica.fsck(1).first())
                     .anyMatch(problem -> problem.startsWith("bytes of objects of bucket " + bucket.getName()))
                     .anyMatch(problem -> problem.startsWith("bytes of open uploads of bucket " + bucket.getName()))
-                    .anyMatch(problem -> problem.startsWith("bytes referred to of blob"))
+                    .anyMatch(problem -> problem.startsWith("referenced bytes of blob"))
                     .hasSize(3);
         }
     }
@@ -127,7 +127,7 @@ class FsckTest {
             findings.problem("another");
         }
         FsckReport report = findings.report(new Position(2, 7));
-        assertThat(report.first().get(0)).isEqualTo("chunks: recorded are 3, the rows come to 4");
+        assertThat(report.first().get(0)).isEqualTo("chunks: recorded 3, counted 4");
         assertThat(report.first()).hasSize(FsckFindings.MAX_REPORTED);
         assertThat(report.problems()).isEqualTo(FsckFindings.MAX_REPORTED + 1);
         assertThat(report.index()).isEqualTo(7);

@@ -51,10 +51,10 @@ class RocksStateTest {
         state.close();
         assertThatThrownBy(() -> state.apply(new Position(1, 1), 1, List.of(FOUND)))
                 .isInstanceOf(IOException.class)
-                .hasMessage("the metadata is closed");
+                .hasMessage("The metadata store is closed");
         assertThatThrownBy(() -> state.skip(new Position(1, 1)))
                 .isInstanceOf(IOException.class)
-                .hasMessage("the metadata is closed");
+                .hasMessage("The metadata store is closed");
     }
 
     private static List<Outcome> apply(RocksState state, Position position, List<Envelope> commands) {

@@ -122,7 +122,7 @@ final class SessionRulesTest extends ChunkRulesFixture {
         index++;
         Envelope raise = new Envelope(0, 0, 0, new Command.RaiseFeatureLevel(above));
         assertThatThrownBy(() -> state.apply(new Position(TERM, index), 1, List.of(raise)))
-                .hasMessageContaining("start a newer version on this node");
+                .hasMessageContaining("Start a newer version on this node");
     }
 
     @Test
