@@ -41,31 +41,6 @@ public final class ChunkPages {
         return new ChunkPages(metadata, slices, known);
     }
 
-    static ChunkPages of(Metadata metadata, Query.Content.Extents content, ByteRange range) {
-        return of(
-                metadata,
-                cut(content.extents().stream().map(Slice.class::cast).toList(), range),
-                content.firstChunks());
-    }
-
-    /** The parts of slices, laid end to end, that a range covers. */
-    static List<Slice> cut(List<Slice> slices, ByteRange range) {
-        List<Slice> cut = new ArrayList<>();
-        long start = 0;
-        for (Slice slice : slices) {
-            long from = Math.max(range.offset(), start);
-            long until = Math.min(range.end(), start + slice.length());
-            if (from < until) {
-                cut.add(new Slice(slice.blob(), slice.offset() + from - start, until - from));
-            }
-            start += slice.length();
-        }
-        if (range.end() > start) {
-            throw new IllegalArgumentException(range + " of slices of " + start + " bytes");
-        }
-        return cut;
-    }
-
     /** @param doneBytes of the slice that earlier pages cover */
     public record Position(int slice, long doneBytes) {}
 

@@ -1,6 +1,7 @@
 package flare.object.read;
 
 import flare.metadata.Query;
+import flare.metadata.Query.EncryptedSlice;
 import flare.metadata.Query.Slice;
 import flare.model.ByteRange;
 import flare.model.CiphertextSize;
@@ -8,91 +9,96 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
 
-/** A run of an object's bytes that is read in one way: from chunks, or here already; as it is, or to be decrypted. */
+/**
+ * A contiguous part of an object that is read in one way. The subtype says where the stored bytes are, and {@link
+ * #encrypted} says whether they must be decrypted.
+ */
 public sealed interface Segment {
 
-    record Chunks(List<Slice> slices) implements Segment {}
+    /** Returns the plaintext ranges to decrypt from the stored bytes, or an empty list for unencrypted data. */
+    List<EncryptedSlice> encrypted();
 
-    record Inline(ByteString bytes) implements Segment {}
+    /** Bytes that are stored in chunks on data nodes. */
+    record Chunks(List<Slice> slices, List<EncryptedSlice> encrypted) implements Segment {
 
-    /** Encrypted bytes of blobs. */
-    record SealedChunks(List<Query.EncryptedSlice> runs) implements Segment {
-
-        /** The whole pieces that hold the bytes. */
-        public List<Slice> slices() {
-            return runs.stream()
-                    .map(run -> {
-                        ByteRange pieces = pieces(run);
-                        return new Slice(((Slice) run.stored()).blob(), pieces.offset(), pieces.length());
-                    })
-                    .toList();
+        /** Returns the segment that reads the whole frames covering these ranges. */
+        public static Chunks ofEncrypted(List<EncryptedSlice> encrypted) {
+            List<Slice> slices = new ArrayList<>();
+            for (EncryptedSlice slice : encrypted) {
+                ByteRange frames = frames(slice);
+                slices.add(new Slice(((Slice) slice.stored()).blob(), frames.offset(), frames.length()));
+            }
+            return new Chunks(slices, List.copyOf(encrypted));
         }
     }
 
-    /** Encrypted bytes that are here. */
-    record SealedHere(Query.EncryptedSlice run) implements Segment {
+    /** Bytes that are stored in the metadata, and are therefore already in memory. */
+    record Inline(ByteString bytes, List<EncryptedSlice> encrypted) implements Segment {
 
-        ByteString pieces() {
-            ByteRange pieces = Segment.pieces(run);
-            return ByteString.fromArrayUnsafe(((Query.InlineBytes) run.stored()).bytes())
-                    .slice((int) pieces.offset(), (int) pieces.end());
+        private static Inline of(Query.InlineBytes stored, ByteRange range, List<EncryptedSlice> encrypted) {
+            ByteString all = ByteString.fromArrayUnsafe(stored.bytes());
+            return new Inline(all.slice((int) range.offset(), (int) range.end()), encrypted);
+        }
+
+        public long plainLength() {
+            return encrypted.isEmpty() ? bytes.size() : encrypted.get(0).length();
         }
     }
 
-    private static ByteRange pieces(Query.EncryptedSlice run) {
-        return CiphertextSize.framesOf(new ByteRange(run.offset(), run.length()), run.size());
-    }
-
-    /** What a range covers of extents laid end to end. */
+    /** Splits a range of the concatenated extents into segments. Adjacent slices of the same kind form one segment. */
     static List<Segment> of(List<? extends Query.Extent> extents, ByteRange range) {
         List<Segment> segments = new ArrayList<>();
-        List<Slice> slices = new ArrayList<>();
-        List<Query.EncryptedSlice> sealed = new ArrayList<>();
+        List<Slice> plain = new ArrayList<>();
+        List<EncryptedSlice> encrypted = new ArrayList<>();
         long start = 0;
         for (Query.Extent extent : extents) {
             long from = Math.max(range.offset(), start) - start;
             long until = Math.min(range.end() - start, extent.length());
             if (from < until) {
                 if (extent instanceof Slice slice) {
-                    close(List.of(), sealed, segments);
-                    slices.add(new Slice(slice.blob(), slice.offset() + from, until - from));
-                } else if (extent instanceof Query.InlineBytes run) {
-                    close(slices, sealed, segments);
-                    segments.add(
-                            new Inline(ByteString.fromArrayUnsafe(run.bytes()).slice((int) from, (int) until)));
-                } else if (extent instanceof Query.EncryptedSlice run) {
-                    Query.EncryptedSlice wanted = cut(run, from, until);
-                    close(slices, wanted.stored() instanceof Slice ? List.of() : sealed, segments);
-                    if (wanted.stored() instanceof Slice) {
-                        sealed.add(wanted);
+                    flush(List.of(), encrypted, segments);
+                    plain.add(new Slice(slice.blob(), slice.offset() + from, until - from));
+                } else if (extent instanceof Query.InlineBytes inline) {
+                    flush(plain, encrypted, segments);
+                    segments.add(Inline.of(inline, new ByteRange(from, until - from), List.of()));
+                } else if (extent instanceof EncryptedSlice whole) {
+                    EncryptedSlice slice = cut(whole, from, until);
+                    if (slice.stored() instanceof Query.InlineBytes inline) {
+                        flush(plain, encrypted, segments);
+                        segments.add(Inline.of(inline, frames(slice), List.of(slice)));
                     } else {
-                        segments.add(new SealedHere(wanted));
+                        flush(plain, List.of(), segments);
+                        encrypted.add(slice);
                     }
                 }
             }
             start += extent.length();
         }
-        close(slices, sealed, segments);
+        flush(plain, encrypted, segments);
         if (range.end() > start) {
-            throw new IllegalArgumentException(range + " of extents of " + start + " bytes");
+            throw new IllegalArgumentException("Range " + range + " exceeds the " + start + " bytes of the extents");
         }
         return segments;
     }
 
-    private static Query.EncryptedSlice cut(Query.EncryptedSlice run, long from, long until) {
-        return new Query.EncryptedSlice(
-                run.stored(), run.key(), run.salt(), run.size(), run.offset() + from, until - from);
+    private static ByteRange frames(EncryptedSlice slice) {
+        return CiphertextSize.framesOf(new ByteRange(slice.offset(), slice.length()), slice.size());
     }
 
-    /** At most one of the two has anything. */
-    private static void close(List<Slice> slices, List<Query.EncryptedSlice> sealed, List<Segment> segments) {
-        if (!slices.isEmpty()) {
-            segments.add(new Chunks(List.copyOf(slices)));
-            slices.clear();
+    private static EncryptedSlice cut(EncryptedSlice slice, long from, long until) {
+        return new EncryptedSlice(
+                slice.stored(), slice.key(), slice.salt(), slice.size(), slice.offset() + from, until - from);
+    }
+
+    /** Turns the collected slices into a segment. At most one of the two lists is non-empty. */
+    private static void flush(List<Slice> plain, List<EncryptedSlice> encrypted, List<Segment> segments) {
+        if (!plain.isEmpty()) {
+            segments.add(new Chunks(List.copyOf(plain), List.of()));
+            plain.clear();
         }
-        if (!sealed.isEmpty()) {
-            segments.add(new SealedChunks(List.copyOf(sealed)));
-            sealed.clear();
+        if (!encrypted.isEmpty()) {
+            segments.add(Chunks.ofEncrypted(encrypted));
+            encrypted.clear();
         }
     }
 }

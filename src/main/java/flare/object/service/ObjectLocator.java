@@ -202,17 +202,15 @@ public final class ObjectLocator {
         }
         List<Segment> rest = segments.subList(1, segments.size());
         Segment segment = segments.get(0);
-        if (segment instanceof Segment.Chunks chunks) {
-            ChunkPages pages = ChunkPages.of(metadata, chunks.slices(), cut.known());
-            return chunks(cut, pages, ChunkPages.start(), found).thenCompose(all -> pieces(cut, rest, all));
-        } else if (segment instanceof Segment.SealedChunks sealed) {
-            return sealed(cut, sealed.runs(), found).thenCompose(all -> pieces(cut, rest, all));
+        if (segment instanceof Segment.Inline inline) {
+            found.add(here(cut.end(found), inline.plainLength()));
+            return pieces(cut, rest, found);
         }
-        long bytes = segment instanceof Segment.SealedHere here
-                ? here.run().length()
-                : ((Segment.Inline) segment).bytes().size();
-        found.add(here(cut.end(found), bytes));
-        return pieces(cut, rest, found);
+        if (!segment.encrypted().isEmpty()) {
+            return sealed(cut, segment.encrypted(), found).thenCompose(all -> pieces(cut, rest, all));
+        }
+        ChunkPages pages = ChunkPages.of(metadata, ((Segment.Chunks) segment).slices(), cut.known());
+        return chunks(cut, pages, ChunkPages.start(), found).thenCompose(all -> pieces(cut, rest, all));
     }
 
     /** One after the other: only of each by itself is it known where its bytes end. */
@@ -221,7 +219,8 @@ public final class ObjectLocator {
             return done(found);
         }
         Query.EncryptedSlice run = runs.get(0);
-        ChunkPages pages = ChunkPages.of(metadata, new Segment.SealedChunks(List.of(run)).slices(), cut.known());
+        ChunkPages pages =
+                ChunkPages.of(metadata, Segment.Chunks.ofEncrypted(List.of(run)).slices(), cut.known());
         return sealed(cut, run, pages, ChunkPages.start(), found)
                 .thenCompose(all -> sealed(cut, runs.subList(1, runs.size()), all));
     }

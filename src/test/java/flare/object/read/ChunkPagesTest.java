@@ -135,10 +135,10 @@ class ChunkPagesTest {
                     blobs.of(slices.get(0).blob()).stream().limit(known).toList();
             long offset = random.nextInt((int) total);
             ByteRange range = new ByteRange(offset, 1 + random.nextInt((int) (total - offset)));
-            ChunkPages pages = ChunkPages.of(blobs, new Query.Content.Extents(slices, first), range);
+            ChunkPages pages = pages(blobs, new Query.Content.Extents(slices, first), range);
             assertThat(runs(all(pages), chunkBytes))
                     .as("seed %s round %s", seed, round)
-                    .isEqualTo(ChunkPages.cut(slices, range));
+                    .isEqualTo(cut(slices, range));
         }
     }
 
@@ -146,7 +146,7 @@ class ChunkPagesTest {
     void smallObjectsNeedNoQuery() {
         Blobs blobs = new Blobs();
         BlobId blob = blobs.add(1, 100, 150);
-        ChunkPages pages = ChunkPages.of(
+        ChunkPages pages = pages(
                 blobs,
                 new Query.Content.Extents(List.of(new Slice(blob, 0, 150)), blobs.of(blob)),
                 new ByteRange(0, 150));
@@ -158,12 +158,36 @@ class ChunkPagesTest {
     void theEndOfALongBlobIsFoundWithoutTheChunksBeforeIt() {
         Blobs blobs = new Blobs();
         BlobId blob = blobs.add(1, 1, 100_000);
-        ChunkPages pages = ChunkPages.of(
+        ChunkPages pages = pages(
                 blobs,
                 new Query.Content.Extents(
                         List.of(new Slice(blob, 0, 100_000)), blobs.of(blob).subList(0, 2)),
                 new ByteRange(99_999, 1));
         assertThat(all(pages)).hasSize(1);
         assertThat(blobs.queries).isEqualTo(1);
+    }
+
+    private static ChunkPages pages(Metadata metadata, Query.Content.Extents content, ByteRange range) {
+        Segment.Chunks segment =
+                (Segment.Chunks) Segment.of(content.extents(), range).get(0);
+        return ChunkPages.of(metadata, segment.slices(), content.firstChunks());
+    }
+
+    /** Reference implementation: the parts of the concatenated slices that a range covers. */
+    private static List<Slice> cut(List<Slice> slices, ByteRange range) {
+        List<Slice> cut = new ArrayList<>();
+        long start = 0;
+        for (Slice slice : slices) {
+            long from = Math.max(range.offset(), start);
+            long until = Math.min(range.end(), start + slice.length());
+            if (from < until) {
+                cut.add(new Slice(slice.blob(), slice.offset() + from - start, until - from));
+            }
+            start += slice.length();
+        }
+        if (range.end() > start) {
+            throw new IllegalArgumentException(range + " of slices of " + start + " bytes");
+        }
+        return cut;
     }
 }

@@ -1,0 +1,179 @@
+package flare.object.read;
+
+import flare.metadata.Query;
+import flare.model.ByteRange;
+import flare.model.ChunkRecord;
+import flare.model.CiphertextSize;
+import flare.model.WrappedKey;
+import flare.object.CustomerKey;
+import flare.object.common.KeyRing;
+import flare.object.common.ObjectEnvironment;
+import flare.object.crypto.CipherFlows;
+import flare.object.crypto.EncryptedRange;
+import flare.object.crypto.SecretKey256;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.OverflowStrategy;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Turns the {@link Segment}s of one download into plaintext bytes, in two steps: read the stored bytes, then decrypt them if they are encrypted.
+ *
+ * <pre>
+ *  ChunkPages ──► ChunkRangeRead (opened ahead) ──► FailoverRead, chunk by chunk ──► decryption ──►
+ * </pre>
+ */
+final class SegmentReader {
+
+    /** Ranges of at least this size are decrypted in parallel with reading and sending, which each take about as long. */
+    private static final int ASYNC_DECRYPT_BYTES = 1024 * 1024;
+
+    private static final int BUFFERED_FRAMES = 4;
+    /** Memory for parallel decryption: a buffer on each side of the decryptor, and two frames inside it. */
+    private static final long ASYNC_DECRYPT_MEMORY = (2 * BUFFERED_FRAMES + 2) * (long) CiphertextSize.FRAME_BYTES;
+
+    private final ObjectEnvironment environment;
+    private final KeyRing keys;
+    private final Function<ChunkRange, ChunkRangeRead> newRead;
+    private final ReadLease lease;
+    private final Optional<CustomerKey> customerKey;
+
+    SegmentReader(
+            ObjectEnvironment environment,
+            KeyRing keys,
+            Function<ChunkRange, ChunkRangeRead> newRead,
+            ReadLease lease,
+            Optional<CustomerKey> customerKey) {
+        this.environment = environment;
+        this.keys = keys;
+        this.newRead = newRead;
+        this.lease = lease;
+        this.customerKey = customerKey;
+    }
+
+    /** The bytes of a segment. If they are all in memory, as for small objects, {@code buffered} holds them too. */
+    record Opened(Source<ByteString, NotUsed> bytes, Optional<ByteString> buffered) {
+
+        static Opened of(ByteString bytes) {
+            return new Opened(Source.single(bytes), Optional.of(bytes));
+        }
+
+        static Opened of(Source<ByteString, NotUsed> bytes) {
+            return new Opened(bytes, Optional.empty());
+        }
+    }
+
+    /** Returns the additional memory that decrypting a range of this length needs. */
+    static long decryptionMemory(long length) {
+        return length >= ASYNC_DECRYPT_BYTES ? ASYNC_DECRYPT_MEMORY : 0;
+    }
+
+    /**
+     * Opens a segment.
+     *
+     * @param knownChunks chunk records that came with the object's metadata and need no lookup
+     * @param first true for the first segment of a download, whose first chunk is opened and verified before the stage completes. Later segments open their chunks on demand.
+     */
+    CompletionStage<Opened> open(Segment segment, List<ChunkRecord> knownChunks, boolean first) {
+        if (segment.encrypted().isEmpty()) {
+            return openStored(segment, knownChunks, first);
+        }
+        // Unwrap the keys first, so that no chunk is opened if that fails.
+        return unwrapKeys(segment.encrypted())
+                .thenCompose(ranges ->
+                        openStored(segment, knownChunks, first).thenApply(stored -> decrypt(stored, segment, ranges)));
+    }
+
+    private CompletionStage<Opened> openStored(Segment segment, List<ChunkRecord> knownChunks, boolean first) {
+        if (segment instanceof Segment.Inline inline) {
+            return CompletableFuture.completedFuture(Opened.of(inline.bytes()));
+        }
+        ChunkPages pages = ChunkPages.of(environment.metadata(), ((Segment.Chunks) segment).slices(), knownChunks);
+        return first
+                ? openNow(pages)
+                : CompletableFuture.completedFuture(Opened.of(
+                        ranges(pages, ChunkPages.start()).map(newRead::apply).flatMapConcat(this::source)));
+    }
+
+    private CompletionStage<Opened> openNow(ChunkPages pages) {
+        return pages.page(ChunkPages.start()).thenCompose(page -> {
+            ChunkRangeRead first = lease.openAhead(newRead.apply(page.parts().get(0)));
+            return first.open().thenApply(copy -> {
+                boolean singleChunk = page.parts().size() == 1 && pages.isEnd(page.next());
+                if (singleChunk && copy.atHand().isPresent()) {
+                    lease.take(first).completed(copy.node());
+                    return Opened.of(copy.atHand().get());
+                }
+                return Opened.of(singleChunk ? source(first) : withReadAhead(pages, page, first));
+            });
+        });
+    }
+
+    private Source<ByteString, NotUsed> withReadAhead(ChunkPages pages, ChunkPages.Page page, ChunkRangeRead first) {
+        Source<ChunkRangeRead, NotUsed> rest = Source.from(
+                        page.parts().subList(1, page.parts().size()))
+                .concatLazy(ranges(pages, page.next()))
+                .map(newRead::apply);
+        int readAhead = environment.settings().readAhead();
+        Source<ChunkRangeRead, NotUsed> reads = readAhead == 0
+                ? Source.single(first).concatLazy(rest)
+                : Source.single(first)
+                        .concatLazy(rest.map(lease::openAhead))
+                        .buffer(readAhead, OverflowStrategy.backpressure());
+        return reads.flatMapConcat(this::source);
+    }
+
+    private static Source<ChunkRange, NotUsed> ranges(ChunkPages pages, ChunkPages.Position from) {
+        return Source.unfoldAsync(from, pages::unfold).mapConcat(ranges -> ranges);
+    }
+
+    private Source<ByteString, NotUsed> source(ChunkRangeRead read) {
+        return FailoverRead.of(read, environment).mapMaterializedValue(started -> {
+            lease.take(read);
+            return started;
+        });
+    }
+
+    /** Unwraps each distinct key once. The ciphers are created lazily, because there may be tens of thousands. */
+    private CompletionStage<Iterable<EncryptedRange>> unwrapKeys(List<Query.EncryptedSlice> slices) {
+        Set<WrappedKey> wrapped = new HashSet<>();
+        slices.forEach(slice -> wrapped.add(slice.key()));
+        return keys.opening(wrapped, customerKey).thenApply(unwrapper -> {
+            Map<WrappedKey, SecretKey256> dataKeys = new HashMap<>();
+            wrapped.forEach(key -> dataKeys.put(key, unwrapper.open(key)));
+            return () -> slices.stream()
+                    .map(slice -> new EncryptedRange(
+                            Objects.requireNonNull(dataKeys.get(slice.key())).pieces(slice.salt()),
+                            slice.size(),
+                            new ByteRange(slice.offset(), slice.length())))
+                    .iterator();
+        });
+    }
+
+    private static Opened decrypt(Opened stored, Segment segment, Iterable<EncryptedRange> ranges) {
+        if (stored.buffered().isPresent()) {
+            return Opened.of(CipherFlows.open(ranges, stored.buffered().get()));
+        }
+        Flow<ByteString, ByteString, NotUsed> flow = CipherFlows.opening(ranges);
+        long length = segment.encrypted().stream()
+                .mapToLong(Query.EncryptedSlice::length)
+                .sum();
+        if (length >= ASYNC_DECRYPT_BYTES) {
+            flow = flow.addAttributes(Attributes.inputBuffer(BUFFERED_FRAMES / 2, BUFFERED_FRAMES))
+                    .async();
+        }
+        return Opened.of(stored.bytes().via(flow));
+    }
+}
