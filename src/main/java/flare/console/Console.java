@@ -245,7 +245,7 @@ public final class Console {
         String target = request.headers().first(GuardHeaders.RAW_TARGET).orElseThrow();
         String path = target.substring((ConsoleRequest.PREFIX + S3).length() - 1);
         return transfers
-                .run(() -> server.objects().answer(request.http(), path, login))
+                .run(() -> server.objects().serve(request.http(), path, login))
                 .thenApply(response -> ConsoleResponses.ofObjects(
                         response,
                         request.method().equals("HEAD"),

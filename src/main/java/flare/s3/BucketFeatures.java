@@ -25,7 +25,7 @@ public final class BucketFeatures {
     /** Derives the list from the route table, so that newly implemented settings appear automatically. */
     public static List<String> known() {
         return Stream.of(BucketRoute.values())
-                .filter(route -> route.rule().method().equals("PUT") && !UnsupportedConfigHandlers.answers(route))
+                .filter(route -> route.rule().method().equals("PUT") && !UnsupportedConfigHandlers.handles(route))
                 .flatMap(route -> route.rule().selector().stream())
                 .filter(selector -> !selector.equals("requestPayment"))
                 .map(selector -> WORDS.getOrDefault(selector, selector))

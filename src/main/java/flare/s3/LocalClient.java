@@ -112,7 +112,7 @@ public final class LocalClient {
     }
 
     private CompletionStage<HttpResponse> call(HttpRequest request, String target) {
-        return endpoint.answer(request, target, login).thenApply(response -> {
+        return endpoint.serve(request, target, login).thenApply(response -> {
             Optional<FlareException> error = response.getAttribute(Responses.ERROR);
             if (error.isPresent()) {
                 throw new S3Exception(error.get());

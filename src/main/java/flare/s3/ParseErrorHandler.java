@@ -43,9 +43,9 @@ public final class ParseErrorHandler extends ParsingErrorHandler {
         RequestTelemetry telemetry = telemetry(settings);
         String id = telemetry.ids().next();
         String code = code(status.intValue());
-        RequestInfo asked = new RequestInfo(
+        RequestInfo request = new RequestInfo(
                 id, telemetry.ids().host(), UNKNOWN, "", Headers.of(Map.<String, String>of()), Optional.empty());
-        HttpResponse response = Responses.error(status.intValue(), code, info.summary(), Map.of(), asked);
+        HttpResponse response = Responses.error(status.intValue(), code, info.summary(), Map.of(), request);
         telemetry
                 .finished()
                 .accept(new FinishedRequest(
@@ -60,7 +60,7 @@ public final class ParseErrorHandler extends ParsingErrorHandler {
                         0,
                         response.entity().getContentLengthOption().orElse(0),
                         Duration.ZERO));
-        return response.addHeaders(Exchange.idHeaders(asked));
+        return response.addHeaders(Exchange.idHeaders(request));
     }
 
     private static RequestTelemetry telemetry(ServerSettings settings) {

@@ -160,7 +160,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     @Override
     public CompletionStage<HttpResponse> apply(HttpRequest received) {
         HttpRequest request = ConsoleCookies.removeFrom(received);
-        return answer(request, Headers.of(request.getHeaders()), access.requests());
+        return serve(request, Headers.of(request.getHeaders()), access.requests());
     }
 
     /**
@@ -169,14 +169,14 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
      *
      * @param target the request target in path style
      */
-    public CompletionStage<HttpResponse> answer(HttpRequest request, String target, Login login) {
+    public CompletionStage<HttpResponse> serve(HttpRequest request, String target, Login login) {
         Headers headers = Headers.of(request.getHeaders())
                 .only(name -> !CONSOLE_HEADERS.contains(name))
                 .with(GuardHeaders.RAW_TARGET, target);
-        return answer(request, headers, new LoginAuthenticator(login.principal()));
+        return serve(request, headers, new LoginAuthenticator(login.principal()));
     }
 
-    private CompletionStage<HttpResponse> answer(HttpRequest request, Headers headers, Authenticator authenticator) {
+    private CompletionStage<HttpResponse> serve(HttpRequest request, Headers headers, Authenticator authenticator) {
         RequestBody body = new RequestBody(
                 request.entity(),
                 headers,
@@ -225,7 +225,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         Operation operation = Router.route(method, target, headers, hostBucket);
         exchange.setOperation(operation, settings.s3().region());
         RequestFraming.requireLength(operation, headers);
-        RequestFraming.requireWholeBody(operation, headers, exchange.body().announced());
+        RequestFraming.requireWholeBody(operation, headers, exchange.body().declaredLength());
         if (operation instanceof Operation.OfPreflight preflight) {
             return handlers.cors().preflight(preflight.bucket(), headers);
         }

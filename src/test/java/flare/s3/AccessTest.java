@@ -35,38 +35,38 @@ class AccessTest {
         assertThat(ALICE.get(bucket + "/own-1")).isEqualTo(200);
         assertThat(ROOT.get(bucket + "/own-1")).isEqualTo(200);
         for (TestCaller other : new TestCaller[] {BOB, CAROL, NOBODY}) {
-            refused(other.ask("GET", bucket + "/own-1", ""), 403, "AccessDenied");
-            refused(other.ask("GET", bucket + "/not-there", ""), 403, "AccessDenied");
-            refused(other.ask("GET", bucket, ""), 403, "AccessDenied");
-            refused(other.ask("PUT", bucket + "/own-1", "x"), 403, "AccessDenied");
-            refused(other.ask("DELETE", bucket + "/own-1", ""), 403, "AccessDenied");
-            refused(other.ask("GET", bucket + "?policy", ""), 403, "AccessDenied");
-            refused(other.ask("PUT", bucket + "?acl", "", "x-amz-acl", "public-read"), 403, "AccessDenied");
-            refused(other.ask("DELETE", bucket, ""), 403, "AccessDenied");
+            refused(other.send("GET", bucket + "/own-1", ""), 403, "AccessDenied");
+            refused(other.send("GET", bucket + "/not-there", ""), 403, "AccessDenied");
+            refused(other.send("GET", bucket, ""), 403, "AccessDenied");
+            refused(other.send("PUT", bucket + "/own-1", "x"), 403, "AccessDenied");
+            refused(other.send("DELETE", bucket + "/own-1", ""), 403, "AccessDenied");
+            refused(other.send("GET", bucket + "?policy", ""), 403, "AccessDenied");
+            refused(other.send("PUT", bucket + "?acl", "", "x-amz-acl", "public-read"), 403, "AccessDenied");
+            refused(other.send("DELETE", bucket, ""), 403, "AccessDenied");
         }
-        refused(ALICE.ask("GET", bucket + "/not-there", ""), 404, "NoSuchKey");
-        refused(CAROL.ask("PUT", "/bucket-of-carol", ""), 403, "AccessDenied");
-        refused(NOBODY.ask("GET", "/", ""), 403, "AccessDenied");
-        refused(BOB.ask("GET", "/no-such-bucket", ""), 404, "NoSuchBucket");
+        refused(ALICE.send("GET", bucket + "/not-there", ""), 404, "NoSuchKey");
+        refused(CAROL.send("PUT", "/bucket-of-carol", ""), 403, "AccessDenied");
+        refused(NOBODY.send("GET", "/", ""), 403, "AccessDenied");
+        refused(BOB.send("GET", "/no-such-bucket", ""), 404, "NoSuchBucket");
     }
 
     @Test
     void bucketPolicyAllowsAndDenies() throws IOException {
         String bucket = users.bucketOf(ALICE);
         assertThat(ALICE.put(bucket + "/policy-1")).isEqualTo(200);
-        refused(ALICE.ask("GET", bucket + "?policy", ""), 404, "NoSuchBucketPolicy");
+        refused(ALICE.send("GET", bucket + "?policy", ""), 404, "NoSuchBucketPolicy");
         String forBob = policy(bucket, "Allow", "{'AWS': 'arn:aws:iam:::user/bob'}", "s3:GetObject", "");
         assertThat(ALICE.status("PUT", bucket + "?policy", forBob)).isEqualTo(204);
-        assertThat(ALICE.ask("GET", bucket + "?policy", "").body()).isEqualTo(forBob);
-        assertThat(ALICE.ask("GET", bucket + "?policyStatus", "").body()).contains("<IsPublic>false<");
+        assertThat(ALICE.send("GET", bucket + "?policy", "").body()).isEqualTo(forBob);
+        assertThat(ALICE.send("GET", bucket + "?policyStatus", "").body()).contains("<IsPublic>false<");
         assertThat(BOB.get(bucket + "/policy-1")).isEqualTo(200);
         assertThat(CAROL.get(bucket + "/policy-1")).isEqualTo(403);
         assertThat(NOBODY.get(bucket + "/policy-1")).isEqualTo(403);
-        refused(BOB.ask("GET", bucket + "/policy-none", ""), 403, "AccessDenied");
+        refused(BOB.send("GET", bucket + "/policy-none", ""), 403, "AccessDenied");
 
         assertThat(ALICE.status("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:GetObject", "")))
                 .isEqualTo(204);
-        assertThat(ALICE.ask("GET", bucket + "?policyStatus", "").body()).contains("<IsPublic>true<");
+        assertThat(ALICE.send("GET", bucket + "?policyStatus", "").body()).contains("<IsPublic>true<");
         assertThat(NOBODY.get(bucket + "/policy-1")).isEqualTo(200);
         assertThat(NOBODY.put(bucket + "/policy-1")).isEqualTo(403);
 
@@ -93,9 +93,9 @@ class AccessTest {
             policy(bucket, "Allow", "{'AWS': 'arn:aws:iam:::user/" + "n".repeat(65) + "'}", "s3:GetObject", ""),
             policy(bucket, "Allow", "'*'", "s3:GetObject", ", 'Condition': {'StringSame': {'aws:Referer': 'x'}}"),
         }) {
-            refused(ALICE.ask("PUT", bucket + "?policy", policy), 400, "MalformedPolicy");
+            refused(ALICE.send("PUT", bucket + "?policy", policy), 400, "MalformedPolicy");
         }
-        refused(ALICE.ask("GET", bucket + "?policy", ""), 404, "NoSuchBucketPolicy");
+        refused(ALICE.send("GET", bucket + "?policy", ""), 404, "NoSuchBucketPolicy");
         for (String principal : new String[] {
             "{'AWS': '" + port.settings.s3().rootId() + "'}",
             "{'AWS': 'arn:aws:iam:::root'}",
@@ -113,26 +113,26 @@ class AccessTest {
                 .isEqualTo(200);
         assertThat(ALICE.put(bucket + "/tagged-2")).isEqualTo(200);
         String tagged = ", 'Condition': {'StringEquals': {'s3:ExistingObjectTag/level': 'public'}}";
-        ALICE.ask("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:GetObject", tagged));
+        ALICE.send("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:GetObject", tagged));
         assertThat(NOBODY.get(bucket + "/tagged-1")).isEqualTo(200);
         assertThat(NOBODY.get(bucket + "/tagged-2")).isEqualTo(403);
 
         String prefix = ", 'Condition': {'StringLike': {'s3:prefix': 'public/*'}}";
-        ALICE.ask("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:ListBucket", prefix));
+        ALICE.send("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:ListBucket", prefix));
         assertThat(NOBODY.get(bucket + "?prefix=public/")).isEqualTo(200);
         assertThat(NOBODY.get(bucket)).isEqualTo(403);
         assertThat(NOBODY.get(bucket + "/public/none")).isEqualTo(404);
         assertThat(NOBODY.get(bucket + "/private/none")).isEqualTo(403);
 
         String here = ", 'Condition': {'IpAddress': {'aws:SourceIp': ['127.0.0.1', '::1']}}";
-        ALICE.ask("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:GetObject", here));
+        ALICE.send("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:GetObject", here));
         assertThat(NOBODY.get(bucket + "/tagged-2")).isEqualTo(200);
         String there = ", 'Condition': {'IpAddress': {'aws:SourceIp': '10.0.0.0/8'}}";
-        ALICE.ask("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:GetObject", there));
+        ALICE.send("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:GetObject", there));
         assertThat(NOBODY.get(bucket + "/tagged-2")).isEqualTo(403);
 
         String asked = ", 'Condition': {'StringEquals': {'s3:RequestObjectTag/a': 'b'}}";
-        ALICE.ask("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:PutObjectTagging", asked));
+        ALICE.send("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:PutObjectTagging", asked));
         String tags = "<Tagging><TagSet><Tag><Key>a</Key><Value>%s</Value></Tag></TagSet></Tagging>";
         assertThat(NOBODY.status("PUT", bucket + "/tagged-2?tagging", tags.formatted("c")))
                 .isEqualTo(403);
@@ -146,19 +146,19 @@ class AccessTest {
         String to = users.bucketOf(BOB);
         assertThat(ALICE.put(from + "/source-1")).isEqualTo(200);
         long before = port.objects.copyCalls.get();
-        refused(BOB.ask("PUT", to + "/copied-1", "", "x-amz-copy-source", from + "/source-1"), 403, "AccessDenied");
-        refused(BOB.ask("PUT", from + "/copied-1", "", "x-amz-copy-source", from + "/source-1"), 403, "AccessDenied");
+        refused(BOB.send("PUT", to + "/copied-1", "", "x-amz-copy-source", from + "/source-1"), 403, "AccessDenied");
+        refused(BOB.send("PUT", from + "/copied-1", "", "x-amz-copy-source", from + "/source-1"), 403, "AccessDenied");
         assertThat(port.objects.copyCalls.get()).isEqualTo(before);
-        ALICE.ask(
+        ALICE.send(
                 "PUT",
                 from + "?policy",
                 policy(from, "Allow", "{'CanonicalUser': '" + id('b') + "'}", "s3:GetObject", ""));
         assertThat(BOB.status("PUT", to + "/copied-1", "", "x-amz-copy-source", from + "/source-1"))
                 .isEqualTo(200);
         ALICE.put(from + "/source-2", "x-amz-tagging", "a=b");
-        refused(BOB.ask("PUT", to + "/copied-2", "", "x-amz-copy-source", from + "/source-2"), 403, "AccessDenied");
+        refused(BOB.send("PUT", to + "/copied-2", "", "x-amz-copy-source", from + "/source-2"), 403, "AccessDenied");
         refused(
-                BOB.ask(
+                BOB.send(
                         "PUT",
                         to + "/copied-3",
                         "",
@@ -179,7 +179,7 @@ class AccessTest {
                 .replace(bucket.substring(1) + "/*", bucket.substring(1) + "/delete-a");
         assertThat(ALICE.status("PUT", bucket + "?policy", forBob)).isEqualTo(204);
         String document = "<Delete><Object><Key>delete-a</Key></Object><Object><Key>delete-b</Key></Object></Delete>";
-        RawClient.Response response = BOB.ask(
+        RawClient.Response response = BOB.send(
                 "POST",
                 bucket + "?delete",
                 document,
@@ -199,21 +199,21 @@ class AccessTest {
     void publicAccessIsBlocked() throws IOException {
         String bucket = users.bucketOf(ALICE, "x-amz-object-ownership", "ObjectWriter", "x-amz-acl", "public-read");
         assertThat(NOBODY.get(bucket)).isEqualTo(200);
-        refused(ALICE.ask("GET", bucket + "?publicAccessBlock", ""), 404, "NoSuchPublicAccessBlockConfiguration");
+        refused(ALICE.send("GET", bucket + "?publicAccessBlock", ""), 404, "NoSuchPublicAccessBlockConfiguration");
         String block = "<PublicAccessBlockConfiguration><BlockPublicAcls>true</BlockPublicAcls><IgnorePublicAcls>true"
                 + "</IgnorePublicAcls><BlockPublicPolicy>true</BlockPublicPolicy></PublicAccessBlockConfiguration>";
         assertThat(ALICE.status("PUT", bucket + "?publicAccessBlock", block)).isEqualTo(200);
-        assertThat(ALICE.ask("GET", bucket + "?publicAccessBlock", "").body())
+        assertThat(ALICE.send("GET", bucket + "?publicAccessBlock", "").body())
                 .contains("<BlockPublicAcls>true<", "<RestrictPublicBuckets>false<");
         assertThat(NOBODY.get(bucket)).isEqualTo(403);
-        refused(ALICE.ask("PUT", bucket + "?acl", "", "x-amz-acl", "public-read"), 403, "AccessDenied");
-        refused(ALICE.ask("PUT", bucket + "/b", "", "x-amz-acl", "authenticated-read"), 403, "AccessDenied");
+        refused(ALICE.send("PUT", bucket + "?acl", "", "x-amz-acl", "public-read"), 403, "AccessDenied");
+        refused(ALICE.send("PUT", bucket + "/b", "", "x-amz-acl", "authenticated-read"), 403, "AccessDenied");
         refused(
-                ALICE.ask("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:GetObject", "")),
+                ALICE.send("PUT", bucket + "?policy", policy(bucket, "Allow", "'*'", "s3:GetObject", "")),
                 403,
                 "AccessDenied");
         refused(
-                ALICE.ask("PUT", bucket + "?publicAccessBlock", block.replace(">true<", ">maybe<")),
+                ALICE.send("PUT", bucket + "?publicAccessBlock", block.replace(">true<", ">maybe<")),
                 400,
                 "MalformedXML");
         assertThat(ALICE.status("DELETE", bucket + "?publicAccessBlock", "")).isEqualTo(204);
@@ -223,7 +223,7 @@ class AccessTest {
     @Test
     void cannotRecreateAnotherUsersBucket() throws IOException {
         String bucket = users.bucketOf(ALICE);
-        refused(BOB.ask("PUT", bucket, ""), 409, "BucketAlreadyExists");
+        refused(BOB.send("PUT", bucket, ""), 409, "BucketAlreadyExists");
         assertThat(ALICE.status("PUT", bucket, "")).isEqualTo(200);
     }
 
@@ -233,7 +233,7 @@ class AccessTest {
         assertThat(ALICE.status("GET", bucket, "", "x-amz-expected-bucket-owner", id('a')))
                 .isEqualTo(200);
         for (TestCaller who : new TestCaller[] {ALICE, ROOT}) {
-            refused(who.ask("GET", bucket, "", "x-amz-expected-bucket-owner", id('b')), 403, "AccessDenied");
+            refused(who.send("GET", bucket, "", "x-amz-expected-bucket-owner", id('b')), 403, "AccessDenied");
         }
     }
 }

@@ -50,7 +50,7 @@ class AclTest {
                 assertThat(who.get(bucket + "?acl")).as(as).isEqualTo(403);
                 assertThat(who.status("DELETE", bucket, "")).as(as).isEqualTo(403);
             }
-            assertThat(ALICE.ask("GET", key + "?acl", "").body())
+            assertThat(ALICE.send("GET", key + "?acl", "").body())
                     .contains("<Owner><ID>" + id('a') + "</ID><DisplayName>alice</DisplayName></Owner>");
         }
     }
@@ -62,13 +62,13 @@ class AclTest {
                 .isEqualTo(200);
         assertThat(BOB.get(bucket + "/granted")).isEqualTo(200);
         assertThat(CAROL.get(bucket + "/granted")).isEqualTo(403);
-        refused(ALICE.ask("PUT", bucket + "/x", "", "x-amz-grant-read", "id=" + id('d')), 400, "InvalidArgument");
-        refused(ALICE.ask("PUT", bucket + "/x", "", "x-amz-grant-read", "id=_foo"), 400, "InvalidArgument");
+        refused(ALICE.send("PUT", bucket + "/x", "", "x-amz-grant-read", "id=" + id('d')), 400, "InvalidArgument");
+        refused(ALICE.send("PUT", bucket + "/x", "", "x-amz-grant-read", "id=_foo"), 400, "InvalidArgument");
         refused(
-                ALICE.ask("PUT", bucket + "/x", "", "x-amz-grant-read", "emailAddress=a@b.c"),
+                ALICE.send("PUT", bucket + "/x", "", "x-amz-grant-read", "emailAddress=a@b.c"),
                 400,
                 "UnresolvableGrantByEmailAddress");
-        refused(ALICE.ask("PUT", bucket + "/x", "", "x-amz-acl", "aws-exec-read"), 400, "InvalidArgument");
+        refused(ALICE.send("PUT", bucket + "/x", "", "x-amz-acl", "aws-exec-read"), 400, "InvalidArgument");
         String document = "<AccessControlPolicy><Owner><ID>" + id('a') + "</ID></Owner><AccessControlList><Grant>"
                 + "<Grantee xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\" xsi:type=\"CanonicalUser\"><ID>"
                 + id('c')
@@ -76,26 +76,26 @@ class AclTest {
         assertThat(ALICE.status("PUT", bucket + "/granted?acl", document)).isEqualTo(200);
         assertThat(BOB.get(bucket + "/granted")).isEqualTo(403);
         assertThat(CAROL.get(bucket + "/granted")).isEqualTo(200);
-        assertThat(CAROL.ask("GET", bucket + "/granted?acl", "").body()).contains(id('c'), "<DisplayName>carol<");
-        refused(ALICE.ask("PUT", bucket + "?acl", "<AccessControlPolicy/>"), 400, "MalformedACLError");
-        refused(ALICE.ask("PUT", bucket + "?acl", document.replace("FULL_CONTROL", "ALL")), 400, "MalformedACLError");
-        refused(ALICE.ask("PUT", bucket + "?acl", document.replaceFirst(id('a'), id('b'))), 403, "AccessDenied");
+        assertThat(CAROL.send("GET", bucket + "/granted?acl", "").body()).contains(id('c'), "<DisplayName>carol<");
+        refused(ALICE.send("PUT", bucket + "?acl", "<AccessControlPolicy/>"), 400, "MalformedACLError");
+        refused(ALICE.send("PUT", bucket + "?acl", document.replace("FULL_CONTROL", "ALL")), 400, "MalformedACLError");
+        refused(ALICE.send("PUT", bucket + "?acl", document.replaceFirst(id('a'), id('b'))), 403, "AccessDenied");
     }
 
     @Test
     void rejectsAclsWhenAclsAreDisabled() throws IOException {
         String bucket = users.bucketOf(ALICE);
-        assertThat(ALICE.ask("GET", bucket + "?ownershipControls", "").body())
+        assertThat(ALICE.send("GET", bucket + "?ownershipControls", "").body())
                 .contains("<ObjectOwnership>BucketOwnerEnforced<");
         for (String acl : new String[] {"public-read", "authenticated-read"}) {
-            refused(ALICE.ask("PUT", bucket + "/none", "", "x-amz-acl", acl), 400, "AccessControlListNotSupported");
-            refused(ALICE.ask("PUT", bucket + "?acl", "", "x-amz-acl", acl), 400, "AccessControlListNotSupported");
-            refused(ROOT.ask("PUT", bucket + "/none", "", "x-amz-acl", acl), 400, "AccessControlListNotSupported");
+            refused(ALICE.send("PUT", bucket + "/none", "", "x-amz-acl", acl), 400, "AccessControlListNotSupported");
+            refused(ALICE.send("PUT", bucket + "?acl", "", "x-amz-acl", acl), 400, "AccessControlListNotSupported");
+            refused(ROOT.send("PUT", bucket + "/none", "", "x-amz-acl", acl), 400, "AccessControlListNotSupported");
         }
         assertThat(ALICE.put(bucket + "/enforced", "x-amz-acl", "bucket-owner-full-control"))
                 .isEqualTo(200);
         refused(
-                ALICE.ask("PUT", "/bucket-public", "", "x-amz-acl", "public-read"),
+                ALICE.send("PUT", "/bucket-public", "", "x-amz-acl", "public-read"),
                 400,
                 "InvalidBucketAclWithObjectOwnership");
 
@@ -105,19 +105,19 @@ class AclTest {
         assertThat(ALICE.status("PUT", bucket + "?acl", "", "x-amz-acl", "public-read"))
                 .isEqualTo(200);
         refused(
-                ALICE.ask("PUT", bucket + "?ownershipControls", writer.replace("ObjectWriter", "BucketOwnerEnforced")),
+                ALICE.send("PUT", bucket + "?ownershipControls", writer.replace("ObjectWriter", "BucketOwnerEnforced")),
                 400,
                 "InvalidBucketAclWithObjectOwnership");
-        refused(ALICE.ask("PUT", bucket + "?ownershipControls", writer.replace("Writer", "W")), 400, "MalformedXML");
+        refused(ALICE.send("PUT", bucket + "?ownershipControls", writer.replace("Writer", "W")), 400, "MalformedXML");
         assertThat(ALICE.status("DELETE", bucket + "?ownershipControls", "")).isEqualTo(204);
-        refused(ALICE.ask("GET", bucket + "?ownershipControls", ""), 404, "OwnershipControlsNotFoundError");
+        refused(ALICE.send("GET", bucket + "?ownershipControls", ""), 404, "OwnershipControlsNotFoundError");
     }
 
     /** The rclone of Debian 12 sends the private ACL with every bucket and object that it creates. */
     @Test
     void bucketCreatedAsPrivateAcceptsPrivateObjects() throws IOException {
         String bucket = users.bucketOf(ALICE, "x-amz-acl", "private");
-        assertThat(ALICE.ask("GET", bucket + "?ownershipControls", "").body())
+        assertThat(ALICE.send("GET", bucket + "?ownershipControls", "").body())
                 .contains("<ObjectOwnership>BucketOwnerPreferred<");
         assertThat(ALICE.put(bucket + "/private", "x-amz-acl", "private")).isEqualTo(200);
         String enforced =
@@ -163,7 +163,7 @@ class AclTest {
     void createsBucketWithOwnershipAndAclAtomically() throws IOException {
         port.objects.buckets.refusesDocuments = true;
         try {
-            assertThat(ALICE.ask("GET", users.bucketOf(ALICE) + "?ownershipControls", "")
+            assertThat(ALICE.send("GET", users.bucketOf(ALICE) + "?ownershipControls", "")
                             .body())
                     .contains("<ObjectOwnership>BucketOwnerEnforced<");
             String open = users.bucketOf(ALICE, "x-amz-object-ownership", "ObjectWriter", "x-amz-acl", "public-read");
@@ -176,13 +176,14 @@ class AclTest {
     @Test
     void putPermissionAloneAllowsNoPublicAclOrTags() throws IOException {
         String bucket = users.bucketOf(ALICE, "x-amz-object-ownership", "ObjectWriter");
-        ALICE.ask("PUT", bucket + "?policy", policy(bucket, "Allow", "{'AWS': '" + id('b') + "'}", "s3:PutObject", ""));
+        ALICE.send(
+                "PUT", bucket + "?policy", policy(bucket, "Allow", "{'AWS': '" + id('b') + "'}", "s3:PutObject", ""));
         assertThat(BOB.put(bucket + "/written-1")).isEqualTo(200);
         assertThat(BOB.put(bucket + "/written-2", "x-amz-acl", "bucket-owner-full-control"))
                 .isEqualTo(200);
-        refused(BOB.ask("PUT", bucket + "/written-3", "", "x-amz-acl", "public-read"), 403, "AccessDenied");
-        refused(BOB.ask("PUT", bucket + "/written-3", "", "x-amz-tagging", "a=b"), 403, "AccessDenied");
-        assertThat(BOB.ask("GET", bucket + "/written-1?acl", "").body()).contains("<Owner><ID>" + id('b'));
+        refused(BOB.send("PUT", bucket + "/written-3", "", "x-amz-acl", "public-read"), 403, "AccessDenied");
+        refused(BOB.send("PUT", bucket + "/written-3", "", "x-amz-tagging", "a=b"), 403, "AccessDenied");
+        assertThat(BOB.send("GET", bucket + "/written-1?acl", "").body()).contains("<Owner><ID>" + id('b'));
     }
 
     @Test
@@ -194,16 +195,16 @@ class AclTest {
             String key = bucket + "/with-" + entry.getKey();
             TestCaller who = entry.getValue();
             assertThat(who.put(key)).isEqualTo(200);
-            refused(NOBODY.ask("GET", key, ""), 403, "AccessDenied");
+            refused(NOBODY.send("GET", key, ""), 403, "AccessDenied");
             assertThat(who.put(key, "x-amz-acl", "public-read", "x-amz-tagging", "a=b"))
                     .isEqualTo(200);
             assertThat(NOBODY.get(key)).isEqualTo(200);
         }
-        refused(NOBODY.ask("PUT", bucket + "/with-n?acl", "", "x-amz-acl", "public-read-write"), 403, "AccessDenied");
+        refused(NOBODY.send("PUT", bucket + "/with-n?acl", "", "x-amz-acl", "public-read-write"), 403, "AccessDenied");
         String tags = "<Tagging><TagSet><Tag><Key>a</Key><Value>c</Value></Tag></TagSet></Tagging>";
-        refused(NOBODY.ask("PUT", bucket + "/with-n?tagging", tags), 403, "AccessDenied");
-        ALICE.ask("PUT", bucket + "?policy", policy(bucket, "Deny", "'*'", "s3:PutObjectAcl", ""));
-        refused(NOBODY.ask("PUT", bucket + "/with-n", "x", "x-amz-acl", "public-read"), 403, "AccessDenied");
+        refused(NOBODY.send("PUT", bucket + "/with-n?tagging", tags), 403, "AccessDenied");
+        ALICE.send("PUT", bucket + "?policy", policy(bucket, "Deny", "'*'", "s3:PutObjectAcl", ""));
+        refused(NOBODY.send("PUT", bucket + "/with-n", "x", "x-amz-acl", "public-read"), 403, "AccessDenied");
         assertThat(NOBODY.put(bucket + "/with-n")).isEqualTo(200);
     }
 }

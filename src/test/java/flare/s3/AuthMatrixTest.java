@@ -161,7 +161,7 @@ class AuthMatrixTest {
             this.client = store.client();
             assertThat(client.put("/object/k", "precious").status()).isEqualTo(200);
             assertThat(client.put("/object/source", "source").status()).isEqualTo(200);
-            this.uploadId = client.ask("POST", "/object/k?uploads", "")
+            this.uploadId = client.call("POST", "/object/k?uploads", "")
                     .body()
                     .replaceAll("(?s).*<UploadId>(.*)</UploadId>.*", "$1");
             this.connection = new RawClient(store.port());

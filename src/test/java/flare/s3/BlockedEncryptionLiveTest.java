@@ -40,7 +40,7 @@ class BlockedEncryptionLiveTest {
         body.append("--edge\r\nContent-Disposition: form-data; name=\"file\"; filename=\"f\"\r\n\r\nx\r\n--edge--\r\n");
         List<String> headers = new ArrayList<>(PROXY);
         headers.addAll(List.of("content-type", "multipart/form-data; boundary=edge"));
-        return client.ask("POST", "/object", body.toString(), headers.toArray(String[]::new));
+        return client.call("POST", "/object", body.toString(), headers.toArray(String[]::new));
     }
 
     private static void assertOk(RawClient.Response response) {
@@ -58,7 +58,7 @@ class BlockedEncryptionLiveTest {
             SignedClient client = store.client();
             assertOk(client.put("/object/old", "secret", withKey(TARGET)));
             assertOk(client.put("/object/plain", "plain"));
-            String created = client.ask("POST", "/object/parts?uploads", "", withKey(TARGET))
+            String created = client.call("POST", "/object/parts?uploads", "", withKey(TARGET))
                     .body();
             String part =
                     "/object/parts?partNumber=1&uploadId=" + created.replaceAll("(?s).*<UploadId>|</UploadId>.*", "");
@@ -66,7 +66,7 @@ class BlockedEncryptionLiveTest {
             assertOk(client.put("/object?encryption", blocking("SSE-C")));
             assertBlocked(client.put("/object/new", "x", withKey(TARGET)));
             assertBlocked(client.put("/object/new", "", withKey(TARGET, "x-amz-copy-source", "/object/plain")));
-            assertBlocked(client.ask("POST", "/object/new?uploads", "", withKey(TARGET)));
+            assertBlocked(client.call("POST", "/object/new?uploads", "", withKey(TARGET)));
             assertBlocked(client.put(part, "x", withKey(TARGET)));
             assertBlocked(client.put(part, "", withKey(TARGET, "x-amz-copy-source", "/object/plain")));
             assertBlocked(postFormWithKey(client));

@@ -132,7 +132,7 @@ class ConditionFactsTest {
 
     @Test
     void theEtagOfEachKeyInDeleteObjectsIsItsIfMatch() throws IOException {
-        String etag = users.alice.ask("PUT", bucket + "/conditional", "x").header("etag");
+        String etag = users.alice.send("PUT", bucket + "/conditional", "x").header("etag");
         assertThat(users.alice.put(bucket + "/unconditional")).isEqualTo(200);
         allowCarol("s3:DeleteObject", "'StringEquals': {'s3:if-match': '" + etag.replace("\"", "") + "'}");
 
@@ -150,7 +150,7 @@ class ConditionFactsTest {
                 .encodeToString(ByteBuffer.allocate(Integer.BYTES)
                         .putInt((int) crc.getValue())
                         .array());
-        return who.ask("POST", bucket + "?delete", delete, "x-amz-checksum-crc32", checksum)
+        return who.send("POST", bucket + "?delete", delete, "x-amz-checksum-crc32", checksum)
                 .body();
     }
 
@@ -193,7 +193,7 @@ class ConditionFactsTest {
     @EnumSource
     void onlyAnAsteriskSatisfiesAWriteOncePolicy(Carrier carrier) throws IOException {
         allowCarol("s3:PutObject", "'Null': {'s3:if-none-match': 'false'}");
-        users.root.ask("DELETE", bucket + "/written", "");
+        users.root.send("DELETE", bucket + "/written", "");
 
         assertThat(write(users.carol, carrier, Map.of())).isEqualTo(403);
         assertThat(write(users.carol, carrier, Map.of("if-none-match", "\"other\"")))
@@ -252,25 +252,25 @@ class ConditionFactsTest {
         assertThat(users.alice.put(key, "x-amz-tagging", "a=b")).isEqualTo(200);
         for (String method : List.of("GET", "HEAD")) {
             allowCarol("s3:GetObject", tagged);
-            RawClient.Response response = users.carol.ask(method, key, "");
+            RawClient.Response response = users.carol.send(method, key, "");
             assertThat(response.status()).isEqualTo(200);
             assertThat(response.header(count)).isEmpty();
             allowCarol("s3:GetObject*", tagged);
-            assertThat(users.carol.ask(method, key, "").header(count)).isEqualTo("1");
+            assertThat(users.carol.send(method, key, "").header(count)).isEqualTo("1");
         }
     }
 
     @Test
     void anErrorNamesThePolicyWhoseDenyApplies() throws IOException {
         deny("s3:PutObject", "'Null': {'s3:x-amz-server-side-encryption': 'true'}");
-        assertThat(users.alice.ask("PUT", bucket + "/k", "x").body())
+        assertThat(users.alice.send("PUT", bucket + "/k", "x").body())
                 .contains(
                         "user alice is not authorized to perform s3:PutObject because of an explicit deny in the policy of bucket "
                                 + bucket.substring(1));
         TestCaller dave = users.user(
                 "dave", 'd', Optional.of(UsersPort.policy("{'Effect': 'Deny', 'Action': '*', 'Resource': '*'}")));
-        assertThat(dave.ask("GET", bucket, "").body()).contains("an explicit deny in one of the user");
-        assertThat(users.nobody.ask("GET", bucket, "").body())
+        assertThat(dave.send("GET", bucket, "").body()).contains("an explicit deny in one of the user");
+        assertThat(users.nobody.send("GET", bucket, "").body())
                 .contains("anonymous requests are not authorized to perform s3:ListBucket<");
     }
 

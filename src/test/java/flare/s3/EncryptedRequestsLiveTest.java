@@ -56,7 +56,7 @@ class EncryptedRequestsLiveTest {
             assertThat(put.header(OWN + "key-md5")).isEqualTo(MD5);
 
             is(400, client.get("/object/own"));
-            is(400, client.ask("HEAD", "/object/own", ""));
+            is(400, client.call("HEAD", "/object/own", ""));
             is(400, client.get("/object/own?attributes", "x-amz-object-attributes", "ObjectSize"));
             assertThat(client.get("/object/own", with(OWN)).body()).isEqualTo("secret");
             assertThat(client.get("/object?list-type=2").body()).contains("<Size>6</Size>");

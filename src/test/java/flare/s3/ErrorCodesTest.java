@@ -46,7 +46,7 @@ class ErrorCodesTest {
     }
 
     private static String begun(String target) throws IOException {
-        return element(client.ask("POST", target + "?uploads", ""), "UploadId");
+        return element(client.call("POST", target + "?uploads", ""), "UploadId");
     }
 
     private static String element(RawClient.Response response, String name) {
@@ -100,7 +100,7 @@ class ErrorCodesTest {
         client.put("/acls", "", "x-amz-object-ownership", "ObjectWriter");
         refused(client.put("/acls?acl", ""), 400, "MissingSecurityHeader");
         for (String document : new String[] {"", "<CompleteMultipartUpload></CompleteMultipartUpload>"}) {
-            refused(client.ask("POST", "/shop/clip?uploadId=" + upload, document), 400, "InvalidRequest");
+            refused(client.call("POST", "/shop/clip?uploadId=" + upload, document), 400, "InvalidRequest");
         }
         refused(client.get("/shop?uploads&key-marker=a&upload-id-marker=x"), 400, "InvalidArgument");
     }
@@ -110,8 +110,8 @@ class ErrorCodesTest {
     void rejectsDeleteObjectsInMissingBucket() throws IOException {
         String document = "<Delete><Object><Key>a</Key></Object><Object><Key>b</Key></Object></Delete>";
         String md5 = Base64.getEncoder().encodeToString(md5(document));
-        refused(client.ask("POST", "/none?delete", document, "content-md5", md5), 404, "NoSuchBucket");
-        assertThat(client.ask("POST", "/shop?delete", document, "content-md5", md5)
+        refused(client.call("POST", "/none?delete", document, "content-md5", md5), 404, "NoSuchBucket");
+        assertThat(client.call("POST", "/shop?delete", document, "content-md5", md5)
                         .status())
                 .isEqualTo(200);
     }
@@ -134,7 +134,7 @@ class ErrorCodesTest {
                 "text/plain                        | 412 | PreconditionFailed"
             })
     void refusesWhatIsNoForm(String type, int status, String code) throws IOException {
-        refused(client.ask("POST", "/shop", "--a\r\n", "content-type", type), status, code);
+        refused(client.call("POST", "/shop", "--a\r\n", "content-type", type), status, code);
     }
 
     @Test
@@ -210,7 +210,7 @@ class ErrorCodesTest {
     void objectAttributesReportLastPartMarker() throws IOException {
         String target = "/shop/one?uploadId=" + begun("/shop/one");
         String etag = client.put(target + "&partNumber=1", "abc").header("etag");
-        client.ask(
+        client.call(
                 "POST",
                 target,
                 "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>" + etag
@@ -235,9 +235,9 @@ class ErrorCodesTest {
     @Test
     void headReturnsContentLengthOfEmptyObject() throws IOException {
         client.put("/shop/empty", "");
-        assertThat(client.ask("HEAD", "/shop/empty", "").header("content-length"))
+        assertThat(client.call("HEAD", "/shop/empty", "").header("content-length"))
                 .isEqualTo("0");
-        assertThat(client.ask("HEAD", "/shop/notes", "").header("content-length"))
+        assertThat(client.call("HEAD", "/shop/notes", "").header("content-length"))
                 .isEqualTo("10");
     }
 }

@@ -42,7 +42,7 @@ class ErrorDocumentsTest {
         client = store.client();
         assertThat(client.put("/shop", "").status()).isEqualTo(200);
         assertThat(client.put("/shop/notes", "0123456789").status()).isEqualTo(200);
-        upload = elements(client.ask("POST", "/shop/clip?uploads", "")).getOrDefault("UploadId", "");
+        upload = elements(client.call("POST", "/shop/clip?uploads", "")).getOrDefault("UploadId", "");
         assertThat(client.put("/shop/clip?partNumber=1&uploadId=" + upload, "abc")
                         .status())
                 .isEqualTo(200);
@@ -116,7 +116,7 @@ class ErrorDocumentsTest {
                 "PATCH  | /shop/notes                    | 405 | MethodNotAllowed     | Method=PATCH, ResourceType=OBJECT"
             })
     void namesWhatItIsAbout(String method, String target, int status, String code, String named) throws IOException {
-        says(client.ask(method, target, ""), status, code, named);
+        says(client.call(method, target, ""), status, code, named);
     }
 
     @ParameterizedTest
@@ -137,7 +137,7 @@ class ErrorDocumentsTest {
             })
     void namesTheHeader(String method, String header, String value, int status, String code, String named)
             throws IOException {
-        says(client.ask(method, "/shop/notes", method.equals("PUT") ? "abc" : "", header, value), status, code, named);
+        says(client.call(method, "/shop/notes", method.equals("PUT") ? "abc" : "", header, value), status, code, named);
     }
 
     @Test
@@ -160,12 +160,12 @@ class ErrorDocumentsTest {
         String etag = "900150983cd24fb0d6963f7d28e17f72";
         String target = "/shop/clip?uploadId=" + upload;
         says(
-                client.ask("POST", target, complete(etag, 1, 2)),
+                client.call("POST", target, complete(etag, 1, 2)),
                 400,
                 "EntityTooSmall",
                 "ProposedSize=3, MinSizeAllowed=5242880, PartNumber=1, ETag=" + etag);
         says(
-                client.ask("POST", target, complete(etag, 1, 7)),
+                client.call("POST", target, complete(etag, 1, 7)),
                 400,
                 "InvalidPart",
                 "UploadId=" + upload + ", PartNumber=7, ETag=" + etag);
@@ -281,7 +281,7 @@ class ErrorDocumentsTest {
 
     @Test
     void namesTheResourceOfABucket() throws IOException {
-        RawClient.Response head = client.ask("HEAD", "/shop", "");
+        RawClient.Response head = client.call("HEAD", "/shop", "");
         assertThat(head.header("x-amz-bucket-arn")).isEqualTo("arn:aws:s3:::shop");
         assertThat(head.header("x-amz-access-point-alias")).isEqualTo("false");
         assertThat(client.put("/shop", "").header("x-amz-bucket-arn")).isEqualTo("arn:aws:s3:::shop");
@@ -295,7 +295,8 @@ class ErrorDocumentsTest {
 
     @Test
     void reportsAllowedMethods() throws IOException {
-        assertThat(client.ask("PATCH", "/", "").header("allow")).isEqualTo("GET");
-        assertThat(client.ask("PATCH", "/shop", "").header("allow")).isEqualTo("DELETE, GET, HEAD, OPTIONS, POST, PUT");
+        assertThat(client.call("PATCH", "/", "").header("allow")).isEqualTo("GET");
+        assertThat(client.call("PATCH", "/shop", "").header("allow"))
+                .isEqualTo("DELETE, GET, HEAD, OPTIONS, POST, PUT");
     }
 }

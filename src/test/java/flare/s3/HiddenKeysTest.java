@@ -66,10 +66,10 @@ class HiddenKeysTest {
 
     private static RawClient.Response[] answers(TestCaller who) throws IOException {
         return new RawClient.Response[] {
-            who.ask("GET", bucket + "/deleted", ""),
-            who.ask("GET", bucket + "/deleted?partNumber=1", ""),
-            who.ask("HEAD", bucket + "/deleted", ""),
-            who.ask("GET", bucket + "/deleted?attributes", "", ATTRIBUTES)
+            who.send("GET", bucket + "/deleted", ""),
+            who.send("GET", bucket + "/deleted?partNumber=1", ""),
+            who.send("HEAD", bucket + "/deleted", ""),
+            who.send("GET", bucket + "/deleted?attributes", "", ATTRIBUTES)
         };
     }
 }

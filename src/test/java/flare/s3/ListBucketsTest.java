@@ -44,7 +44,7 @@ class ListBucketsTest {
         assertThat(teamBuckets(users.root)).containsExactly("team-alice", "team-bob", "team-root");
         TestCaller writer = users.user("writer", id, Optional.of(BuiltinPolicy.WRITEONLY.json()));
         for (TestCaller denied : List.of(writer, users.carol, users.nobody)) {
-            UsersPort.refused(denied.ask("GET", "/", ""), 403, "AccessDenied");
+            UsersPort.refused(denied.send("GET", "/", ""), 403, "AccessDenied");
         }
     }
 
@@ -83,7 +83,7 @@ class ListBucketsTest {
     void anExplicitDenyRejectsTheRequestOrHidesTheBucket() throws IOException {
         String all = statement("Allow", "s3:*", "*");
         TestCaller denied = user('6', all, statement("Deny", "s3:ListAllMyBuckets", "*"));
-        UsersPort.refused(denied.ask("GET", "/", ""), 403, "AccessDenied");
+        UsersPort.refused(denied.send("GET", "/", ""), 403, "AccessDenied");
         assertThat(teamBuckets(user('7', all, statement("Deny", "s3:ListBucket", "team-bob"))))
                 .containsExactly("team-alice", "team-root");
     }
@@ -93,7 +93,7 @@ class ListBucketsTest {
         TestCaller user =
                 user('8', statement("Allow", "s3:ListAllMyBuckets", "*"), statement("Allow", "s3:CreateBucket", "*"));
         assertThat(user.status("PUT", "/created", "")).isEqualTo(200);
-        assertThat(elements("Name", user.ask("GET", "/", "").body())).containsExactly("created");
+        assertThat(elements("Name", user.send("GET", "/", "").body())).containsExactly("created");
     }
 
     @Test
@@ -110,7 +110,7 @@ class ListBucketsTest {
         while (!token.isEmpty()) {
             String query =
                     "/?max-buckets=2&continuation-token=" + URLEncoder.encode(token.get(0), StandardCharsets.UTF_8);
-            String body = user.ask("GET", query, "").body();
+            String body = user.send("GET", query, "").body();
             pages.add(elements("Name", body));
             token = elements("ContinuationToken", body);
         }
@@ -126,7 +126,7 @@ class ListBucketsTest {
     }
 
     private static List<String> teamBuckets(TestCaller who) throws IOException {
-        RawClient.Response response = who.ask("GET", "/?prefix=team-", "");
+        RawClient.Response response = who.send("GET", "/?prefix=team-", "");
         assertThat(response.status()).isEqualTo(200);
         return elements("Name", response.body());
     }

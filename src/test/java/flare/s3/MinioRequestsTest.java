@@ -28,26 +28,26 @@ class MinioRequestsTest {
 
     @Test
     void rejectsTheAdminApiButServesABucketNamedMinio() throws IOException {
-        RawClient.Response info = users.nobody.ask("GET", "/minio/admin/v3/info?metrics=false", "");
+        RawClient.Response info = users.nobody.send("GET", "/minio/admin/v3/info?metrics=false", "");
         refused(info, 501, "NotImplemented");
         assertThat(info.body()).contains("admin API is not available", "`flare status`");
         assertThat(users.root
-                        .ask("PUT", "/minio/admin/v3/add-user?accessKey=a", "x")
+                        .send("PUT", "/minio/admin/v3/add-user?accessKey=a", "x")
                         .body())
                 .contains("`flare user`");
-        assertThat(users.root.ask("GET", "/minio/admin/v4/tier", "").body()).contains("`flare help`");
+        assertThat(users.root.send("GET", "/minio/admin/v4/tier", "").body()).contains("`flare help`");
 
         assertThat(users.root.status("PUT", "/minio", "")).isEqualTo(200);
         assertThat(users.root.put("/minio/admin/v3/info")).isEqualTo(200);
-        refused(users.root.ask("PUT", "/minio/admin/v3/info", "x", "user-agent", ADMIN_AGENT), 501, "NotImplemented");
-        assertThat(users.root.ask("GET", "/minio/admin/v3/info", "").body()).isEqualTo("body");
+        refused(users.root.send("PUT", "/minio/admin/v3/info", "x", "user-agent", ADMIN_AGENT), 501, "NotImplemented");
+        assertThat(users.root.send("GET", "/minio/admin/v3/info", "").body()).isEqualTo("body");
         assertThat(users.nobody.get("/minio/admin/v3/info")).isEqualTo(403);
     }
 
     @Test
     void rejectsAnArchiveThatShouldBeExtracted() throws IOException {
         String archive = users.bucketOf(users.root) + "/snowball.tar";
-        RawClient.Response response = users.root.ask("PUT", archive, "tar", SNOWBALL, "true");
+        RawClient.Response response = users.root.send("PUT", archive, "tar", SNOWBALL, "true");
         refused(response, 501, "NotImplemented");
         assertThat(response.body()).contains("does not extract archives");
         assertThat(users.root.get(archive)).isEqualTo(404);
@@ -81,10 +81,10 @@ class MinioRequestsTest {
     @Test
     void listsMetadataAndTagsOnRequest() throws IOException {
         String bucket = bucketWithObject();
-        assertThat(users.alice.ask("GET", bucket + WITH_METADATA, "").body())
+        assertThat(users.alice.send("GET", bucket + WITH_METADATA, "").body())
                 .contains(METADATA, TAGS)
                 .doesNotContainIgnoringCase("no!xml");
-        assertThat(users.alice.ask("GET", bucket + "?list-type=2", "").body())
+        assertThat(users.alice.send("GET", bucket + "?list-type=2", "").body())
                 .contains("<Key>photo</Key>")
                 .doesNotContain("UserMetadata", "UserTags");
     }
@@ -114,8 +114,9 @@ class MinioRequestsTest {
                 statement(bucket, "Allow", carol, "s3:ListBucket", ""),
                 statement(bucket, "Allow", carol, action, condition));
         assertThat(users.alice.status("PUT", bucket + "?policy", policy)).isEqualTo(204);
-        String listing =
-                users.carol.ask("GET", bucket + WITH_METADATA + "&prefix=p", "").body();
+        String listing = users.carol
+                .send("GET", bucket + WITH_METADATA + "&prefix=p", "")
+                .body();
         assertThat(listing).contains("<Key>photo</Key>");
         return listing;
     }

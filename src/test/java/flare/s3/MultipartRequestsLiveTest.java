@@ -78,7 +78,7 @@ class MultipartRequestsLiveTest {
 
     /** Returns the request target of the new upload. */
     private static String create(String path, String... headers) throws IOException {
-        return path + "?uploadId=" + element(ok(client.ask("POST", path + "?uploads", "", headers)), "UploadId");
+        return path + "?uploadId=" + element(ok(client.call("POST", path + "?uploads", "", headers)), "UploadId");
     }
 
     /** Uploads the only part and returns its ETag. */
@@ -89,7 +89,7 @@ class MultipartRequestsLiveTest {
     private static RawClient.Response complete(String upload, String etag, String... headers) throws IOException {
         String parts = "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>" + etag
                 + "</ETag></Part></CompleteMultipartUpload>";
-        return client.ask("POST", upload, parts, headers);
+        return client.call("POST", upload, parts, headers);
     }
 
     @Test
@@ -213,7 +213,7 @@ class MultipartRequestsLiveTest {
                 <AbortIncompleteMultipartUpload><DaysAfterInitiation>2</DaysAfterInitiation></AbortIncompleteMultipartUpload>
                 </Rule></LifecycleConfiguration>"""));
 
-        RawClient.Response created = ok(client.ask("POST", "/rules/tmp/a?uploads", ""));
+        RawClient.Response created = ok(client.call("POST", "/rules/tmp/a?uploads", ""));
         RawClient.Response parts = ok(client.get("/rules/tmp/a?uploadId=" + element(created, "UploadId")));
         Instant initiated = Instant.parse(element(client.get("/rules?uploads"), "Initiated"));
         String midnight = HttpDate.format(initiated.truncatedTo(ChronoUnit.DAYS).plus(3, ChronoUnit.DAYS));
@@ -221,7 +221,7 @@ class MultipartRequestsLiveTest {
             assertThat(response.header("x-amz-abort-date")).isEqualTo(midnight);
             assertThat(response.header("x-amz-abort-rule-id")).isEqualTo("old uploads");
         }
-        assertThat(ok(client.ask("POST", "/rules/kept?uploads", "")).header("x-amz-abort-date"))
+        assertThat(ok(client.call("POST", "/rules/kept?uploads", "")).header("x-amz-abort-date"))
                 .isEmpty();
     }
 }

@@ -86,7 +86,7 @@ class OpenBucketTest {
         String[] headers = route.rule().copies()
                 ? new String[] {Router.COPY_SOURCE, bucket + "/source"}
                 : route == BucketRoute.PUT_ACL ? new String[] {"x-amz-acl", "private"} : new String[0];
-        RawClient.Response response = users.nobody.ask(route.rule().method(), target, "", headers);
+        RawClient.Response response = users.nobody.send(route.rule().method(), target, "", headers);
         assertThat(settings(bucket)).as(target).isEqualTo(before);
         return response.status() == 403 ? 403 : 0;
     }
@@ -94,7 +94,7 @@ class OpenBucketTest {
     private static String settings(String bucket) throws IOException {
         StringBuilder all = new StringBuilder();
         for (String setting : SETTINGS) {
-            String answer = users.root.ask("GET", bucket + "?" + setting, "").body();
+            String answer = users.root.send("GET", bucket + "?" + setting, "").body();
             all.append(answer.replaceAll("<(RequestId|HostId)>[^<]*", "")).append('\n');
         }
         return all.toString();
@@ -103,11 +103,11 @@ class OpenBucketTest {
     @Test
     void publicPolicyDoesNotGrantAccessToPolicyItself() throws IOException {
         String mine = policy(byPolicy, "Allow", "'*'", "s3:*", "");
-        refused(users.carol.ask("PUT", byPolicy + "?policy", mine), 403, "AccessDenied");
-        refused(users.carol.ask("GET", byPolicy + "?policy", ""), 403, "AccessDenied");
-        refused(users.carol.ask("DELETE", byPolicy + "?policy", ""), 403, "AccessDenied");
+        refused(users.carol.send("PUT", byPolicy + "?policy", mine), 403, "AccessDenied");
+        refused(users.carol.send("GET", byPolicy + "?policy", ""), 403, "AccessDenied");
+        refused(users.carol.send("DELETE", byPolicy + "?policy", ""), 403, "AccessDenied");
         assertThat(users.carol.get(byPolicy + "?tagging")).as("all else").isEqualTo(404);
-        assertThat(users.alice.ask("GET", byPolicy + "?policy", "").body()).isEqualTo(mine);
+        assertThat(users.alice.send("GET", byPolicy + "?policy", "").body()).isEqualTo(mine);
     }
 
     @Test
@@ -116,7 +116,7 @@ class OpenBucketTest {
         String named = "{'AWS': ['*', 'arn:aws:iam:::user/bob']}";
         String forBob = policy(bucket, "Allow", named, "s3:*", "");
         assertThat(users.alice.status("PUT", bucket + "?policy", forBob)).isEqualTo(204);
-        assertThat(users.bob.ask("GET", bucket + "?policy", "").body()).isEqualTo(forBob);
+        assertThat(users.bob.send("GET", bucket + "?policy", "").body()).isEqualTo(forBob);
         assertThat(users.carol.get(bucket + "?policy")).isEqualTo(403);
         assertThat(users.bob.status("DELETE", bucket + "?policy", "")).isEqualTo(204);
     }

@@ -32,7 +32,7 @@ class PartPagesTest {
         put(pending, 2, "second");
         String upload = begun();
         String tags = tag(1, put(upload, 1, "x".repeat(5 << 20))) + tag(2, put(upload, 2, ""));
-        RawClient.Response done = client.ask(
+        RawClient.Response done = client.call(
                 "POST", KEY + "?uploadId=" + upload, "<CompleteMultipartUpload>" + tags + "</CompleteMultipartUpload>");
         assertThat(done.body()).contains("-2\"");
     }
@@ -44,7 +44,7 @@ class PartPagesTest {
 
     private static String begun() throws IOException {
         Matcher id = Pattern.compile("<UploadId>([^<]+)<")
-                .matcher(client.ask("POST", KEY + "?uploads", "").body());
+                .matcher(client.call("POST", KEY + "?uploads", "").body());
         assertThat(id.find()).isTrue();
         return id.group(1);
     }
@@ -62,12 +62,12 @@ class PartPagesTest {
     @Test
     void createsUploadOnlyIfPreconditionHolds() throws IOException {
         String[] onlyNew = {"if-none-match", "*"};
-        RawClient.Response there = client.ask("POST", KEY + "?uploads", "", onlyNew);
+        RawClient.Response there = client.call("POST", KEY + "?uploads", "", onlyNew);
         assertThat(there.status()).isEqualTo(412);
         assertThat(there.body()).contains("<Code>PreconditionFailed</Code>");
-        assertThat(client.ask("POST", "/object/new?uploads", "", onlyNew).status())
+        assertThat(client.call("POST", "/object/new?uploads", "", onlyNew).status())
                 .isEqualTo(200);
-        assertThat(client.ask("POST", "/object/new?uploads", "", "if-match", "*")
+        assertThat(client.call("POST", "/object/new?uploads", "", "if-match", "*")
                         .status())
                 .isEqualTo(404);
     }
@@ -75,11 +75,11 @@ class PartPagesTest {
     @Test
     void emptyPartHasNoRange() throws IOException {
         for (String method : new String[] {"GET", "HEAD"}) {
-            RawClient.Response empty = client.ask(method, KEY + "?partNumber=2", "");
+            RawClient.Response empty = client.call(method, KEY + "?partNumber=2", "");
             assertThat(empty.status()).isEqualTo(416);
             assertThat(empty.header("content-range")).isEqualTo("bytes */" + (5 << 20));
-            assertThat(client.ask(method, KEY + "?partNumber=1", "").status()).isEqualTo(206);
-            assertThat(client.ask(method, KEY + "?partNumber=3", "").status()).isEqualTo(416);
+            assertThat(client.call(method, KEY + "?partNumber=1", "").status()).isEqualTo(206);
+            assertThat(client.call(method, KEY + "?partNumber=3", "").status()).isEqualTo(416);
         }
     }
 

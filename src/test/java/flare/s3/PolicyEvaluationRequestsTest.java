@@ -63,7 +63,7 @@ class PolicyEvaluationRequestsTest {
         assertThat(users.bob.put(from + "/copy-plain")).isEqualTo(200);
         String[] source = {"x-amz-copy-source", from + "/copy-tagged"};
         put(to, UsersPort.policy(allow(to, 'b', "s3:PutObject", "")));
-        denied(users.bob.ask("PUT", to + "/copied", "", source));
+        denied(users.bob.send("PUT", to + "/copied", "", source));
         assertThat(users.bob.status("PUT", to + "/copied", "", "x-amz-copy-source", from + "/copy-plain"))
                 .isEqualTo(200);
         assertThat(users.bob.status(
@@ -79,8 +79,8 @@ class PolicyEvaluationRequestsTest {
         String write = allow(to, 'b', "s3:PutObject", "");
         String only = "'StringEquals': {'s3:RequestObjectTag/level': '%s'}";
         put(to, UsersPort.policy(write, allow(to, 'b', "s3:PutObjectTagging", only.formatted("public"))));
-        denied(users.bob.ask("PUT", to + "/copied", "", source));
-        denied(users.bob.ask(
+        denied(users.bob.send("PUT", to + "/copied", "", source));
+        denied(users.bob.send(
                 "PUT", to + "/copied", "", "x-amz-copy-source", source[1], "x-amz-tagging", "level=public"));
         put(to, UsersPort.policy(write, allow(to, 'b', "s3:PutObjectTagging", only.formatted("secret"))));
         assertThat(users.bob.status("PUT", to + "/copied", "", source)).isEqualTo(200);
@@ -99,10 +99,10 @@ class PolicyEvaluationRequestsTest {
                 Optional.of(policy.formatted(making + ", 's3:PutBucketTagging'").replace('\'', '"')));
         String tags = "<CreateBucketConfiguration><Tags><Tag><Key>a</Key><Value>b</Value></Tag></Tags>"
                 + "</CreateBucketConfiguration>";
-        denied(dave.ask("PUT", "/made-with-tags", tags));
+        denied(dave.send("PUT", "/made-with-tags", tags));
         assertThat(dave.status("PUT", "/made-without-tags", "")).isEqualTo(200);
         assertThat(emma.status("PUT", "/made-with-tags", tags)).isEqualTo(200);
-        assertThat(users.root.ask("GET", "/made-with-tags?tagging", "").body()).contains("<Key>a</Key>");
+        assertThat(users.root.send("GET", "/made-with-tags?tagging", "").body()).contains("<Key>a</Key>");
     }
 
     @ParameterizedTest
@@ -118,11 +118,11 @@ class PolicyEvaluationRequestsTest {
         String header = "x-amz-bucket-object-lock-enabled";
         String bucket = "/locked-" + id;
         for (String enabled : List.of("true", "True")) {
-            RawClient.Response response = user.ask("PUT", bucket, "", header, enabled);
+            RawClient.Response response = user.send("PUT", bucket, "", header, enabled);
             denied(response);
             assertThat(response.body()).contains(denied);
         }
-        denied(user.ask("PUT", bucket + "?" + header + "=true%20", ""));
+        denied(user.send("PUT", bucket + "?" + header + "=true%20", ""));
         assertThat(users.root.status("HEAD", bucket, "")).isEqualTo(404);
         assertThat(user.status("PUT", bucket, "", header, "false")).isEqualTo(200);
         assertThat(users.alice.status("PUT", bucket + "-allowed", "", header, "true"))
@@ -141,7 +141,7 @@ class PolicyEvaluationRequestsTest {
                         "s3:PutObjectTagging",
                         "'StringEquals': {'s3:RequestObjectTag/level': 'public'}")));
         String target = bucket + "/tag-document?tagging";
-        denied(users.carol.ask("PUT", target, TAGS.formatted("a", "b"), "x-amz-tagging", "level=public"));
+        denied(users.carol.send("PUT", target, TAGS.formatted("a", "b"), "x-amz-tagging", "level=public"));
         assertThat(users.carol.status("PUT", target, TAGS.formatted("level", "public")))
                 .isEqualTo(200);
     }
@@ -158,7 +158,7 @@ class PolicyEvaluationRequestsTest {
                         EVERYBODY,
                         "s3:PutObject",
                         when("'StringLike': {'s3:x-amz-grant-read': '*" + bob + "*'}"))));
-        denied(users.alice.ask("PUT", bucket + "/grants", "x", "x-amz-grant-read", bob));
+        denied(users.alice.send("PUT", bucket + "/grants", "x", "x-amz-grant-read", bob));
         WireRequest twice = SignedClient.with(
                 SignedClient.request("PUT", bucket + "/grants", 1), "x-amz-grant-read", "id=" + UsersPort.id('a'), bob);
         denied(users.alice.send(twice, "x"));
@@ -206,7 +206,7 @@ class PolicyEvaluationRequestsTest {
         String[] asked = {"x-amz-object-attributes", "ETag"};
         for (String one : List.of(read, describe)) {
             put(bucket, UsersPort.policy(one));
-            denied(users.bob.ask("GET", bucket + "/attributes" + query, "", asked));
+            denied(users.bob.send("GET", bucket + "/attributes" + query, "", asked));
         }
         put(bucket, UsersPort.policy(read, describe));
         assertThat(users.bob.status("GET", bucket + "/attributes" + query, "", asked))
@@ -229,8 +229,8 @@ class PolicyEvaluationRequestsTest {
                                 EVERYBODY,
                                 "s3:GetObjectVersion",
                                 when("'StringEquals': {'s3:VersionId': 'null'}"))));
-        denied(users.bob.ask("GET", from + "/copy-version?versionId=null", ""));
-        denied(users.bob.ask(
+        denied(users.bob.send("GET", from + "/copy-version?versionId=null", ""));
+        denied(users.bob.send(
                 "PUT", to + "/copied-version", "", "x-amz-copy-source", from + "/copy-version?versionId=null"));
         assertThat(users.bob.status("PUT", to + "/copied-version", "", "x-amz-copy-source", from + "/copy-version"))
                 .isEqualTo(200);
@@ -267,7 +267,7 @@ class PolicyEvaluationRequestsTest {
                                 EVERYBODY,
                                 "s3:GetObject",
                                 when("'StringEquals': {'aws:ResourceAccount': '" + root + "'}"))));
-        denied(users.carol.ask("GET", bucket + "/of-root", ""));
+        denied(users.carol.send("GET", bucket + "/of-root", ""));
     }
 
     @Test
@@ -285,7 +285,7 @@ class PolicyEvaluationRequestsTest {
                                 when("'NumericGreaterThan': {'s3:max-keys': 10}"))));
         assertThat(users.carol.get(bucket + "?max-keys=10")).isEqualTo(200);
         for (String many : List.of("11", "1" + "0".repeat(18), "0".repeat(30) + "11", "9".repeat(500))) {
-            denied(users.carol.ask("GET", bucket + "?max-keys=" + many, ""));
+            denied(users.carol.send("GET", bucket + "?max-keys=" + many, ""));
         }
     }
 
@@ -300,8 +300,8 @@ class PolicyEvaluationRequestsTest {
                             allow(bucket, 'c', "s3:ListBucket", ""),
                             UsersPort.statement(bucket, "Deny", EVERYBODY, "s3:ListBucket", unsaid)));
             assertThat(users.carol.get(bucket + "?" + parameter + "=1")).isEqualTo(200);
-            denied(users.carol.ask("GET", bucket, ""));
-            denied(users.carol.ask("GET", bucket + "?" + parameter + "=", ""));
+            denied(users.carol.send("GET", bucket, ""));
+            denied(users.carol.send("GET", bucket + "?" + parameter + "=", ""));
         }
     }
 
@@ -390,7 +390,7 @@ class PolicyEvaluationRequestsTest {
                         "'StringEquals': {'s3:signatureversion': 'AWS4-HMAC-SHA256', 's3:authType': 'POST'}")));
         assertThat(post(users.carol, bucket, Map.of("key", "form-signed")).status())
                 .isEqualTo(204);
-        denied(users.carol.ask("PUT", bucket + "/form-signed", "x"));
+        denied(users.carol.send("PUT", bucket + "/form-signed", "x"));
     }
 
     @Test
@@ -429,16 +429,16 @@ class PolicyEvaluationRequestsTest {
         String bucket = users.bucketOf(users.alice);
         String[] asking = {"x-amz-bypass-governance-retention", "true"};
         put(bucket, UsersPort.policy(allow(bucket, 'b', "s3:DeleteObjectVersion", "")));
-        users.bob.ask("DELETE", bucket + "/k?versionId=null", "", asking);
+        users.bob.send("DELETE", bucket + "/k?versionId=null", "", asking);
         assertThat(users.port.objects.bypassed).isFalse();
         put(
                 bucket,
                 UsersPort.policy(
                         allow(bucket, 'b', "s3:DeleteObjectVersion", ""),
                         allow(bucket, 'b', "s3:BypassGovernanceRetention", "")));
-        users.bob.ask("DELETE", bucket + "/k?versionId=null", "");
+        users.bob.send("DELETE", bucket + "/k?versionId=null", "");
         assertThat(users.port.objects.bypassed).isFalse();
-        users.bob.ask("DELETE", bucket + "/k?versionId=null", "", asking);
+        users.bob.send("DELETE", bucket + "/k?versionId=null", "", asking);
         assertThat(users.port.objects.bypassed).isTrue();
     }
 
@@ -449,14 +449,14 @@ class PolicyEvaluationRequestsTest {
             "x-amz-object-lock-mode", "GOVERNANCE", "x-amz-object-lock-retain-until-date", "2040-01-01T00:00:00Z"
         };
         put(bucket, UsersPort.policy(allow(bucket, 'b', "s3:PutObject", "")));
-        denied(users.bob.ask("PUT", bucket + "/k", "", locked));
-        denied(users.bob.ask("PUT", bucket + "/k", "", "x-amz-object-lock-legal-hold", "ON"));
+        denied(users.bob.send("PUT", bucket + "/k", "", locked));
+        denied(users.bob.send("PUT", bucket + "/k", "", "x-amz-object-lock-legal-hold", "ON"));
         put(
                 bucket,
                 UsersPort.policy(
                         allow(bucket, 'b', "s3:PutObject", ""), allow(bucket, 'b', "s3:PutObjectRetention", "")));
         assertThat(users.bob.status("PUT", bucket + "/k", "", locked)).isEqualTo(200);
-        denied(users.bob.ask("PUT", bucket + "/k", "", "x-amz-object-lock-legal-hold", "ON"));
+        denied(users.bob.send("PUT", bucket + "/k", "", "x-amz-object-lock-legal-hold", "ON"));
     }
 
     /** A date 30 days from now counts as 30 remaining days, even though the request takes some time. */
@@ -479,10 +479,10 @@ class PolicyEvaluationRequestsTest {
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         String allowed = retention.formatted(now.plus(Duration.ofDays(30)));
         assertThat(users.bob.status("PUT", key + "?retention", allowed)).isNotEqualTo(403);
-        denied(users.bob.ask("PUT", key + "?retention", retention.formatted(now.plus(Duration.ofDays(32)))));
+        denied(users.bob.send("PUT", key + "?retention", retention.formatted(now.plus(Duration.ofDays(32)))));
         String hold = "<LegalHold><Status>%s</Status></LegalHold>";
         assertThat(users.bob.status("PUT", key + "?legal-hold", hold.formatted("ON")))
                 .isNotEqualTo(403);
-        denied(users.bob.ask("PUT", key + "?legal-hold", hold.formatted("OFF")));
+        denied(users.bob.send("PUT", key + "?legal-hold", hold.formatted("OFF")));
     }
 }

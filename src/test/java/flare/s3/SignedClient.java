@@ -92,18 +92,18 @@ final class SignedClient {
         return SIGNER.sign(request, payload, clock.instant());
     }
 
-    RawClient.Response ask(String method, String target, String body, String... headers) throws IOException {
+    RawClient.Response call(String method, String target, String body, String... headers) throws IOException {
         return send(
                 signed(request(method, target, body.length(), headers), Payload.of(bytes(body))),
                 method.equals("GET") || method.equals("HEAD") ? "" : body);
     }
 
     RawClient.Response get(String target, String... headers) throws IOException {
-        return ask("GET", target, "", headers);
+        return call("GET", target, "", headers);
     }
 
     RawClient.Response put(String target, String body, String... headers) throws IOException {
-        return ask("PUT", target, body, headers);
+        return call("PUT", target, body, headers);
     }
 
     /** A signed aws-chunked upload that has not been sent yet: its headers and the pieces of its body. */

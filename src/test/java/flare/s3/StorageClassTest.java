@@ -39,7 +39,7 @@ class StorageClassTest {
     }
 
     private static void tells(String target, String storageClass, String redirect) throws IOException {
-        RawClient.Response head = client.ask("HEAD", target, "");
+        RawClient.Response head = client.call("HEAD", target, "");
         assertThat(head.header(CLASS)).isEqualTo(storageClass);
         assertThat(head.header(REDIRECT)).isEqualTo(redirect);
     }
@@ -61,7 +61,7 @@ class StorageClassTest {
     void copiesUseOnlyValuesFromTheirOwnRequest() throws IOException {
         done(client.put("/object/copy", "", "x-amz-copy-source", "/object/rare"));
         tells("/object/copy", "", "");
-        assertThat(client.ask("HEAD", "/object/copy", "").header("x-amz-meta-a"))
+        assertThat(client.call("HEAD", "/object/copy", "").header("x-amz-meta-a"))
                 .isEqualTo("b");
         done(client.put("/object/copy", "", "x-amz-copy-source", "/object/copy", CLASS, "GLACIER_IR"));
         tells("/object/copy", "GLACIER_IR", "");
@@ -74,14 +74,14 @@ class StorageClassTest {
 
     @Test
     void multipartUploadsKeepTheirInitialStorageClass() throws IOException {
-        RawClient.Response begun = client.ask("POST", "/object/parts?uploads", "", CLASS, "ONEZONE_IA");
+        RawClient.Response begun = client.call("POST", "/object/parts?uploads", "", CLASS, "ONEZONE_IA");
         Matcher id = Pattern.compile("<UploadId>(.*?)</UploadId>").matcher(begun.body());
         assertThat(id.find()).isTrue();
         String upload = "/object/parts?uploadId=" + id.group(1);
         String etag = client.put(upload + "&partNumber=1", "x").header("etag");
         assertThat(client.get(upload).body()).contains("<StorageClass>ONEZONE_IA</StorageClass>");
         assertThat(client.get("/object?uploads").body()).contains("<StorageClass>ONEZONE_IA</StorageClass>");
-        done(client.ask("POST", upload, """
+        done(client.call("POST", upload, """
                 <CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>%s</ETag></Part></CompleteMultipartUpload>
                 """.formatted(etag)));
         tells("/object/parts", "ONEZONE_IA", "");

@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 record TestCaller(TestPort port, Optional<Signer> signer) {
 
-    RawClient.Response ask(String method, String target, String body, String... headers) throws IOException {
+    RawClient.Response send(String method, String target, String body, String... headers) throws IOException {
         return send(SignedClient.request(method, target, body.length(), headers), body);
     }
 
@@ -28,7 +28,7 @@ record TestCaller(TestPort port, Optional<Signer> signer) {
     }
 
     int status(String method, String target, String body, String... headers) throws IOException {
-        return ask(method, target, body, headers).status();
+        return send(method, target, body, headers).status();
     }
 
     int get(String target) throws IOException {

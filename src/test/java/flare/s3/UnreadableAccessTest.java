@@ -127,6 +127,6 @@ class UnreadableAccessTest {
         assertThat(users.root.put(key, expected)).isEqualTo(200);
         assertThat(users.root.put(key, "x-amz-acl", "private")).isEqualTo(200);
         UsersPort.refused(
-                users.root.ask("GET", key, "", "x-amz-expected-bucket-owner", UsersPort.id('b')), 403, "AccessDenied");
+                users.root.send("GET", key, "", "x-amz-expected-bucket-owner", UsersPort.id('b')), 403, "AccessDenied");
     }
 }

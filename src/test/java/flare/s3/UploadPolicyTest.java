@@ -63,7 +63,7 @@ class UploadPolicyTest {
         assertThat(send("POST", bucket + "/k?uploads", "").status()).isEqualTo(403);
         upload(header, value);
 
-        String withoutSetting = element("UploadId", root.ask("POST", bucket + "/k?uploads", ""));
+        String withoutSetting = element("UploadId", root.call("POST", bucket + "/k?uploads", ""));
         String target = bucket + "/k?uploadId=" + withoutSetting;
         assertThat(send("PUT", target + "&partNumber=1", "x", header, value).status())
                 .isEqualTo(403);
@@ -89,7 +89,7 @@ class UploadPolicyTest {
 
     @Test
     void partsInheritAStoredAclAndRetention() throws IOException {
-        assertThat(root.ask("DELETE", bucket + "?ownershipControls", "").status())
+        assertThat(root.call("DELETE", bucket + "?ownershipControls", "").status())
                 .isEqualTo(204);
         deny("'StringNotEquals': {'s3:x-amz-acl': 'public-read'}");
         upload("x-amz-acl", "public-read");

@@ -53,7 +53,7 @@ class UploadRowsTest {
     }
 
     private static String begin(String target) throws IOException {
-        Matcher id = UPLOAD.matcher(client.ask("POST", target + "?uploads", "").body());
+        Matcher id = UPLOAD.matcher(client.call("POST", target + "?uploads", "").body());
         assertThat(id.find()).isTrue();
         return id.group(1);
     }
@@ -65,7 +65,7 @@ class UploadRowsTest {
     }
 
     private static RawClient.Response complete(String parts) throws IOException {
-        return client.ask(
+        return client.call(
                 "POST",
                 TARGET + "?uploadId=" + upload,
                 "<CompleteMultipartUpload>" + parts + "</CompleteMultipartUpload>");
@@ -107,7 +107,7 @@ class UploadRowsTest {
         try (Stream<Path> files = Files.list(root)) {
             assertThat(files).containsExactly(root.resolve("data"));
         }
-        assertThat(client.ask("DELETE", target, "").status()).isEqualTo(204);
+        assertThat(client.call("DELETE", target, "").status()).isEqualTo(204);
     }
 
     @Test
@@ -121,7 +121,7 @@ class UploadRowsTest {
         refusedAndUnchanged(complete(listed(1, first) + listed(3, second)), 400, "InvalidPart");
         refusedAndUnchanged(complete(listed(1, "\"not an etag\"")), 400, "InvalidPart");
         refusedAndUnchanged(complete(listed(1, first) + listed(2, second)), 400, "EntityTooSmall");
-        refusedAndUnchanged(client.ask("POST", TARGET + "?uploadId=" + upload, ""), 400, "InvalidRequest");
+        refusedAndUnchanged(client.call("POST", TARGET + "?uploadId=" + upload, ""), 400, "InvalidRequest");
     }
 
     @ParameterizedTest
@@ -154,8 +154,8 @@ class UploadRowsTest {
         String query = "?uploadId=" + id;
         String document = "<CompleteMultipartUpload>" + listed(1, first) + "</CompleteMultipartUpload>";
         refusedAndUnchanged(client.put(target + "?partNumber=3&uploadId=" + id, "third"), status, code);
-        refusedAndUnchanged(client.ask("POST", target + query, document), status, code);
-        refusedAndUnchanged(client.ask("DELETE", target + query, ""), status, code);
+        refusedAndUnchanged(client.call("POST", target + query, document), status, code);
+        refusedAndUnchanged(client.call("DELETE", target + query, ""), status, code);
         refusedAndUnchanged(client.get(target + query), status, code);
         refusedAndUnchanged(
                 client.put(target + "?partNumber=3&uploadId=" + id, "", "x-amz-copy-source", TARGET), status, code);
@@ -225,14 +225,14 @@ class UploadRowsTest {
     @Test
     void row80ReportsMissingResourcesAndKeepsExistingOnes() throws IOException {
         for (String method : List.of("GET", "PUT", "DELETE")) {
-            refusedAndUnchanged(client.ask(method, "/missing/key", ""), 404, "NoSuchBucket");
+            refusedAndUnchanged(client.call(method, "/missing/key", ""), 404, "NoSuchBucket");
         }
         refusedAndUnchanged(client.get("/missing?list-type=2"), 404, "NoSuchBucket");
-        refusedAndUnchanged(client.ask("POST", "/missing/key?uploads", ""), 404, "NoSuchBucket");
+        refusedAndUnchanged(client.call("POST", "/missing/key?uploads", ""), 404, "NoSuchBucket");
         refusedAndUnchanged(client.get("/object/missing"), 404, "NoSuchKey");
         refusedAndUnchanged(client.put("/object/copy", "", "x-amz-copy-source", "/object/missing"), 404, "NoSuchKey");
         refusedAndUnchanged(client.get(TARGET + "?versionId=0000000000000fff"), 404, "NoSuchVersion");
-        refusedAndUnchanged(client.ask("DELETE", "/object", ""), 409, "BucketNotEmpty");
+        refusedAndUnchanged(client.call("DELETE", "/object", ""), 409, "BucketNotEmpty");
         String[] another = {"x-amz-object-ownership", "BucketOwnerPreferred"};
         refusedAndUnchanged(client.put("/object", "", another), 409, "BucketAlreadyOwnedByYou");
         refusedAndUnchanged(client.put("/other", "", another), 409, "BucketAlreadyOwnedByYou");

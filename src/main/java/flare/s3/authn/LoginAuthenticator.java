@@ -4,7 +4,7 @@ import flare.iam.Principal;
 import flare.s3.route.Operation;
 import flare.s3.wire.RequestBody;
 import flare.s3.wire.S3Request;
-import flare.s3.wire.SignatureRefusals;
+import flare.s3.wire.SignatureErrors;
 import flare.sigv4.SignatureRefusedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,7 +24,7 @@ public final class LoginAuthenticator implements Authenticator {
             return CompletableFuture.completedFuture(
                     new AuthenticatedRequest(principal, head, OpenAuthenticator.content(head, body)));
         } catch (SignatureRefusedException refusal) {
-            throw SignatureRefusals.translated(refusal);
+            throw SignatureErrors.translate(refusal);
         }
     }
 }

@@ -5,7 +5,7 @@ import flare.s3.route.Operation;
 import flare.s3.wire.RequestBody;
 import flare.s3.wire.RequestContent;
 import flare.s3.wire.S3Request;
-import flare.s3.wire.SignatureRefusals;
+import flare.s3.wire.SignatureErrors;
 import flare.sigv4.ChunkedBody;
 import flare.sigv4.ChunkedFraming;
 import flare.sigv4.Payload;
@@ -30,7 +30,7 @@ public final class OpenAuthenticator implements Authenticator {
             return CompletableFuture.completedFuture(new AuthenticatedRequest(
                     signs ? Principal.ROOT : Principal.ANONYMOUS, head.withSignedParameters(), content(head, body)));
         } catch (SignatureRefusedException refusal) {
-            throw SignatureRefusals.translated(refusal);
+            throw SignatureErrors.translate(refusal);
         }
     }
 
@@ -38,7 +38,7 @@ public final class OpenAuthenticator implements Authenticator {
     static RequestContent content(S3Request head, RequestBody body) {
         Optional<String> announced = head.headers().first(SignatureAuthenticator.PAYLOAD_HEADER);
         if (announced.isEmpty()) {
-            return RequestContent.asItIs(body);
+            return RequestContent.unverified(body);
         }
         Payload payload = new Payload(announced.get());
         PayloadMode mode = payload.mode();
@@ -48,6 +48,6 @@ public final class OpenAuthenticator implements Authenticator {
         }
         return mode == PayloadMode.HASHED
                 ? RequestContent.hashed(body, HexFormat.of().parseHex(payload.text()))
-                : RequestContent.asItIs(body);
+                : RequestContent.unverified(body);
     }
 }

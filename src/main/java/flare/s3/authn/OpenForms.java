@@ -25,7 +25,7 @@ public final class OpenForms implements Forms {
         String policy = fields.get("policy");
         AllowedLength length = policy == null
                 ? AllowedLength.ANY
-                : PostPolicyParser.parse(new String(ObjectHeaders.base64(policy), StandardCharsets.UTF_8))
+                : PostPolicyParser.parse(new String(ObjectHeaders.decodeBase64(policy), StandardCharsets.UTF_8))
                         .check(fields, bucket, clock.instant());
         return CompletableFuture.completedFuture(new Signed(sender, length, Optional.empty()));
     }

@@ -8,7 +8,7 @@ import flare.s3.route.Operation;
 import flare.s3.wire.RequestBody;
 import flare.s3.wire.RequestContent;
 import flare.s3.wire.S3Request;
-import flare.s3.wire.SignatureRefusals;
+import flare.s3.wire.SignatureErrors;
 import flare.sigv4.ChunkedBody;
 import flare.sigv4.SignatureClaim;
 import flare.sigv4.SignatureRefusedException;
@@ -46,14 +46,14 @@ public final class SignatureAuthenticator implements Authenticator {
             if (claim.isEmpty() && operation.route() == BucketRoute.POST_OBJECT) {
                 // A form is signed in its fields, so ignore any payload hash in the headers.
                 return CompletableFuture.completedFuture(
-                        new AuthenticatedRequest(Principal.ANONYMOUS, head, RequestContent.asItIs(body)));
+                        new AuthenticatedRequest(Principal.ANONYMOUS, head, RequestContent.unverified(body)));
             }
             return claim.isEmpty()
                     ? unsigned.authenticate(operation, head, body)
                     : accounts.find(claim.get().accessKey())
                             .thenApply(account -> verified(claim.get(), account, head, body));
         } catch (SignatureRefusedException refusal) {
-            throw SignatureRefusals.translated(refusal);
+            throw SignatureErrors.translate(refusal);
         }
     }
 
@@ -65,13 +65,13 @@ public final class SignatureAuthenticator implements Authenticator {
             Principal principal = account.orElseThrow().unbarred();
             return new AuthenticatedRequest(principal, head.withSignedParameters(), content(verified, body));
         } catch (SignatureRefusedException refusal) {
-            throw SignatureRefusals.translated(refusal);
+            throw SignatureErrors.translate(refusal);
         }
     }
 
     private static RequestContent content(VerifiedRequest verified, RequestBody body) {
         return switch (verified.payload().mode()) {
-            case UNSIGNED -> RequestContent.asItIs(body);
+            case UNSIGNED -> RequestContent.unverified(body);
             case HASHED ->
                 RequestContent.hashed(
                         body, HexFormat.of().parseHex(verified.payload().text()));

@@ -5,7 +5,7 @@ import flare.iam.Accounts.Account;
 import flare.iam.Principal;
 import flare.model.BucketName;
 import flare.s3.authn.PostPolicy.AllowedLength;
-import flare.s3.wire.SignatureRefusals;
+import flare.s3.wire.SignatureErrors;
 import flare.sigv4.FormClaim;
 import flare.sigv4.SignatureRefusedException;
 import flare.sigv4.Verifier;
@@ -37,7 +37,7 @@ public final class SignedForms implements Forms {
                     : accounts.find(claim.get().accessKey())
                             .thenApply(signer -> verified(claim.get(), signer, bucket, fields));
         } catch (SignatureRefusedException refusal) {
-            throw SignatureRefusals.translated(refusal);
+            throw SignatureErrors.translate(refusal);
         }
     }
 
@@ -49,7 +49,7 @@ public final class SignedForms implements Forms {
             AllowedLength length = PostPolicyParser.parse(policy).check(fields, bucket, clock.instant());
             return new Signed(principal, length, Optional.of(claim.algorithm()));
         } catch (SignatureRefusedException refusal) {
-            throw SignatureRefusals.translated(refusal);
+            throw SignatureErrors.translate(refusal);
         }
     }
 }

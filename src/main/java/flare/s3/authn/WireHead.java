@@ -34,7 +34,7 @@ public final class WireHead {
                 .first(GuardHeaders.CONTENT_ENCODING)
                 .ifPresent(encoding -> headers.put("content-encoding", List.of(encoding)));
         body.contentType().ifPresent(type -> headers.put("content-type", List.of(type)));
-        body.announced()
+        body.declaredLength()
                 .ifPresentOrElse(
                         length -> headers.put("content-length", List.of(Long.toString(length))),
                         () -> headers.put("transfer-encoding", List.of("chunked")));

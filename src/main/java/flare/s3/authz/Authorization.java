@@ -171,7 +171,7 @@ public final class Authorization implements Authorizer {
     private CompletionStage<Source> source(Caller caller, Principal who, Operation what, S3Request head) {
         Headers headers = head.headers();
         Optional<String> header = headers.first(Router.COPY_SOURCE);
-        boolean takesTags = what.route() == ObjectRoute.COPY_OBJECT && !CopySource.givesTags(headers);
+        boolean takesTags = what.route() == ObjectRoute.COPY_OBJECT && !CopySource.replacesTags(headers);
         Map<String, String> given = WrittenAcl.isWrittenBy(what) && !takesTags ? TagSet.ofHeader(headers) : Map.of();
         if (!what.route().rule().copies() || header.isEmpty()) {
             return CompletableFuture.completedFuture(new Source(Optional.empty(), true, Rights.ANY_VERSION, given));

@@ -84,7 +84,7 @@ final class RequestContexts {
         }
         Optional<String> presigned = head.target().parameter("X-Amz-Date");
         boolean inQuery = head.target().parameter("X-Amz-Signature").isPresent();
-        boolean inOldQuery = head.target().parameter(Router.OLD_ACCESS_KEY).isPresent();
+        boolean inOldQuery = head.target().parameter(Router.V2_ACCESS_KEY).isPresent();
         facts.put("s3:authType", inQuery || inOldQuery ? "REST-QUERY-STRING" : "REST-HEADER");
         facts.put("s3:signatureversion", inOldQuery ? "AWS" : "AWS4-HMAC-SHA256");
         if (inQuery && presigned.isPresent()) {

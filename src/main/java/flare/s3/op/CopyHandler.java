@@ -71,7 +71,7 @@ public final class CopyHandler {
         Headers headers = request.head().headers();
         CopySource source = CopySource.parse(headers.first(Router.COPY_SOURCE).orElseThrow());
         boolean replaces = CopySource.replacesMetadata(headers);
-        boolean retags = CopySource.givesTags(headers);
+        boolean retags = CopySource.replacesTags(headers);
         boolean ontoItself = source.bucket().equals(bucket.name())
                 && source.key().equals(key)
                 && source.version().isEmpty();

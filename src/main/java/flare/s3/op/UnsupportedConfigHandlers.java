@@ -55,7 +55,7 @@ public final class UnsupportedConfigHandlers {
     }
 
     /** Returns true if the route reads or writes an unsupported configuration. */
-    public static boolean answers(BucketRoute route) {
+    public static boolean handles(BucketRoute route) {
         return MISSING.containsKey(route) || EMPTY.containsKey(route) || LISTS.containsKey(route);
     }
 

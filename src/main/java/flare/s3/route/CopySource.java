@@ -50,7 +50,7 @@ public record CopySource(BucketName bucket, ObjectKey key, Optional<VersionId> v
     }
 
     /** Returns true if the copy takes its tags from the request instead of the source. Throws INVALID_ARGUMENT. */
-    public static boolean givesTags(Headers headers) {
+    public static boolean replacesTags(Headers headers) {
         return isReplace(headers, "x-amz-tagging-directive");
     }
 

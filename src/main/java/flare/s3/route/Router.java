@@ -27,13 +27,13 @@ public final class Router {
      */
     private static final String EXTENSION_PREFIX = "x-";
 
-    public static final String OLD_ACCESS_KEY = "AWSAccessKeyId";
+    public static final String V2_ACCESS_KEY = "AWSAccessKeyId";
 
     /**
      * The parameters of a Signature Version 2 URL. Clients also repeat two headers there, but only the headers apply.
      */
     private static final Set<String> V2_PARAMETERS =
-            Set.of(OLD_ACCESS_KEY, "Signature", "Expires", "content-type", "content-md5");
+            Set.of(V2_ACCESS_KEY, "Signature", "Expires", "content-type", "content-md5");
 
     private Router() {}
 
@@ -102,7 +102,7 @@ public final class Router {
     }
 
     private static <R extends S3Route> R requireKnownParameters(R route, RawTarget target) {
-        boolean signedWithV2 = target.parameter(OLD_ACCESS_KEY).isPresent();
+        boolean signedWithV2 = target.parameter(V2_ACCESS_KEY).isPresent();
         for (RawTarget.Parameter parameter : target.query()) {
             String name = parameter.name();
             if (!route.rule().parameters().contains(name)

@@ -217,7 +217,8 @@ public final class ChecksumHeaders {
     private static List<BodyChecks.Expected> declared(Headers headers) {
         List<BodyChecks.Expected> declared = declaredAsSent(headers);
         for (BodyChecks.Expected one : declared) {
-            if (ObjectHeaders.base64(one.value()).length != one.algorithm().bytes()) {
+            if (ObjectHeaders.decodeBase64(one.value()).length
+                    != one.algorithm().bytes()) {
                 throw new FlareException(
                         Fault.BAD_DIGEST,
                         header(one.algorithm()) + " must be " + one.algorithm().bytes() + " bytes in base64, but is '"

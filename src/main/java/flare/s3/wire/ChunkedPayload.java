@@ -37,7 +37,7 @@ final class ChunkedPayload {
         return decoder.decodedBytes();
     }
 
-    /** Returns the decoded data. Decoding errors are translated by {@link SignatureRefusals}. */
+    /** Returns the decoded data. Decoding errors are translated by {@link SignatureErrors}. */
     Source<ByteString, ?> bytes() {
         // An empty element marks the end, so that the final check is skipped if the body fails.
         return body.map(Optional::of).concat(Source.single(Optional.empty())).mapConcat(this::step);
@@ -67,7 +67,7 @@ final class ChunkedPayload {
             trailers = Optional.of(decoder.finish());
             return List.of();
         } catch (SignatureRefusedException error) {
-            throw SignatureRefusals.translated(error);
+            throw SignatureErrors.translate(error);
         }
     }
 

@@ -122,14 +122,14 @@ public final class EncryptionHeaders {
                         prefix + part + " is missing. SSE-C requires the algorithm, the key and the key's MD5");
             }
         }
-        byte[] bytes = ObjectHeaders.base64(key.orElseThrow());
+        byte[] bytes = ObjectHeaders.decodeBase64(key.orElseThrow());
         if (bytes.length != CustomerKey.BYTES) {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT, prefix + KEY + " must be " + CustomerKey.BYTES + " bytes in base64");
         }
         CustomerKey known = CustomerKey.of(bytes);
-        byte[] declaredMd5 = ObjectHeaders.base64(md5.orElseThrow());
-        if (!MessageDigest.isEqual(declaredMd5, ObjectHeaders.base64(known.md5()))) {
+        byte[] declaredMd5 = ObjectHeaders.decodeBase64(md5.orElseThrow());
+        if (!MessageDigest.isEqual(declaredMd5, ObjectHeaders.decodeBase64(known.md5()))) {
             throw new FlareException(Fault.INVALID_ARGUMENT, prefix + KEY_MD5 + " does not match the key");
         }
         return Optional.of(known);

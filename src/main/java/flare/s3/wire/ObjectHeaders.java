@@ -111,7 +111,7 @@ public final class ObjectHeaders {
         if (value.isEmpty()) {
             return Optional.empty();
         }
-        byte[] digest = base64(value.get());
+        byte[] digest = decodeBase64(value.get());
         if (digest.length != MD5_BYTES) {
             throw new FlareException(Fault.INVALID_DIGEST, "Content-MD5 must be 16 bytes in base64")
                     .with("Content-MD5", value.get());
@@ -120,7 +120,7 @@ public final class ObjectHeaders {
     }
 
     /** Decodes base64. Returns an empty array if the text is invalid. */
-    public static byte[] base64(String text) {
+    public static byte[] decodeBase64(String text) {
         try {
             return Base64.getDecoder().decode(text.strip());
         } catch (IllegalArgumentException e) {

@@ -57,7 +57,7 @@ public final class RequestBody {
 
     /** Returns the Content-Length, or empty for chunked transfer. Throws ENTITY_TOO_LARGE if it exceeds the limit. */
     Optional<Long> length() {
-        return announced().map(this::requireWithinLimit);
+        return declaredLength().map(this::requireWithinLimit);
     }
 
     /** Returns the length. Throws ENTITY_TOO_LARGE if it exceeds the limit. */
@@ -126,7 +126,7 @@ public final class RequestBody {
     }
 
     private Source<ByteString, Object> guarded(long limit) {
-        UploadGuard.Body body = new UploadGuard.Body(announced().orElse(-1L), headers.has("expect"), limit);
+        UploadGuard.Body body = new UploadGuard.Body(declaredLength().orElse(-1L), headers.has("expect"), limit);
         return entity.withoutSizeLimit()
                 .getDataBytes()
                 .via(new UploadGuard(limits, underPressure, body, received, settled));
@@ -144,7 +144,7 @@ public final class RequestBody {
     }
 
     /** Returns the Content-Length without checking the limit, or empty for chunked transfer. */
-    public Optional<Long> announced() {
+    public Optional<Long> declaredLength() {
         return entity.getContentLengthOption().isPresent()
                 ? Optional.of(entity.getContentLengthOption().getAsLong())
                 : Optional.empty();

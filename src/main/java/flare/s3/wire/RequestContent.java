@@ -40,7 +40,7 @@ public final class RequestContent {
         this.binding = binding;
     }
 
-    public static RequestContent asItIs(RequestBody body) {
+    public static RequestContent unverified(RequestBody body) {
         return new RequestContent(body, new Binding.None());
     }
 
@@ -53,7 +53,7 @@ public final class RequestContent {
         return new RequestContent(body, new Binding.Hash(sha256));
     }
 
-    /** Returns the content of an aws-chunked body. Decoding errors are translated by {@link SignatureRefusals}. */
+    /** Returns the content of an aws-chunked body. Decoding errors are translated by {@link SignatureErrors}. */
     public static RequestContent chunked(RequestBody body, ChunkedBody decoder) {
         return new RequestContent(
                 body, new Binding.Chunks(new ChunkedPayload(body.framed(decoder.decodedBytes()), decoder)));

@@ -6,11 +6,11 @@ import flare.sigv4.SignatureFault;
 import flare.sigv4.SignatureRefusedException;
 
 /** Translates the errors of {@code flare.sigv4} to the faults that the S3 endpoint returns. */
-public final class SignatureRefusals {
+public final class SignatureErrors {
 
-    private SignatureRefusals() {}
+    private SignatureErrors() {}
 
-    public static FlareException translated(SignatureRefusedException error) {
+    public static FlareException translate(SignatureRefusedException error) {
         FlareException translated = new FlareException(fault(error.fault()), String.valueOf(error.getMessage()), error);
         error.details().forEach(translated::with);
         return translated;

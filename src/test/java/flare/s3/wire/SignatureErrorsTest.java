@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the error codes for the signature rows of the bad-input table. */
-class SignatureRefusalsTest {
+class SignatureErrorsTest {
 
     @ParameterizedTest
     @CsvSource({
@@ -36,14 +36,14 @@ class SignatureRefusalsTest {
         "FORM_MALFORMED, 400, InvalidArgument"
     })
     void mapsToTheSameErrorsAsS3(SignatureFault fault, int status, String code) {
-        assertThat(ErrorMapping.of(SignatureRefusals.fault(fault))).isEqualTo(new ErrorMapping.S3Error(status, code));
+        assertThat(ErrorMapping.of(SignatureErrors.fault(fault))).isEqualTo(new ErrorMapping.S3Error(status, code));
     }
 
     @Test
     void mapsNoFaultToServerError() {
         assertThat(Arrays.stream(SignatureFault.values())
                         .map(fault ->
-                                ErrorMapping.of(SignatureRefusals.fault(fault)).status()))
+                                ErrorMapping.of(SignatureErrors.fault(fault)).status()))
                 .allMatch(status -> status < 500);
     }
 }
