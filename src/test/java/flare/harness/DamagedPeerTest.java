@@ -74,7 +74,7 @@ class DamagedPeerTest {
                 flipBits(log, (int) Files.size(log));
                 ofLog.start();
                 assertThat(ofLog.awaitExit(LIMIT)).isNotZero();
-                assertThat(ofLog.logTail()).contains("can't be opened, and was left as it is: entry ");
+                assertThat(ofLog.logTail()).contains("(the files were left unchanged): Raft log entry ");
                 Files.move(ofLog.directory().resolve("meta"), directory.resolve("damaged-log"));
                 topology.joinAnew(ofLog, "api-4", sound);
 

@@ -141,8 +141,8 @@ class LostDiskTest {
                 third.start();
                 assertThat(third.awaitExit(LIMIT)).isNotZero();
                 assertThat(third.logTail())
-                        .contains("peer api-3 has lost its log")
-                        .contains("with an empty directory it would vote on what it has forgotten")
+                        .contains("Peer api-3 has lost its Raft log")
+                        .contains("It must not vote with an empty directory")
                         .contains("flare.raft.join = true, a new flare.raft.peer")
                         .contains("'flare raft add NEW --replace api-3'");
 
@@ -162,7 +162,7 @@ class LostDiskTest {
                 long began = System.nanoTime();
                 topology.joinAnew(third, "api-4", second);
                 double seconds = (System.nanoTime() - began) / 1e9;
-                assertThat(third.logTail()).contains("installing snapshot");
+                assertThat(third.logTail()).contains("Installing the leader's snapshot");
                 assertThat(PeerChangeTest.voters(second)).hasSize(3).noneMatch(id -> id.equals("api-3"));
 
                 // Now the new one's vote and log are needed.

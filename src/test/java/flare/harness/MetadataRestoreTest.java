@@ -57,7 +57,7 @@ class MetadataRestoreTest {
                     .until(() -> Admin.reclaim(flare.api).path("complete").asBoolean());
             flare.api.kill();
             assertThat(flare.importing(backup)).isEqualTo(1);
-            assertThat(said.toString()).contains("is not empty: metadata is imported into an empty one only");
+            assertThat(said.toString()).contains("because it is not empty");
             flare.loseMetadata();
 
             Path damaged = directory.resolve("damaged.tar");

@@ -67,7 +67,7 @@ class PeerChangeTest {
                 target.set(second);
                 Admin.post(fourth, "/admin/raft/add?peer=api-4&replace=api-1");
                 assertThat(first.awaitExit(EXIT_LIMIT)).isNotZero();
-                assertThat(first.logTail()).contains("peer api-1 is no member of the metadata log any more");
+                assertThat(first.logTail()).contains("Peer api-1 was removed from the Raft group");
                 assertThat(voters(third)).hasSize(3).noneMatch(id -> id.equals("api-1"));
 
                 Admin.post(third, "/admin/raft/transfer?peer=api-3");

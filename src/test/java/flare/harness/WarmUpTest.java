@@ -66,7 +66,7 @@ class WarmUpTest {
 
             String log = server.log();
             assertThat(log).containsPattern(ENDED).doesNotContain("WARN", "ERROR", "feature level");
-            assertThat(log.lines().filter(line -> line.matches(".*session \\d+ is open")))
+            assertThat(log.lines().filter(line -> line.matches(".*Opened metadata session \\d+")))
                     .hasSize(1);
             assertThat(scratch).doesNotExist();
             assertThat(get(server.admin("/metrics"))).doesNotContain("PutObject", "warm-up");

@@ -9,11 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A segment of the log and what is whole in it.
+ * A log segment and the extent of its valid entries.
  *
- * @param last the last whole entry; the one before the first without any
- * @param end of that entry, in bytes
- * @param tornEnd of what a crash tore behind it; {@code end} where nothing is torn
+ * @param last index of the last valid entry, or the first index minus one if there is none
+ * @param end byte offset of the end of that entry
+ * @param tornEnd byte offset of the end of a torn write after it; equal to {@code end} if nothing is torn
  */
 record CheckedSegment(Segment segment, long last, int end, int tornEnd) {
 
@@ -27,18 +27,18 @@ record CheckedSegment(Segment segment, long last, int end, int tornEnd) {
         return segment.last().isEmpty();
     }
 
-    /** Whether it has fewer entries than its name says. */
+    /** Returns true if the segment has fewer entries than its file name says. */
     boolean isCut() {
         return !isOpen() && last < segment.last().getAsLong();
     }
 
-    /** Ratis would refuse to start. */
+    /** Zeroes the torn write, because Ratis would refuse to start. */
     void clearTorn() throws IOException {
         if (tornEnd == end) {
             return;
         }
         LOG.warn(
-                "{}: entry {} was torn by a crash and is cleared, {} bytes from {}",
+                "{}: discarding log entry {}, which was partially written before a crash ({} bytes at offset {})",
                 segment.file(),
                 last + 1,
                 tornEnd - end,

@@ -8,12 +8,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets the D attribute of directories, with which every change of names in them is on the disk before the call returns: for
- * renames that another program makes without syncing the directory.
+ * Sets the D (synchronous directory updates) attribute, which makes renames in a directory durable. It is needed for
+ * code that renames files without syncing the directory.
  */
 final class DirectorySync {
 
-    /** What came of it, from the best to the worst. */
+    /** The result, ordered from best to worst. */
     enum Outcome {
         SET,
         NOT_SUPPORTED,
@@ -29,12 +29,12 @@ final class DirectorySync {
 
     private final String program;
 
-    /** @param program that sets attributes, {@code chattr} */
+    /** @param program the command that sets attributes, normally {@code chattr} */
     DirectorySync(String program) {
         this.program = program;
     }
 
-    /** A directory that is not there needs none. */
+    /** Sets the attribute. A directory that does not exist counts as a success. */
     Outcome set(Path directory) {
         if (!Files.isDirectory(directory)) {
             return Outcome.SET;
@@ -50,7 +50,7 @@ final class DirectorySync {
             }
             return process.exitValue() == 0 ? Outcome.SET : Outcome.NOT_SUPPORTED;
         } catch (IOException e) {
-            LOG.debug("{} can't be run", program, e);
+            LOG.debug("Cannot run {}", program, e);
             return Outcome.NO_PROGRAM;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

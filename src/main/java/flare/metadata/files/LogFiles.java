@@ -24,10 +24,10 @@ import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ratis' files of a group: log segments by their names, {@code log_FIRST-LAST} and {@code log_inprogress_FIRST}. */
+/** Reads and writes Ratis files. Log segments are named {@code log_FIRST-LAST} or {@code log_inprogress_FIRST}. */
 public final class LogFiles {
 
-    /** @param last empty for the one that is written to */
+    /** @param last empty for the open segment */
     record Segment(Path file, long first, OptionalLong last) {}
 
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
@@ -38,12 +38,12 @@ public final class LogFiles {
 
     private LogFiles() {}
 
-    /** Of the oldest entry still there; empty without a log. */
+    /** Returns the index of the oldest remaining entry, or empty if there is no log. */
     public static OptionalLong firstIndex(Path directory) throws IOException {
         return segments(directory).stream().mapToLong(Segment::first).min();
     }
 
-    /** In no order. */
+    /** Returns the segments in no particular order. */
     static List<Segment> segments(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
@@ -65,14 +65,14 @@ public final class LogFiles {
                         : new Segment(file, Long.parseLong(name.group(1)), OptionalLong.empty()));
     }
 
-    /** In the last configuration written down, and the one before it while a change is under way; empty where none can be read. */
+    /** Returns the stored number of voters (the larger one during a change), or empty if it cannot be read. */
     public static OptionalInt recordedVoters(Path directory) throws IOException {
         return configuration(directory)
                 .map(conf -> OptionalInt.of(Math.max(conf.getPeersCount(), conf.getOldPeersCount())))
                 .orElse(OptionalInt.empty());
     }
 
-    /** All members in the last configuration written down; none where none can be read. */
+    /** Returns all members of the stored configuration, or an empty list if it cannot be read. */
     public static List<RaftPeer> recordedPeers(Path directory) throws IOException {
         return configuration(directory).stream()
                 .flatMap(conf -> Stream.concat(conf.getPeersList().stream(), conf.getListenersList().stream()))
@@ -80,11 +80,7 @@ public final class LogFiles {
                 .toList();
     }
 
-    /**
-     * Begins the log of a group that has one peer, which goes on behind a snapshot and voted for nobody in its term yet.
-     *
-     * @param address of the peer
-     */
+    /** Creates the Ratis files for a single-peer group that continues after a snapshot and has not voted yet. */
     public static void begin(Path directory, Position snapshot, Identity peer, String address) throws IOException {
         LogEntryProto members = LogEntryProto.newBuilder()
                 .setTerm(snapshot.term())
@@ -107,7 +103,7 @@ public final class LogFiles {
         try {
             return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(file)).getConfigurationEntry());
         } catch (InvalidProtocolBufferException e) {
-            LOG.warn("{} can't be read", file, e);
+            LOG.warn("Cannot parse {}", file, e);
             return Optional.empty();
         }
     }

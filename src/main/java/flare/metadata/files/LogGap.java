@@ -11,42 +11,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Entries that neither the last readable snapshot has nor the log. Ratis replays from the snapshot on, and would wait for them
- * for ever; where they are missing at the log's end, it would vote and write as if they had never been.
+ * Detects entries that are in neither the last readable snapshot nor the log. Ratis would wait forever for entries
+ * missing after the snapshot. If entries were missing at the end, it would vote as if they had never existed.
  */
 public final class LogGap {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogGap.class);
 
-    /** Of a peer that has lost what it acknowledged. */
-    public static final String WAY_OUT = "replace it by a new peer id, or, if it is alone, import a backup";
+    /** The remedy for a peer that has lost acknowledged entries. */
+    public static final String WAY_OUT = "replace it with a new peer id or, if it is the only peer, import a backup";
 
     private LogGap() {}
 
     /**
-     * Puts right what a crash left of the log, and takes a snapshot of the state where only that has entries before its begin.
-     * Answers the last entry that the log or a snapshot has. Throws {@link IOException} with a sentence, and leaves the log as it
-     * is, if entries are damaged or missing.
+     * Repairs crash damage in the log, and takes a snapshot if only the state covers the entries before the log's
+     * start. Returns the index of the last entry in the log or a snapshot.
      *
-     * @param current Ratis' directory of the group's log
+     * @param current the Ratis directory that contains the log
+     * @throws IOException if entries are damaged or missing; the log is then left unchanged
      */
     public static long close(Path current, ReplicatedState state, Snapshots snapshots) throws IOException {
         long applied = state.applied().index();
         long newest = snapshots.newestIndex();
-        // An empty state is at 0, too.
+        // An empty state also reports index 0.
         List<CheckedSegment> segments = TornTail.check(current, Math.max(applied == 0 ? -1 : applied, newest));
         long begin = LogFiles.firstIndex(current).orElse(newest + 1);
         if (applied + 1 < begin) {
-            throw new IOException("the log begins at entry " + begin + ", but the state reaches entry " + applied
-                    + " only, and no whole snapshot goes further: the entries between are lost on this node. Put back a"
-                    + " snapshot, or leave this peer down and replace it by a new peer id");
+            throw new IOException("The Raft log starts at entry " + begin + ", but the state only reaches entry "
+                    + applied + " and no intact snapshot goes further. The entries in between are lost on this node. "
+                    + "Restore a snapshot, or leave this peer down and replace it with a new peer id");
         }
         long last = segments.stream().mapToLong(CheckedSegment::last).reduce(newest, Math::max);
         if (applied > Math.max(0, last)) {
-            // A peer applies nothing that it has not synced, so it has acknowledged more than is there.
-            throw new IOException("the state reaches entry " + applied + ", but the log ends at entry " + last
-                    + ": files of it are gone from " + current
-                    + ". Put them back. Without them this peer must not vote: " + WAY_OUT);
+            // A peer applies only synced entries, so it has acknowledged entries that are now missing.
+            throw new IOException("The metadata state reaches entry " + applied + ", but the Raft log ends at entry "
+                    + last + ": log files are missing from " + current
+                    + ". Restore them. Otherwise this peer must not vote: " + WAY_OUT);
         }
         Snapshots.Snapshot latest = snapshots.latest();
         List<CheckedSegment> kept = deletePassed(segments, index(latest));
@@ -55,7 +55,10 @@ public final class LogGap {
         }
         if (latest == null ? begin > 0 : latest.position().index() + 1 < begin) {
             LOG.warn(
-                    "no readable snapshot reaches the log, which begins at entry {}: taking one at {}", begin, applied);
+                    "No readable snapshot reaches the start of the Raft log at entry {}. Taking a snapshot "
+                            + "at entry {}.",
+                    begin,
+                    applied);
             snapshots.take(state);
             latest = snapshots.latest();
         }
@@ -70,8 +73,8 @@ public final class LogGap {
     }
 
     /**
-     * Deletes what lies before a gap, or an overlap, if the snapshot reaches what follows: Ratis would refuse to start, and leaves
-     * such segments itself where it can't purge one that has the wrong name. Else throws {@link IOException} with a sentence.
+     * Deletes the segments before a gap or an overlap that the snapshot covers, because Ratis would refuse to start.
+     * Ratis leaves such segments behind when it cannot purge a misnamed one. Throws if the gap is not covered.
      */
     private static List<CheckedSegment> deletePassed(List<CheckedSegment> segments, long snapshotIndex)
             throws IOException {
@@ -88,7 +91,10 @@ public final class LogGap {
         }
         for (CheckedSegment segment : segments.subList(0, passed)) {
             Path file = segment.segment().file();
-            LOG.warn("{} lies before a gap that the snapshot at entry {} has, and is deleted", file, snapshotIndex);
+            LOG.warn(
+                    "Deleting {}, which precedes a gap in the Raft log that the snapshot at entry {} covers",
+                    file,
+                    snapshotIndex);
             Files.delete(file);
         }
         return segments.subList(passed, segments.size());
@@ -98,27 +104,24 @@ public final class LogGap {
         Path file = before.segment().file();
         Path nextFile = next.segment().file();
         String what = before.last() + 1 < next.first()
-                ? "entries " + (before.last() + 1) + " to " + (next.first() - 1) + " are missing between " + file
-                        + " and " + nextFile
-                : file + " and " + nextFile + " both have entry " + next.first();
-        return new IOException(what + ", and no whole snapshot reaches that far. Put the log's files back as they were."
-                + " Without them this peer must not vote: " + WAY_OUT);
+                ? "Raft log entries " + (before.last() + 1) + " to " + (next.first() - 1) + " are missing between "
+                        + file + " and " + nextFile
+                : file + " and " + nextFile + " both contain entry " + next.first();
+        return new IOException(
+                what + ", and no intact snapshot reaches that far. Restore the original log files. Otherwise this "
+                        + "peer must not vote: " + WAY_OUT);
     }
 
     /**
-     * Gives a segment the name that a crash kept from it; Ratis would neither purge it nor, later, read it.
-     *
-     * <ul>
-     *   <li>Where a new leader lacks entries, Ratis deletes the segments behind, last ones first, cuts this one, and renames it.
-     *   <li>One that an installed snapshot has passed is closed right after the installation. Ratis would take no entry behind
-     *       the gap.
-     * </ul>
+     * Completes a segment rename that a crash interrupted, because Ratis would neither purge nor read the segment.
+     * Ratis renames a segment after truncating it for a new leader, and closes the open segment after installing a
+     * snapshot that is ahead of it.
      */
     private static void closeEnded(CheckedSegment segment, long snapshotIndex) throws IOException {
         boolean passed = segment.isOpen() && segment.first() <= segment.last() && segment.last() < snapshotIndex;
         if (passed || segment.isCut()) {
             Path file = segment.segment().file();
-            LOG.warn("{} ends at entry {}, and is closed there", file, segment.last());
+            LOG.warn("{} ends at entry {}. Renaming it to a closed segment.", file, segment.last());
             DurableFiles.rename(file, file.resolveSibling("log_" + segment.first() + "-" + segment.last()));
         }
     }

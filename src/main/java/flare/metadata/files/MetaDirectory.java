@@ -17,18 +17,18 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * The directory of one peer's metadata, held by one process: who it belongs to ({@code identity}), Ratis' own directory
- * ({@code raft}) and the live state ({@code state}). The identity is written once the Raft directory is formatted and
- * before the peer votes; from then on an empty Raft directory means lost votes and lost log, and opening is refused.
+ * A peer's metadata directory, locked by one process. It contains the peer's {@code identity}, the Ratis directory
+ * ({@code raft}) and the live {@code state}. The identity is written after the Ratis directory is formatted and before
+ * the peer votes. From then on, an empty Ratis directory means that votes and log are lost, and startup fails.
  */
 public final class MetaDirectory implements AutoCloseable {
 
-    /** The peer and group a directory belongs to for good. */
+    /** The peer and the group that a directory permanently belongs to. */
     public record Identity(String peer, UUID group) {}
 
-    /** A founder's own name is not allowed for one that joins, and founders may all be gone. */
+    /** Instructions for joining. A founder's name cannot be reused, and the founders may all be gone. */
     public static final String JOINING =
-            "with flare.raft.join = true, a new flare.raft.peer, and flare.raft.peers that are there";
+            "with flare.raft.join = true, a new flare.raft.peer, and running peers in flare.raft.peers";
 
     public static final String IDENTITY = "identity";
     private static final String FORMAT = "flare-meta 1";
@@ -42,17 +42,17 @@ public final class MetaDirectory implements AutoCloseable {
         this.lock = lock;
     }
 
-    /** Creates what is missing. Throws {@link IOException} with a sentence if another process uses it. */
+    /** Creates the directory if necessary and locks it. Throws {@link IOException} if it is in use. */
     public static MetaDirectory open(Path root) throws IOException {
         Path absolute = root.toAbsolutePath().normalize();
         Files.createDirectories(absolute.resolve("raft"));
         Files.createDirectories(absolute.resolve("state"));
         LockFile lock = LockFile.tryAcquire(absolute.resolve("lock"))
-                .orElseThrow(() -> new IOException("the metadata directory " + absolute
-                        + " is in use by another process: two of them would destroy it"));
+                .orElseThrow(() -> new IOException("The metadata directory " + absolute
+                        + " is in use by another process. Stop that process, or use a different flare.data-dir."));
         try {
             MetaDirectory directory = new MetaDirectory(absolute, lock);
-            // Left behind where a process died in a check: links that hold on to tables.
+            // A crash during a check or an export leaves hard links that keep obsolete RocksDB files on disk.
             DurableFiles.deleteTree(directory.scratch());
             DurableFiles.deleteTree(directory.exported());
             directory.makeRenamesDurable();
@@ -63,34 +63,34 @@ public final class MetaDirectory implements AutoCloseable {
         }
     }
 
-    /** For a checkpoint that is looked at and deleted. */
+    /** Returns the path for the temporary checkpoint of a full scan. */
     public Path scratch() {
         return root.resolve("fsck");
     }
 
-    /** For a checkpoint that is sent to an operator, and deleted. */
+    /** Returns the path for the temporary checkpoint of an export. */
     public Path exported() {
         return root.resolve("export");
     }
 
-    /** For what an import makes before it counts. */
+    /** Returns the working directory of an import. */
     public Path importing() {
         return root.resolve("import");
     }
 
     private void refuseHalfImport() throws IOException {
         if (Files.exists(importing())) {
-            throw new IOException("the metadata directory " + root + " holds an import that did not end: remove the"
-                    + " directory, and run 'flare metadata import' again");
+            throw new IOException("The metadata directory " + root
+                    + " contains an unfinished import. Remove the directory and run 'flare metadata import' again.");
         }
     }
 
-    /** Whether it belongs to no peer yet. */
+    /** Returns true if the directory does not belong to a peer yet. */
     public boolean unidentified() {
         return !Files.exists(identityFile());
     }
 
-    /** Of an import that failed. */
+    /** Deletes the Raft groups that a failed import left behind. */
     public void forgetGroups() throws IOException {
         try (Stream<Path> groups = Files.list(raft())) {
             for (Path group : groups.toList()) {
@@ -99,7 +99,7 @@ public final class MetaDirectory implements AutoCloseable {
         }
     }
 
-    /** Throws {@link IOException} with a sentence if anything was ever kept here. */
+    /** Throws {@link IOException} if the directory has ever been used. */
     public void requireUnused() throws IOException {
         refuseHalfImport();
         try (Stream<Path> groups = Files.list(raft());
@@ -110,13 +110,13 @@ public final class MetaDirectory implements AutoCloseable {
                     || groups.findAny().isPresent()
                     || states.findAny().isPresent();
             if (used) {
-                throw new IOException("the metadata directory " + root + " is not empty: metadata is imported into an"
-                        + " empty one only. Move it away if what it has may go");
+                throw new IOException("Cannot import into " + root
+                        + " because it is not empty. Move the directory away if you no longer need its contents.");
             }
         }
     }
 
-    /** Whether its directories could be made to keep renames through a power loss. */
+    /** Returns true if renames in the Ratis directories survive a power loss. */
     public boolean renamesDurable() {
         return renames == DirectorySync.Outcome.SET;
     }
@@ -134,23 +134,23 @@ public final class MetaDirectory implements AutoCloseable {
     }
 
     /**
-     * Who the directory belongs to; empty until it was used. Throws {@link IOException} with a sentence where it is not this
-     * process's to use, or has lost what it voted on.
+     * Returns the directory's identity, or empty if it is unused.
      *
-     * @param name the peer's id in the settings; one that joined has it with a random end
+     * @param name the configured peer id; the stored id of a peer that joined also has a random suffix
+     * @throws IOException if the directory belongs to another peer, or has lost its votes and log
      */
     public Optional<Identity> identity(String name) throws IOException {
         refuseHalfImport();
         Optional<Identity> found = readIdentity();
         if (found.isPresent()) {
             check(found.get(), name);
-            // Whoever empties the directory but for the mark must not pass for one that never voted.
+            // Remove the marker, or a directory emptied except for the marker would look as if it had never voted.
             unmarkFounding();
         }
         return found;
     }
 
-    /** Whether the group has not yet been seen to have this peer. */
+    /** Returns true if this peer has not yet been confirmed as a member of the group. */
     public boolean joining() {
         return Files.exists(joiningFile());
     }
@@ -167,7 +167,7 @@ public final class MetaDirectory implements AutoCloseable {
         return root.resolve("joining");
     }
 
-    /** Whether this founder was marked when none had the group yet. */
+    /** Returns true if the bootstrap marker exists, which was written when no founder had the group. */
     public boolean founding(Identity identity) throws IOException {
         return Files.exists(foundingFile()) && Files.readString(foundingFile()).equals(render(identity));
     }
@@ -186,27 +186,27 @@ public final class MetaDirectory implements AutoCloseable {
         return root.resolve("founding");
     }
 
-    /** Does nothing when it is there already. */
+    /** Writes the identity file, unless it already exists. */
     public void initialised(Identity identity) throws IOException {
         if (!Files.exists(identityFile())) {
             DurableFiles.sync(raft());
             DurableFiles.sync(root);
-            // Ratis has made its directories since open(), and btrfs does not pass the attribute on to new ones.
+            // Ratis has created directories since open(), and on btrfs new directories don't inherit the attribute.
             makeRenamesDurable();
             DurableFiles.replace(identityFile(), render(identity).getBytes(StandardCharsets.UTF_8));
         }
         unmarkFounding();
     }
 
-    /** How a process whose peer was removed takes part again. */
+    /** Returns the instructions for rejoining after the peer was removed. */
     public static String joinAnew() {
-        return "Start it " + JOINING + ": it follows under a new id, and 'flare raft add NEW' has that vote";
+        return "Start it " + JOINING + ". It joins under a new id; then run 'flare raft add NEW' to make it a voter";
     }
 
-    /** How a process whose metadata is lost takes part again, and the peer that it was, no more. */
+    /** Returns the instructions for replacing a peer whose metadata is lost. */
     public static String comeBack(String peer) {
-        return "Start it " + JOINING + ": it follows under a new id, and 'flare raft add NEW --replace " + peer
-                + "' has that vote in the place of " + peer;
+        return "Start it " + JOINING + ". It joins under a new id; then run 'flare raft add NEW --replace " + peer
+                + "' to replace the old voter";
     }
 
     @Override
@@ -216,14 +216,15 @@ public final class MetaDirectory implements AutoCloseable {
 
     private void check(Identity identity, String name) throws IOException {
         if (!identity.peer().equals(name) && !identity.peer().matches(Pattern.quote(name) + "-[0-9a-f]{8}")) {
-            throw new IOException("the metadata directory " + root + " belongs to peer " + identity.peer()
+            throw new IOException("The metadata directory " + root + " belongs to peer " + identity.peer()
                     + ", but this process is peer " + name);
         }
         if (!Files.exists(current(identity).resolve("raft-meta"))) {
-            throw new IOException("peer " + identity.peer() + " was initialised, but its Raft directory " + raft()
-                    + " is empty: its votes and its log are lost, and starting it could lose committed data. Put the"
-                    + " directory back. If it is gone, move " + root + " away. A single server then needs a backup"
-                    + " ('flare metadata import'), and a peer of a cluster joins again. " + comeBack(identity.peer()));
+            throw new IOException("Peer " + identity.peer() + " was initialized, but its Raft directory " + raft()
+                    + " is empty. Its votes and its log are lost, and starting it could lose committed data. "
+                    + "Restore the directory. If it is gone, move " + root
+                    + " away. A single server then needs a backup ('flare metadata import'), and a peer of a "
+                    + "cluster must join again. " + comeBack(identity.peer()));
         }
     }
 
@@ -276,12 +277,12 @@ public final class MetaDirectory implements AutoCloseable {
         return root.resolve("expected-index");
     }
 
-    /** How many vote, as far as Ratis' files say; empty where they don't, as before the first start. */
+    /** Returns the number of voters in the Ratis files, or empty if unknown (as before the first start). */
     public OptionalInt recordedVoters(Identity identity) throws IOException {
         return LogFiles.recordedVoters(current(identity));
     }
 
-    /** Where Ratis keeps the group's log and vote. */
+    /** Returns the directory in which Ratis stores the group's log and vote. */
     Path current(Identity identity) {
         return raft().resolve(identity.group().toString()).resolve("current");
     }
@@ -302,7 +303,7 @@ public final class MetaDirectory implements AutoCloseable {
                 throw new IOException(identityFile() + " is damaged", e);
             }
         }
-        throw new IOException(identityFile() + " is damaged, or of a newer version");
+        throw new IOException(identityFile() + " is damaged or was written by a newer version");
     }
 
     private static String render(Identity identity) {
@@ -317,8 +318,8 @@ public final class MetaDirectory implements AutoCloseable {
     }
 
     /**
-     * Ratis 3.3.0 renames its vote file without syncing the directory: after a power loss a peer could vote twice in a
-     * term. The D attribute makes every change of names in the directory, and in those made below it, synchronous.
+     * Sets the D attribute, which makes renames in a directory and its new subdirectories synchronous. Ratis 3.3.0
+     * renames its vote file without syncing the directory, so after a power loss a peer could vote twice in a term.
      */
     private void makeRenamesDurable() throws IOException {
         DirectorySync attribute = new DirectorySync("chattr");
@@ -341,6 +342,6 @@ public final class MetaDirectory implements AutoCloseable {
                         + " may be elected in one term. "
                         + (renames == DirectorySync.Outcome.NO_PROGRAM
                                 ? "Install chattr (package e2fsprogs) and restart."
-                                : "The file system refuses the attribute: use ext4, or mount with dirsync or wsync."));
+                                : "The file system does not support it: use ext4, or mount with dirsync or wsync."));
     }
 }

@@ -20,34 +20,31 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Every Ratis setting that correctness or speed hangs on, set explicitly whatever its default: defaults move, and some
- * differ from their documentation. What an operator may turn is in {@code flare.raft}; the rest is fixed here.
+ * Sets every Ratis property that affects correctness or performance explicitly, because defaults change and some differ
+ * from their documentation. Operators can tune the values in {@code flare.raft}; the rest are fixed.
  */
 public final class RatisProperties {
 
-    /** A call between peers, or one forwarded batch, is given up after this time and tried again. */
+    /** Timeout for a call between peers or a forwarded batch, after which it is retried. */
     public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Nobody else can win the first election of a peer that is alone. */
+    /** A sole voter has no competitors, so its first election can start almost immediately. */
     private static final Duration ALONE_ELECTION_MIN = Duration.ofMillis(20);
 
     private static final Duration ALONE_ELECTION_MAX = Duration.ofMillis(60);
 
-    /**
-     * Every attempt has a Ratis call id of its own and ours dedupes by operation id: the cache would only hold on to
-     * results.
-     */
+    /** The retry cache is useless here: each attempt has a new call id, and Flare deduplicates by operation id. */
     private static final Duration RETRY_CACHE_EXPIRY = Duration.ofSeconds(2);
 
-    /** A process stopped for a day by its operator goes on; Ratis would close the server after a minute. */
+    /** Lets a paused process continue. By default Ratis closes the server after a pause of one minute. */
     private static final Duration CLOSE_THRESHOLD = Duration.ofDays(365);
 
     private static final int KEPT_SNAPSHOTS = 2;
     private static final long HEADROOM_BYTES = 1 << 20;
-    /** What Ratis and the stamp add to the commands of an entry, generously. */
+    /** Upper bound on the overhead that Ratis and the timestamp add to an entry's commands. */
     private static final long ENTRY_BYTES = 64 << 10;
 
-    /** Answers may be longer than their commands: some bring an object's whole attributes. */
+    /** Responses can be larger than their commands, because some include all of an object's attributes. */
     private static final SizeInBytes MAX_MESSAGE = SizeInBytes.valueOf("128MB");
 
     private RatisProperties() {}
@@ -70,7 +67,7 @@ public final class RatisProperties {
         return properties;
     }
 
-    /** Of calls beside the log's own traffic. */
+    /** Returns the properties for status and admin calls. */
     public static RaftProperties client(Duration limit) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
@@ -80,10 +77,10 @@ public final class RatisProperties {
     }
 
     private static void reads(RaftProperties properties, RaftSettings settings) {
-        // The default answers from a leader that may have been deposed. Ours don't go this way (docs/decisions), but
-        // nothing that does shall be served stale.
+        // By default a deposed leader may serve reads. Flare reads through ReadIndex instead (docs/decisions), but no
+        // Ratis read should be stale either.
         Read.setOption(properties, Read.Option.LINEARIZABLE);
-        // A lease needs clocks that never pause: a suspended machine defeats it.
+        // Leases require clocks that never pause, so they are unsafe if a machine is suspended.
         Read.setLeaderLeaseEnabled(properties, false);
         Read.setLeaderHeartbeatCheckEnabled(properties, true);
         Read.ReadIndex.setType(properties, Read.ReadIndex.Type.COMMIT_INDEX);
@@ -92,34 +89,34 @@ public final class RatisProperties {
 
     private static void log(RaftProperties properties, RaftSettings settings) {
         Log.setUseMemory(properties, false);
-        // Both acknowledge entries that are not on disk; the asynchronous one even after a failed sync.
+        // Both options acknowledge entries that are not on disk, the asynchronous one even after a failed sync.
         Log.setUnsafeFlushEnabled(properties, false);
         Log.setAsyncFlushEnabled(properties, false);
         Log.setForceSyncNum(properties, TornTail.SYNCED_AT_ONCE);
-        // With it a follower whose one append failed refuses all that follow until it is restarted.
+        // With this option, a follower rejects all appends after one failure until it is restarted.
         Log.setAppendEntriesComposeEnabled(properties, false);
         Log.StateMachineData.setSync(properties, true);
-        // Damage in the middle of the log stops the peer; the alternative silently shortens the log.
+        // Stop the peer on corruption in the middle of the log. The alternative silently truncates the log.
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);
-        // An extra entry for each change of the commit index; without it one client is twice as fast, and the index is
-        // learnt from the leader again after a restart.
+        // This would add an entry for each change of the commit index, halving a single client's throughput. After a
+        // restart the commit index comes from the leader instead.
         Log.setLogMetadataEnabled(properties, false);
         Log.setSegmentSizeMax(properties, size(settings.segmentSize().bytes()));
-        // Preallocation beyond the segment would be cut off again.
+        // Space preallocated beyond the segment size would only be truncated again.
         Log.setPreallocatedSize(
                 properties, size(Math.min(4 << 20, settings.segmentSize().bytes())));
-        // An entry must fit an append, an append the write buffer.
+        // An entry must fit in an append request, and an append request must fit in the write buffer.
         long append = appendBytes(settings);
         Log.Appender.setBufferByteLimit(properties, size(append));
         Log.setWriteBufferSize(properties, size(2 * append));
-        // The snapshot has what is purged, on this disk; a peer that needs more gets the snapshot.
+        // The local snapshot covers the purged entries, and a follower that needs them gets the snapshot.
         Log.setPurgeUptoSnapshotIndex(properties, true);
         Log.setPurgeGap(properties, 1);
-        // The default waits 5 s between calls after a long outage of a peer.
+        // By default Ratis waits 5 s between calls to a peer that has been down for long.
         Log.Appender.setRetryPolicy(properties, "1ms,10, 100ms,50, 500ms,1000");
         Log.Appender.setInstallSnapshotEnabled(properties, true);
-        // Full segments that stay in memory. What is there for long moves to the heap's old generation, and each time
-        // that is full, everything waits for a tenth of a second.
+        // Cache few closed segments. Long-lived entries are promoted to the old generation, and each collection of it
+        // pauses the process for about 100 ms.
         Log.setSegmentCacheNumMax(properties, 1);
         Log.setSegmentCacheSizeMax(properties, size(settings.segmentSize().bytes()));
     }
@@ -128,7 +125,7 @@ public final class RatisProperties {
         return Math.max(4 << 20, settings.maxEntryBytes().bytes() + HEADROOM_BYTES);
     }
 
-    /** What a command alone in its entry may take: Ratis refuses an entry larger than an append, each time anew. */
+    /** Returns the size limit for one command. Ratis always rejects an entry larger than an append request. */
     public static long maxCommandBytes(RaftSettings settings) {
         return appendBytes(settings) - ENTRY_BYTES;
     }
@@ -141,24 +138,23 @@ public final class RatisProperties {
             Rpc.setFirstElectionTimeoutMax(properties, duration(ALONE_ELECTION_MAX));
         }
         Rpc.setRequestTimeout(properties, duration(REQUEST_TIMEOUT));
-        // A peer that comes back from a partition doesn't depose a leader that works.
+        // Pre-vote keeps a peer that returns from a partition from deposing a healthy leader.
         LeaderElection.setPreVote(properties, true);
-        // A leader that was paused for longer than an election takes steps down when it notices.
+        // A leader that was paused for longer than the election timeout steps down when it resumes.
         LeaderElection.setLeaderStepDownWaitTime(properties, duration(settings.electionTimeoutMax()));
-        // Adding so many members at once that they outvote the old ones can lose committed entries.
+        // Adding enough members at once to outvote the old ones can lose committed entries.
         LeaderElection.setMemberMajorityAdd(properties, false);
-        // How long a new listener may be silent while it installs a snapshot; 6 s by default.
+        // A new listener may be silent for this long while it installs a snapshot. The default is 6 s.
         RaftServerConfigKeys.setStagingTimeout(properties, duration(settings.joinSilence()));
     }
 
     private static void snapshots(RaftProperties properties) {
-        // Ours ask for themselves (SnapshotPace): Ratis counts no bytes, and tries one that failed again with each
-        // entry.
-        // Off it would take none at a stop either.
+        // SnapshotPace triggers snapshots, because Ratis ignores sizes and retries a failure on every entry. The
+        // trigger stays enabled because Ratis would otherwise skip the snapshot at shutdown.
         Snapshot.setAutoTriggerEnabled(properties, true);
         Snapshot.setAutoTriggerThreshold(properties, Long.MAX_VALUE);
         Snapshot.setRetentionFileNum(properties, KEPT_SNAPSHOTS);
-        // A clean stop leaves nothing to replay.
+        // A clean shutdown leaves nothing to replay.
         Snapshot.setTriggerWhenStopEnabled(properties, true);
         Snapshot.setCreationGap(properties, 1);
     }

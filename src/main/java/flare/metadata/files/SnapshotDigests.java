@@ -18,7 +18,7 @@ import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
-/** The list of a snapshot's files with their sizes and digests: MD5, since Ratis checks a transfer with that. */
+/** The manifest of a snapshot's files, with sizes and digests. Uses MD5 because Ratis verifies transfers with it. */
 public final class SnapshotDigests {
 
     static final String FILE = "digests";
@@ -26,7 +26,7 @@ public final class SnapshotDigests {
 
     private record Entry(MD5Hash md5, long size) {}
 
-    /** @param files those that the snapshot before did not have */
+    /** @param files the files that were not in the previous snapshot */
     public record Written(SnapshotDigests digests, Set<String> files) {}
 
     private final Map<String, Entry> entries;
@@ -46,8 +46,8 @@ public final class SnapshotDigests {
     }
 
     /**
-     * Writes the list into a checkpoint's directory. A file that is the same inode as in the snapshot before (a sorted
-     * table never changes, and checkpoints link it) keeps its digest: else every snapshot would read the whole state.
+     * Writes the manifest into a checkpoint's directory. Reuses the digest of any file that has the same inode as in
+     * the previous snapshot (SST files are immutable and hard-linked), to avoid reading the whole state each time.
      */
     public static Written write(Path directory, Optional<Snapshots.Snapshot> before) throws IOException {
         Map<String, Entry> entries = new LinkedHashMap<>();
@@ -66,7 +66,7 @@ public final class SnapshotDigests {
         return new Written(digests, fresh);
     }
 
-    /** Throws {@link IOException} if the list is damaged or a file of it is missing or of another size. */
+    /** Throws {@link IOException} if the manifest is damaged, or a file is missing or has the wrong size. */
     static SnapshotDigests read(Path directory) throws IOException {
         String text = Files.readString(directory.resolve(FILE));
         Map<String, Entry> entries = new LinkedHashMap<>();
@@ -85,7 +85,8 @@ public final class SnapshotDigests {
         for (Map.Entry<String, Entry> entry : entries.entrySet()) {
             Path file = directory.resolve(entry.getKey()).normalize();
             if (!file.startsWith(directory)) {
-                throw new IOException(directory.resolve(FILE) + " names a file elsewhere: " + entry.getKey());
+                throw new IOException(
+                        directory.resolve(FILE) + " lists a file outside the snapshot: " + entry.getKey());
             }
             long size = Files.size(file);
             if (size != entry.getValue().size) {
@@ -104,17 +105,17 @@ public final class SnapshotDigests {
     }
 
     private static IOException damaged(Path directory, @Nullable Exception cause) {
-        return new IOException(directory.resolve(FILE) + " is damaged, or of a newer version", cause);
+        return new IOException(directory.resolve(FILE) + " is damaged or was written by a newer version", cause);
     }
 
-    /** Reads every byte. */
+    /** Verifies the digests of all files. */
     void verify(Path directory) throws IOException {
         for (String name : entries.keySet()) {
             verify(directory, name);
         }
     }
 
-    /** Reads every byte of one file, and answers how many there are. */
+    /** Verifies the digest of one file and returns its size. */
     long verify(Path directory, String name) throws IOException {
         Entry entry = Objects.requireNonNull(entries.get(name));
         Path file = directory.resolve(name);

@@ -30,16 +30,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots in Ratis' state-machine directory: {@code snapshot.TERM_INDEX/} with a checkpoint's files and a list of their
- * digests, written under another name, synced and renamed, so that one with that name is whole. Ratis replaces the
- * directory when it installs a leader's snapshot.
+ * Stores snapshots in the Ratis state machine directory. Each {@code snapshot.TERM_INDEX/} contains a checkpoint and
+ * its manifest. It is written under a temporary name, synced and renamed, so a snapshot with its final name is
+ * complete. Ratis replaces the whole directory when it installs a snapshot from the leader.
  */
 public final class Snapshots implements StateMachineStorage {
 
-    /** A whole snapshot. */
+    /** A complete snapshot. */
     public record Snapshot(Path directory, Position position, SnapshotDigests digests) {
 
-        /** Verifies every byte on the way: what is restored is what was written. */
+        /** Verifies all digests and then copies the files to the target. */
         public void copyTo(Path target) throws IOException {
             digests.verify(directory);
             Files.createDirectories(target);
@@ -59,9 +59,9 @@ public final class Snapshots implements StateMachineStorage {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
     private static final String PREFIX = "snapshot.";
     private static final String TEMPORARY = "unfinished.";
-    /** Behind the directory's name, and before a time, while Ratis puts an installed one in its place. */
+    /** Suffix, followed by a timestamp, with which Ratis moves the directory aside during an installation. */
     private static final String REPLACED = ".tmp";
-    /** Of the tables shared with the snapshot before, so many bytes are read again with each new one, in turn. */
+    /** Each snapshot re-verifies this many bytes of the files shared with the previous one, in rotation. */
     private static final long REREAD_BYTES = 64L << 20;
 
     private @Nullable Path root;
@@ -69,7 +69,7 @@ public final class Snapshots implements StateMachineStorage {
     private volatile boolean restoring;
     private volatile @Nullable Snapshot latest;
     private volatile @Nullable SnapshotInfo latestInfo;
-    /** Transfers that had begun when the last one was installed. */
+    /** Transfer directories that existed at the last installation. */
     private List<Path> ended = List.of();
 
     private String rereadUpTo = "";
@@ -80,7 +80,7 @@ public final class Snapshots implements StateMachineStorage {
         incoming = storage.getStorageDir().getTmpDir().toPath();
         Files.createDirectories(root);
         removeUnfinished();
-        // Each transfer has a directory of its own there, and none goes on after a restart.
+        // Each transfer has its own directory there, and transfers are not resumed after a restart.
         DurableFiles.deleteTree(incoming);
         reload();
         removeReplaced();
@@ -93,8 +93,8 @@ public final class Snapshots implements StateMachineStorage {
     }
 
     /**
-     * Ratis moves the whole directory aside, the installed one into its place, and then deletes the old. A crash after the
-     * first step leaves no snapshot but those moved aside: they are put back, for the log before them is purged.
+     * Cleans up after an interrupted installation. Ratis moves the old directory aside, moves the new one in, and
+     * deletes the old one. After a crash between the moves the old snapshots are restored, because the log is purged.
      */
     private void removeReplaced() throws IOException {
         List<Path> replaced = children(Objects.requireNonNull(directory().getParent()), name(directory()) + REPLACED);
@@ -112,17 +112,17 @@ public final class Snapshots implements StateMachineStorage {
     }
 
     /**
-     * Writes the state, which nothing changes meanwhile, as the snapshot at its position, and reads it back before it has
-     * a name that counts: with it the log is purged. Its tables are links to those of the state, so what was read for
-     * the snapshot before is not all read again (docs/decisions/0014-what-a-snapshot-proves.md). Throws
-     * {@link DamagedStateException} where a table is not as it was written: the state has the same one.
+     * Takes a snapshot of the state, which must not change meanwhile. The snapshot is verified before it gets its final
+     * name, because it allows the log to be purged. Files shared with the previous snapshot are only partly re-read
+     * (docs/decisions/0014-what-a-snapshot-proves.md). Throws {@link DamagedStateException} if a file is corrupt,
+     * because the state is hard-linked to the same file.
      */
     public void take(ReplicatedState state) throws IOException {
         Position position = state.applied();
         String suffix = position.term() + "_" + position.index();
         Path temporary = directory().resolve(TEMPORARY + suffix);
         Files.createDirectories(directory());
-        // A failed attempt's links would hold on to tables that the state has long given up.
+        // Hard links from a failed attempt would keep obsolete RocksDB files on disk.
         removeUnfinished();
         state.checkpoint(temporary);
         Snapshot before = latest;
@@ -132,7 +132,7 @@ public final class Snapshots implements StateMachineStorage {
         rereadSome(temporary, written);
         DurableFiles.sync(temporary);
         CrashPoint.SNAPSHOT_WRITTEN.reached();
-        // One of this position that can't be read.
+        // Remove an unreadable snapshot at the same position.
         DurableFiles.deleteTree(directory().resolve(PREFIX + suffix));
         DurableFiles.rename(temporary, directory().resolve(PREFIX + suffix));
         CrashPoint.SNAPSHOT_RENAMED.reached();
@@ -155,9 +155,9 @@ public final class Snapshots implements StateMachineStorage {
     }
 
     /**
-     * Makes what a leader sent durable before Ratis publishes it and purges the log: Ratis 3.3.0 syncs none of it. Of the
-     * transfers that had begun at the last installation none goes on, and Ratis leaves them there. Refused while the one before
-     * is still being restored from, whose files it would take away.
+     * Syncs a received snapshot before Ratis publishes it and purges the log, because Ratis 3.3.0 does not. Also
+     * deletes the transfers left over from the last installation. Fails while the previous snapshot is still being
+     * restored, because the installation would delete its files.
      */
     public void syncIncoming() throws IOException {
         refuseWhileRestoring();
@@ -170,22 +170,22 @@ public final class Snapshots implements StateMachineStorage {
         ended = children(transfers, "");
     }
 
-    /** Whether the latest one is being restored from. */
+    /** Sets whether the latest snapshot is being restored. */
     public void restoring(boolean on) {
         restoring = on;
     }
 
-    /** What came is removed: the leader sends it again, beside it. */
+    /** Deletes the received files when rejecting, because the leader sends them again to a new directory. */
     private void refuseWhileRestoring() throws IOException {
         if (restoring) {
             for (Path transfer : children(Objects.requireNonNull(incoming), "")) {
                 DurableFiles.deleteTree(transfer);
             }
-            throw new IllegalStateException("the snapshot before this one is still being restored from");
+            throw new IllegalStateException("The previous snapshot is still being restored");
         }
     }
 
-    /** Looks again at what is there; an installation leaves something new. */
+    /** Rescans the directory for the latest readable snapshot, for example after an installation. */
     public void reload() throws IOException {
         DurableFiles.sync(directory());
         DurableFiles.sync(Objects.requireNonNull(directory().getParent()));
@@ -195,7 +195,7 @@ public final class Snapshots implements StateMachineStorage {
                 found = new Snapshot(candidate, position(candidate), SnapshotDigests.read(candidate));
                 break;
             } catch (IOException e) {
-                LOG.error("snapshot {} is damaged; trying the one before", candidate, e);
+                LOG.error("Snapshot {} is damaged. Trying the previous snapshot.", candidate, e);
             }
         }
         latest = found;
@@ -233,13 +233,13 @@ public final class Snapshots implements StateMachineStorage {
                 .toList();
     }
 
-    /** Of the newest one, be it readable or not; -1 without any. */
+    /** Returns the index of the newest snapshot, readable or not, or -1 if there is none. */
     long newestIndex() throws IOException {
         List<Path> all = newestFirst();
         return all.isEmpty() ? -1 : position(all.get(0)).index();
     }
 
-    /** None where there is no such directory. */
+    /** Returns an empty list if the directory does not exist. */
     private static List<Path> children(Path parent, String prefix) throws IOException {
         if (!Files.isDirectory(parent)) {
             return List.of();

@@ -12,19 +12,18 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The end of Ratis' open segment as a power cut can leave it. The place of new entries holds zeros, and a disk writes sectors
- * whole or not at all, in any order: of an entry that was being synced any sectors may be missing, that with its length
- * too. Nobody was answered for it, since answers follow the sync, so it is cleared; Ratis would refuse to start.
+ * Distinguishes a torn write at the end of the open log segment from corruption. Segments are preallocated with zeros,
+ * and a disk writes sectors atomically but in any order, so after a power loss any sector of an unsynced entry may be
+ * missing. Such an entry was never acknowledged, so it is discarded; Ratis would refuse to start.
  *
- * <p>Anything else is damage and stops the start, with the log left as it is. Ratis alone would take what lies behind a
- * flipped length for an entry that was cut off, and drop it. A missing sector is no proof by itself: an entry may hold
- * zeros, and a length that grew by a flipped bit reaches into those behind the log. So the entry is torn only if also
+ * <p>Anything else is corruption, which stops startup and leaves the log unchanged. Ratis would mistake a corrupt length
+ * for a truncated entry and drop the rest of the log. A zeroed sector alone proves nothing, because an entry may contain
+ * zeros and a corrupt length may extend into the preallocated space. An entry is therefore torn only if, in addition:
  *
  * <ul>
- *   <li>neither the state nor a snapshot has it: they take nothing that was not synced.
- *   <li>no whole entry follows that was written so much later that this one had been synced before it. Those of the same
- *       sync go with the torn one.
- *   <li>it is not whole but for its length, or for one bit.
+ *   <li>neither the state nor a snapshot contains it, because they contain only synced entries;
+ *   <li>no valid entry from a later sync follows it (entries from the same sync are discarded with it);
+ *   <li>correcting its length or a single bit does not make it valid.
  * </ul>
  *
  * <pre>
@@ -34,22 +33,22 @@ import java.util.zip.CRC32C;
 final class TornTail {
 
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
-    /** At most so many entries are written before a sync. */
+    /** Maximum number of entries written between two syncs. */
     static final int SYNCED_AT_ONCE = 128;
 
     private static final int SECTOR = 512;
     private static final int MAX_LENGTH_BYTES = 5;
-    /** Of an entry's first two fields, as Protocol Buffers mark them. */
+    /** Protocol Buffers tags of an entry's first two fields. */
     private static final int TERM = 0x08;
 
     private static final int INDEX = 0x10;
-    /** In a larger entry that is torn some flipped bit would be found by chance; worth the risk where others follow it. */
+    /** A larger torn entry could match a bit flip by chance, so it is tested only if valid entries follow it. */
     private static final int MAX_BYTES_TO_MEND = 64 << 10;
-    /** CRC-32C's polynomial, lowest bit first. */
+    /** The CRC-32C polynomial in reversed bit order. */
     private static final int POLYNOMIAL = 0x82f63b78;
 
     private final Segment segment;
-    /** Its position is where the next number is read. */
+    /** The segment's contents. The position marks the next varint to read. */
     private final ByteBuffer bytes;
 
     private final int limit;
@@ -61,10 +60,10 @@ final class TornTail {
     }
 
     /**
-     * By their first entries. Changes nothing; throws {@link IOException} with a sentence if the log is damaged.
+     * Checks all segments without changing them, and returns them in order. Throws if the log is corrupt.
      *
-     * @param current Ratis' directory of the group's log; may not be there yet
-     * @param reached the last entry that the state or a snapshot has: it was synced before, and so were those before it
+     * @param current the Ratis directory that contains the log; may not exist yet
+     * @param reached the last entry in the state or a snapshot; it and all earlier entries were synced
      */
     static List<CheckedSegment> check(Path current, long reached) throws IOException {
         List<CheckedSegment> checked = new ArrayList<>();
@@ -84,28 +83,28 @@ final class TornTail {
             index++;
         }
         boolean closed = segment.last().isPresent();
-        // Ratis passes over what may follow the last entry of a closed one. Where fewer end the file, it was being cut.
+        // Ratis ignores data after a closed segment's last entry. A file with fewer entries was being truncated.
         boolean cut = at == limit && index > segment.first();
         if (closed ? cut || index > segment.last().getAsLong() : isZero(at, limit)) {
             return new CheckedSegment(
                     segment, Math.min(index - 1, segment.last().orElse(Long.MAX_VALUE)), at, at);
         }
         if (index <= reached) {
-            throw damaged(at, index, "though entry " + reached + " was applied already");
+            throw damaged(at, index, "although entry " + reached + " was already applied");
         }
         boolean synced = closed || wholeEntry(at, index + SYNCED_AT_ONCE) < limit;
         int next = wholeEntry(at, index);
         if (synced || !begun || isNearlyWhole(at, next) || !lacksSector(at, next)) {
-            throw damaged(at, index, "and no crash leaves it so");
+            throw damaged(at, index, "and a crash cannot explain the damage");
         }
         return new CheckedSegment(segment, index - 1, at, contentEnd());
     }
 
     private IOException damaged(int at, long index, String why) {
-        return new IOException("entry " + index + ", at byte " + at + " of " + segment.file()
-                + ", is not what its checksum says, " + why
-                + ". The file was left as it is. Put a sound copy of it in its"
-                + " place. Without one this peer must not vote: " + LogGap.WAY_OUT);
+        return new IOException("Raft log entry " + index + " at byte " + at + " of " + segment.file()
+                + " does not match its checksum, " + why
+                + ". The file was left unchanged. Replace it with an intact copy. Otherwise this peer must not vote: "
+                + LogGap.WAY_OUT);
     }
 
     private boolean isWhole(int at) {
@@ -113,14 +112,14 @@ final class TornTail {
         return end <= limit && difference(at, (int) end) == 0;
     }
 
-    /** Behind the checksum, as the entry's length says; past the file for a length that is none. */
+    /** Returns the offset after the entry's checksum, or an offset past the file if its length is invalid. */
     private long end(int at) {
         bytes.position(at);
         long length = number();
         return length < 0 || length > limit ? Long.MAX_VALUE : bytes.position() + length + Integer.BYTES;
     }
 
-    /** Between the checksum that is there and the right one. */
+    /** Returns the XOR of the stored and the computed checksum. */
     private int difference(int at, int end) {
         int checksumAt = end - Integer.BYTES;
         CRC32C crc = new CRC32C();
@@ -128,7 +127,7 @@ final class TornTail {
         return bytes.getInt(checksumAt) ^ (int) crc.getValue();
     }
 
-    /** Where the first one begins, from {@code from} on, that has the index or a later one; the limit without any. */
+    /** Returns the offset of the next valid entry with at least this index, or the limit if there is none. */
     private int wholeEntry(int from, long index) {
         for (int at = from; at < limit; at++) {
             long ahead = index(at) - index;
@@ -139,17 +138,17 @@ final class TornTail {
         return limit;
     }
 
-    /** What an entry that began here would have as its index, or -1: cheaper than a checksum at each byte. */
+    /** Returns the index that an entry at this offset would have, or -1. Cheaper than a checksum at each offset. */
     private long index(int at) {
         bytes.position(at);
         if (number() <= 0 || number() != TERM || number() <= 0) {
             return -1;
         }
-        // The very first one is 0, which is not written.
+        // Protocol Buffers omit the field for index 0.
         return number() == INDEX ? number() : 0;
     }
 
-    /** At the position, which it moves; -1 where none ends. */
+    /** Reads a varint and advances the position. Returns -1 if the varint does not end. */
     private long number() {
         long number = 0;
         for (int shift = 0; shift < Long.SIZE && bytes.hasRemaining(); shift += 7) {
@@ -168,10 +167,10 @@ final class TornTail {
         return isWholeWithAnotherLength(at, next) || (telling && isOneBit(difference(at, (int) end), end - at));
     }
 
-    /** Whatever its length has become: it ends where the next one begins, or what is written does. */
+    /** Returns true if the entry is valid when it is assumed to end at the next entry or at the end of the data. */
     private boolean isWholeWithAnotherLength(int at, int next) {
         int first = next < limit ? next : contentEnd();
-        // Its checksum may end with zeros.
+        // The checksum may end with zero bytes.
         int last = next < limit ? next : Math.min(limit, first + Integer.BYTES - 1);
         for (int end = first; end <= last; end++) {
             for (int lengthBytes = 1; lengthBytes <= MAX_LENGTH_BYTES; lengthBytes++) {
@@ -200,7 +199,7 @@ final class TornTail {
         return bytes.getInt(checksumAt) == (int) crc.getValue();
     }
 
-    /** What a flipped bit does to a CRC depends on nothing but its distance from the end. */
+    /** Detects a single flipped bit, whose effect on a CRC depends only on its distance from the end. */
     private static boolean isOneBit(int difference, long entryBytes) {
         int effect = 1;
         for (long bits = (entryBytes - Integer.BYTES) * Byte.SIZE; bits > 0; bits--) {
@@ -212,7 +211,10 @@ final class TornTail {
         return Integer.bitCount(difference) == 1;
     }
 
-    /** Of an entry that reaches to the next whole one, or as far as its length says; where that is missing, as there are bytes. */
+    /**
+     * Returns true if a sector of the entry is all zeros. The entry is assumed to extend to the next valid entry, or
+     * else to its stated length or the end of the data, whichever is further.
+     */
     private boolean lacksSector(int at, int next) {
         long end = next < limit ? next : Math.max(end(at), contentEnd());
         for (long from = at; from < end; from = (from / SECTOR + 1) * SECTOR) {
@@ -231,7 +233,7 @@ final class TornTail {
         return end;
     }
 
-    /** Also past the end of the file: what was to grow it may be missing. */
+    /** Treats bytes past the end of the file as zeros, because the write that extended it may be lost. */
     private boolean isZero(long from, long to) {
         for (long at = from; at < Math.min(to, limit); at++) {
             if (bytes.get((int) at) != 0) {

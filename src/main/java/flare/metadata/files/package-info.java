@@ -1,4 +1,4 @@
-/** A peer's directory: its identity, Ratis' log files, and snapshots with their digests. */
+/** A peer's directory: its identity, the Ratis log files, and snapshots with their manifests. */
 @NullMarked
 package flare.metadata.files;
 

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first start of a founder that is not alone. It waits until all of them have shown that nobody can have acknowledged
- * anything, however long one of them takes: see {@link BootstrapRule}.
+ * Bootstraps a Raft group with several initial peers (founders). Waits, without a timeout, until all founders have
+ * shown that no entry can have been acknowledged yet. See {@link BootstrapRule}.
  */
 final class Bootstrap {
 
@@ -29,7 +29,7 @@ final class Bootstrap {
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration TELL_PERIOD = Duration.ofSeconds(10);
 
-    /** How a founder answered; a sentence's end instead of a stage where it did not, or not as one of ours. */
+    /** A founder's stage (empty if it is unreachable or in another group), and the reason to log while waiting. */
     private record Answer(Optional<Stage> stage, String problem) {}
 
     private final MetaDirectory directory;
@@ -47,9 +47,9 @@ final class Bootstrap {
     }
 
     /**
-     * Returns once this process may vote in the group of these founders.
+     * Returns once this process may vote in the founders' group.
      *
-     * @throws IOException with a sentence, if the group is there already and this process's part of it is lost
+     * @throws IOException if the group already exists and this peer has lost its log
      */
     static void await(MetaDirectory directory, RaftMembers members, String bind, PeerRpc rpc, RaftTransport transport)
             throws IOException {
@@ -95,19 +95,19 @@ final class Bootstrap {
         try {
             groups = rpc.groups(peer(other));
         } catch (IOException | RuntimeException e) {
-            LOG.debug("{} does not answer yet", other, e);
-            return new Answer(Optional.empty(), "does not answer");
+            LOG.debug("{} does not respond yet", other, e);
+            return new Answer(Optional.empty(), "does not respond");
         }
         for (Stage stage : Stage.values()) {
             if (groups.contains(BootstrapPort.shown(own.group(), other.id(), stage))) {
-                return new Answer(Optional.of(stage), "has yet to hear of all the others");
+                return new Answer(Optional.of(stage), "has not reached all other peers yet");
             }
         }
         return new Answer(
                 Optional.empty(),
-                "answers as a peer of other flare.raft.peers than " + own.peer()
-                        + " has: one list in all is needed, or,"
-                        + " to follow a group that is there, flare.raft.join = true under a new flare.raft.peer");
+                "has different flare.raft.peers than " + own.peer()
+                        + " (use the same list everywhere, or join an existing group with flare.raft.join = true and "
+                        + "a new flare.raft.peer)");
     }
 
     private void tell(Map<Member, Answer> answers) {
@@ -115,13 +115,14 @@ final class Bootstrap {
         if (now - tellAgainAtNanos < 0 && answers.equals(told)) {
             return;
         }
-        // At a common start all come up one after the other: nothing to tell of.
+        // Don't log the first round, because peers that start together come up one after another.
         boolean first = told.isEmpty();
         told = Map.copyOf(answers);
         tellAgainAtNanos = now + TELL_PERIOD.toNanos();
         if (!first) {
             LOG.info(
-                    "peer {} waits for the first start of the metadata log, which needs all of flare.raft.peers once: {}",
+                    "Peer {} is waiting to bootstrap the Raft group, which requires all of flare.raft.peers"
+                            + " to be running: {}",
                     own.peer(),
                     answers.entrySet().stream()
                             .filter(entry -> entry.getValue().stage().isEmpty()
@@ -139,9 +140,9 @@ final class Bootstrap {
                 .findFirst()
                 .orElseThrow();
         boolean removed = wasRemoved(other);
-        return new IOException("peer " + own.peer() + (removed ? " was removed from the group" : " has lost its log")
-                + ", says " + other.id() + " at " + other.address()
-                + ": with an empty directory it would vote on what it has forgotten. "
+        return new IOException("Peer " + own.peer()
+                + (removed ? " was removed from the Raft group" : " has lost its Raft log") + ", according to "
+                + other.id() + " at " + other.address() + ". It must not vote with an empty directory. "
                 + (removed ? MetaDirectory.joinAnew() : MetaDirectory.comeBack(own.peer())));
     }
 
@@ -154,7 +155,7 @@ final class Bootstrap {
                             .noneMatch(peer -> peer.getId().toStringUtf8().equals(own.peer())))
                     .isPresent();
         } catch (IOException | RuntimeException e) {
-            LOG.debug("{} does not tell of its members", other, e);
+            LOG.debug("Cannot get the group's members from {}", other, e);
             return false;
         }
     }
@@ -171,7 +172,7 @@ final class Bootstrap {
             Thread.sleep(PAUSE.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for the other founders", e);
+            throw new IOException("Interrupted while waiting for the other initial peers", e);
         }
     }
 }

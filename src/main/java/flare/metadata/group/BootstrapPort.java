@@ -19,8 +19,8 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
 /**
- * Answers on the Raft port while there is no peer: asked as one is for its groups, it tells how far this founder is by the id
- * of a group that is none.
+ * Serves the Raft port before the peer is started. Responds to Ratis group list requests with a synthetic group id that
+ * encodes this founder's bootstrap stage.
  */
 final class BootstrapPort implements Closeable {
 
@@ -42,7 +42,7 @@ final class BootstrapPort implements Closeable {
                 .build();
     }
 
-    /** Throws {@link IOException} if the port can't be had. */
+    /** Throws {@link IOException} if the port cannot be bound. */
     static BootstrapPort open(InetSocketAddress address, UUID group, String peer, Stage stage, RaftTransport transport)
             throws IOException {
         BootstrapPort port = new BootstrapPort(address, group, peer, stage, transport);
@@ -50,14 +50,14 @@ final class BootstrapPort implements Closeable {
         return port;
     }
 
-    /** The id by which that founder of the group shows its stage; of one that has the group the group's own. */
+    /** Returns the group id that encodes a founder's stage. A founder that has the group reports the real id. */
     static RaftGroupId shown(UUID group, String peer, Stage stage) {
         String text = "flare founding\n" + stage + "\n" + group + "\n" + peer;
         return RaftGroupId.valueOf(
                 stage == Stage.HAS ? group : UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** What is true on disk already. */
+    /** Advertises a stage, which must already be durable. */
     void show(Stage now) {
         stage = now;
     }
@@ -67,7 +67,7 @@ final class BootstrapPort implements Closeable {
         server.shutdownNow();
         try {
             if (!server.awaitTermination(END_LIMIT_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException("port " + server.getPort() + " was not given back");
+                throw new IOException("Port " + server.getPort() + " was not released in time");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

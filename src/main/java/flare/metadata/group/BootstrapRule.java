@@ -4,19 +4,19 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * When a founder takes its group. An entry can be acknowledged only once two founders have the group, which is after every one
- * was marked; so one that is not marked and finds the group taken has lost what it had, and never takes it again. Without
- * the marks a slow first-comer would find the group taken, too.
+ * Decides when a founder may create its Raft group. An entry can be acknowledged only after two founders have the
+ * group, and that happens only after every founder has written its marker. A founder without a marker that finds an
+ * existing group has therefore lost its data and must not rejoin. The marker distinguishes it from a slow founder.
  */
 final class BootstrapRule {
 
-    /** What a founder's directory has. */
+    /** The contents of a founder's directory. */
     enum Stage {
-        /** Nothing: it was never used, or emptied. */
+        /** The directory is new or was emptied. */
         FRESH,
-        /** The mark, on disk: when it was made no other founder had the group. */
+        /** The directory has the marker, which was written when no founder had the group. */
         MARKED,
-        /** The group. */
+        /** The directory has the group. */
         HAS
     }
 
@@ -30,8 +30,8 @@ final class BootstrapRule {
     private BootstrapRule() {}
 
     /**
-     * @param own without the group
-     * @param others the stage of each other founder as it answered since this process started; empty where it did not
+     * @param own this founder's stage; never HAS
+     * @param others each other founder's stage as reported since this process started; empty if it did not respond
      */
     static Step next(Stage own, Collection<Optional<Stage>> others) {
         boolean taken = others.contains(Optional.of(Stage.HAS));

@@ -35,21 +35,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the group and changes its membership, from any member: orders go to the leader, each on condition that the
- * members are still those that were looked at, so that of two operators one is refused.
+ * Inspects and changes the membership of the Raft group from any member. Changes go to the leader as a compare-and-set
+ * on the membership, so one of two concurrent changes is rejected.
  */
 public final class GroupAdmin implements RaftPeers, Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupAdmin.class);
     private static final Duration ASK_LIMIT = Duration.ofSeconds(2);
     private static final Duration TRANSFER_LIMIT = Duration.ofSeconds(10);
-    /**
-     * A leader that is cut off answers no sooner. A new listener may take longer to be brought up to date; that goes on, and
-     * shows at the next look.
-     */
+    /** Bounds the wait for a partitioned leader. A listener that needs longer keeps catching up afterwards. */
     private static final Duration CHANGE_LIMIT = Duration.ofSeconds(20);
 
-    /** For a change of leader, or of members, that is under way to end. */
+    /** Timeout for a leader change or a membership change in progress to finish. */
     private static final Duration STEP_LIMIT = Duration.ofSeconds(30);
 
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -64,7 +61,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         return thread;
     });
 
-    /** @param local the members as this peer's log has them */
+    /** @param local supplies the configuration in this peer's log */
     public GroupAdmin(RaftGroupId group, Supplier<RaftConfiguration> local, RaftTransport transport) {
         this.questions = new PeerRpc(ASK_LIMIT, transport);
         this.orders = new PeerRpc(CHANGE_LIMIT, transport);
@@ -82,7 +79,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         return CompletableFuture.runAsync(() -> changeNow(change), threads);
     }
 
-    /** Has another voter lead if the peer does; completes without a change if not. */
+    /** Transfers leadership to another voter if the given peer is the leader. */
     CompletionStage<Void> leadElsewhere(RaftPeerId peer) {
         return CompletableFuture.runAsync(
                 () -> {
@@ -96,7 +93,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
                 threads);
     }
 
-    /** Where this process's own peer is bound, if not where the log says. */
+    /** Sets the address that the local peer is bound to, which may differ from the one in the log. */
     public void reachAt(RaftPeer own) {
         questions.reachAt(own);
         orders.reachAt(own);
@@ -113,8 +110,8 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     }
 
     /**
-     * Has the leader send the log to this process. Returns whether it is a member now, for good. Throws {@link IOException}
-     * where that can't be asked or done now.
+     * Asks the leader to add this process as a listener. Returns true once the change is committed, and false while
+     * another change is in progress.
      */
     boolean joinAsListener(RaftPeer own) throws IOException {
         GroupView view = look();
@@ -123,23 +120,22 @@ public final class GroupAdmin implements RaftPeers, Closeable {
             listeners.add(own);
         }
         try {
-            // Asked also where the leader names this peer: it does so before that is committed, and the next leader may
-            // undo it. An order that changes nothing is refused until then, as any is, and answered at once after that.
+            // Send the request even if the leader already lists this peer, because that entry may be uncommitted and
+            // the next leader may undo it. A no-op change is rejected until the commit and succeeds right after it.
             set(view, view.voters(), listeners);
             return true;
         } catch (IOException e) {
             if (!isBusy(e)) {
                 throw e;
             }
-            LOG.debug("this process or another is being brought up to date", e);
+            LOG.debug("Cannot join yet because a peer is catching up", e);
             return false;
         }
     }
 
     /**
-     * Has the log say where a lone voter is reached now, which may have moved since it founded its group: those that join go
-     * by the log. Of several voters one that moves is replaced, since the others look for it at the old place. Returns whether
-     * nothing is left to do.
+     * Records the new address of a sole voter that has moved, because joining peers take the address from the log. With
+     * several voters, a moved peer must be replaced instead. Returns true if there is nothing left to do.
      */
     boolean moveIfAlone(RaftPeer own) throws IOException {
         RaftConfiguration conf = local.get();
@@ -152,24 +148,29 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         GroupView view = look();
         if (view.leader().isPresent()
                 && view.voterIds().equals(List.of(own.getId().toString()))) {
-            // Ratis takes members for unchanged whose ids and priorities are the same.
+            // Toggle the priority, because Ratis ignores a change in which all ids and priorities stay the same.
             RaftPeer moved = RaftPeer.newBuilder(own)
                     .setPriority(recorded.getPriority() == 0 ? 1 : 0)
                     .build();
             set(view, List.of(moved), view.listeners());
-            LOG.info("{} is reached at {} now, no more at {}", own.getId(), own.getAddress(), recorded.getAddress());
+            LOG.info(
+                    "The address of Raft peer {} is now {} (was {})",
+                    own.getId(),
+                    own.getAddress(),
+                    recorded.getAddress());
             if (!view.listeners().isEmpty()) {
                 LOG.warn(
-                        "{} look for {} at its old address until they are started again, with the new one in flare.raft.peers",
+                        "The listeners {} will use the old address of {} until they are restarted with the "
+                                + "new address in flare.raft.peers",
                         view.listenerIds(),
                         own.getId());
             }
         }
-        // Looked at again: another order may have written down the old address at the same moment.
+        // Check again later, because a concurrent change may have written the old address back.
         return false;
     }
 
-    /** Throws {@link IOException} if the members are not those of the view any more. */
+    /** Throws {@link IOException} if the membership has changed since the view was taken. */
     void leaveAsListener(GroupView view, RaftPeer own) throws IOException {
         set(
                 view,
@@ -182,7 +183,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     private void changeNow(RaftChange change) {
         if (change instanceof Add add) {
             LOG.info(
-                    "Adding the metadata peers {}{}",
+                    "Adding the Raft peers {}{}",
                     add.peers(),
                     add.replaced().map(old -> ", replacing " + old).orElse(""));
             GroupView view = lookAtLeader();
@@ -192,12 +193,12 @@ public final class GroupAdmin implements RaftPeers, Closeable {
                 changeLeader();
             }
         } else if (change instanceof Remove remove) {
-            LOG.info("Removing the metadata peers {}", remove.peers());
+            LOG.info("Removing the Raft peers {}", remove.peers());
             GroupView view = lookAtLeader();
             MembershipPlan plan = MembershipPlan.of(remove, view.views());
             apply(plan, view);
         } else if (change instanceof Transfer transfer) {
-            LOG.info("Transferring the metadata leadership to {}", transfer.to().orElse("another voter"));
+            LOG.info("Transferring Raft leadership to {}", transfer.to().orElse("another voter"));
             transfer(lookAtLeader(), transfer);
         }
     }
@@ -208,21 +209,23 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         try {
             transfer(view, to);
         } catch (IOException e) {
-            throw refused(to.id() + " was not made the leader", e);
+            throw refused("Cannot transfer leadership to " + to.id(), e);
         }
     }
 
     /**
-     * Ratis' leader takes a voter that came in its term for one that is being brought up to date, for as long as it leads: it
-     * doesn't step down for that voter's higher term, and stops sending to it when a listener that joins is lost. The next
-     * leader takes it for what it is.
+     * Forces a leader change after voters were added. A Ratis leader treats a voter added in its own term as still
+     * catching up: it ignores that voter's higher term, and stops replicating to it if a joining listener is lost.
      */
     private void changeLeader() {
         try {
             GroupView view = lookAtLeader();
             transfer(view, MembershipPlan.successor(new Transfer(Optional.empty()), view.views(), view.voterIds()));
         } catch (IOException | FlareException e) {
-            LOG.warn("the new voters vote, but the leader was not changed; 'flare raft transfer' does that", e);
+            LOG.warn(
+                    "The new voters were added, but the leadership transfer that must follow failed. Run "
+                            + "'flare raft transfer'.",
+                    e);
         }
     }
 
@@ -234,11 +237,11 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         }
     }
 
-    /** Of several steps some may be done, and an even number of voters be left. */
+    /** Describes the state after a failed change, which may be partly applied and leave an even number of voters. */
     private String reached(MembershipPlan plan, GroupView before) {
         GroupView now = look();
         return now.leader().isEmpty()
-                ? "Nobody says that it leads; 'flare raft status' shows who votes once one does"
+                ? "There is no leader now; once there is one, 'flare raft status' shows the voters"
                 : MembershipPlan.reached(before.voterIds(), now.voterIds(), plan.goal());
     }
 
@@ -256,7 +259,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         }
     }
 
-    /** A leader may change at any moment; what was decided holds as long as the members are those it was decided for. */
+    /** Applies one step. Retries across leader changes for as long as the membership is the one planned for. */
     private GroupView step(GroupView decidedFor, List<String> voters, List<String> listeners) {
         long deadline = System.nanoTime() + STEP_LIMIT.toNanos();
         GroupView view = decidedFor;
@@ -267,7 +270,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
                 }
                 if (!view.hasMembers(voters, listeners)) {
                     if (!view.hasMembers(decidedFor.voterIds(), decidedFor.listenerIds())) {
-                        throw new FlareException(Fault.CONFLICT, "another changed the members meanwhile");
+                        throw new FlareException(Fault.CONFLICT, "The membership was changed concurrently");
                     }
                     view = awayFromLeaversLead(view, voters);
                     if (view.leader().isEmpty()) {
@@ -281,15 +284,15 @@ public final class GroupAdmin implements RaftPeers, Closeable {
                 return look();
             } catch (IOException e) {
                 if (!passes(e) || System.nanoTime() > deadline) {
-                    throw refused("the members were not changed to " + voters, e);
+                    throw refused("Cannot change the voters to " + voters, e);
                 }
-                LOG.info("the members are not changed yet, trying again: {}", e.toString());
+                LOG.info("The Raft membership change has not succeeded yet, retrying: {}", e.toString());
                 view = lookAgain(deadline);
             }
         }
     }
 
-    /** Throws {@link FlareException} if nobody leads for longer than a change of leader takes. */
+    /** Throws {@link FlareException} if there is no leader for longer than a leadership transfer takes. */
     private GroupView lookAtLeader() {
         GroupView view = look();
         if (view.leader().isEmpty()) {
@@ -330,7 +333,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         return false;
     }
 
-    /** A leader that leaves would answer its last requests with its own end: another one leads first. */
+    /** Transfers leadership first if the leader is being removed, because it would fail its last requests. */
     private GroupView awayFromLeaversLead(GroupView view, List<String> stay) throws IOException {
         RaftPeer leader = view.requireLeader();
         if (stay.contains(leader.getId().toString())) {
@@ -348,12 +351,12 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         }
     }
 
-    /** The old leader answers as soon as it is none any more. */
+    /** Waits for the new leader, because the old one responds as soon as it has stepped down. */
     private void awaitLeader() throws IOException {
         long deadline = System.nanoTime() + TRANSFER_LIMIT.toNanos();
         while (look().leader().isEmpty()) {
             if (System.nanoTime() > deadline) {
-                throw new IOException("nobody says that it leads after " + TRANSFER_LIMIT.toSeconds() + " s");
+                throw new IOException("no leader was elected within " + TRANSFER_LIMIT.toSeconds() + " s");
             }
             pause();
         }

@@ -2,7 +2,6 @@ package flare.metadata.group;
 
 import flare.metadata.RaftPeerView;
 import flare.metadata.Unavailable;
-import flare.model.FlareException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,9 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The group as its members told just now. Membership is what the leader says, or without one what this process knows.
+ * The state of the Raft group as just reported by its members. Membership comes from the leader or, without a leader,
+ * from the local configuration.
  *
- * @param infos their answers; none of those that gave none
+ * @param infos the responses of the reachable members
  */
 record GroupView(
         List<RaftPeer> voters,
@@ -42,7 +42,7 @@ record GroupView(
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupView.class);
 
-    /** Asks all at once. */
+    /** Queries all members in parallel. */
     static GroupView look(
             PeerRpc rpc,
             RaftGroupId group,
@@ -54,7 +54,7 @@ record GroupView(
         ask(rpc, group, listeners, infos, executor);
         Optional<Map.Entry<RaftPeer, GroupInfoReply>> leader = leader(infos);
         if (leader.isEmpty()) {
-            // Who has not joined yet knows only the peers of its settings, and they may know others.
+            // A joining process knows only its configured peers, so also ask the peers that those know.
             List<RaftPeer> others = infos.values().stream()
                     .flatMap(info -> info.getConf().stream())
                     .flatMap(conf -> peers(conf.getPeersList(), conf.getOldPeersList()).stream())
@@ -81,7 +81,7 @@ record GroupView(
                 .max(Comparator.comparingLong(entry -> leaderTerm(entry.getValue())));
     }
 
-    /** The term in which a peer leads. */
+    /** Returns the term in which the peer is leader. */
     static long leaderTerm(GroupInfoReply info) {
         return info.getRoleInfoProto().getLeaderInfo().getTerm();
     }
@@ -101,7 +101,7 @@ record GroupView(
         asked.forEach((peer, answer) -> answer.join().ifPresent(info -> infos.put(answering(peer, info), info)));
     }
 
-    /** Behind an address there may be another peer by now, and settings may name one without its random end. */
+    /** Uses the responder's own id, because the address may be reused and settings may omit the id's suffix. */
     private static RaftPeer answering(RaftPeer asked, GroupInfoReply info) {
         return RaftPeer.newBuilder(asked)
                 .setId(info.getRoleInfoProto().getSelf().getId())
@@ -112,7 +112,7 @@ record GroupView(
         try {
             return Optional.of(rpc.info(peer, group));
         } catch (IOException | RuntimeException e) {
-            LOG.debug("{} does not tell how it is", peer, e);
+            LOG.debug("Cannot get the status of {}", peer, e);
             return Optional.empty();
         }
     }
@@ -134,12 +134,10 @@ record GroupView(
                 .build();
     }
 
-    /** Throws {@link FlareException} without a leader. */
     RaftPeer requireLeader() {
-        return leader.orElseThrow(() -> Unavailable.because("no member of the Raft group says that it leads"));
+        return leader.orElseThrow(() -> Unavailable.because("The Raft group has no leader"));
     }
 
-    /** What the leader told. */
     GroupInfoReply requireLeaderInfo() {
         return Objects.requireNonNull(infos.get(requireLeader()));
     }
@@ -173,7 +171,7 @@ record GroupView(
                 .anyMatch(peer -> peer.getId().toString().equals(id));
     }
 
-    /** Ratis' leader may have stopped sending to one that is a member still. */
+    /** Returns true if the leader replicates to the peer. Ratis sometimes stops although it is still a member. */
     boolean leaderSendsTo(String id) {
         return requireLeaderInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
                 .anyMatch(follower -> follower.getId().getId().toStringUtf8().equals(id));
@@ -209,7 +207,7 @@ record GroupView(
                 leaderCommitted < 0 ? -1 : Math.max(0, leaderCommitted - applied));
     }
 
-    /** What is purged from the log is still applied. */
+    /** The commit index is at least the applied index, even if the entries have been purged from the log. */
     private static long index(LogInfoProto info, boolean committed) {
         TermIndexProto applied = info.getApplied();
         return committed && info.hasCommitted()

@@ -9,11 +9,11 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has another peer lead, where this one is about to stop or can't lead well. */
+/** Transfers leadership away from this peer when it is about to stop or cannot make progress. */
 public final class LeadershipTransfer {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
-    /** How long a stop waits for another peer to lead. */
+    /** Maximum time that shutdown waits for the transfer. */
     private static final Duration LIMIT = Duration.ofSeconds(2);
 
     private final GroupAdmin peers;
@@ -26,15 +26,15 @@ public final class LeadershipTransfer {
         this.leads = leads;
     }
 
-    /** Completes once another peer leads, or none does. */
+    /** Completes when the transfer has succeeded or failed. */
     public CompletionStage<Void> begin() {
         return peers.leadElsewhere(own).exceptionally(refused -> {
-            LOG.warn("no other peer leads the metadata log: {}", FlareException.rootMessage(refused));
+            LOG.warn("Cannot transfer Raft leadership to another peer: {}", FlareException.rootMessage(refused));
             return null;
         });
     }
 
-    /** Before a stop: else the others notice only by its silence, and nobody can write for a second or two. */
+    /** Transfers leadership before shutdown. Otherwise writes would stall until the election timeout. */
     public void finish() {
         try {
             if (leads.getAsBoolean()) {
@@ -43,7 +43,7 @@ public final class LeadershipTransfer {
                         .join();
             }
         } catch (FlareException e) {
-            LOG.debug("nothing to hand over", e);
+            LOG.debug("No leadership to transfer", e);
         }
     }
 }

@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who this process is in which group. A directory that has an identity decides that for good; the settings count at its
- * first start only. Then the peers they name found the group together, and a process that joins looks for theirs and takes
- * an id with a random end: lost with its directory, it never comes back, so that no removed or wiped peer does.
+ * This process's peer id and Raft group. The settings determine them only at the first start; afterwards the
+ * directory's identity does. At the first start the configured peers bootstrap a group together, or a joining process
+ * finds their group and adds a random suffix to its id, so that a removed or wiped peer's id is never reused.
  *
- * @param first the members to begin with; those in Ratis' own files, where there are some, count instead
- * @param joins whether the group has still to be asked to send its log
+ * @param first the initial members; ignored once Ratis has stored a configuration
+ * @param joins true if this peer still has to be added to the group as a listener
  */
 public record Membership(Identity identity, Member own, List<RaftPeer> first, boolean joins) {
 
@@ -36,9 +36,9 @@ public record Membership(Identity identity, Member own, List<RaftPeer> first, bo
     }
 
     /**
-     * @param bind where this process listens
-     * @param limit how long a process that joins looks for the group
-     * @throws IOException with a sentence, if the directory is not this process's to use or there is no group to join
+     * @param bind the address on which this process listens
+     * @param limit timeout for finding the group when joining
+     * @throws IOException if this process must not use the directory, or there is no group to join
      */
     public static Membership of(
             MetaDirectory directory, RaftMembers members, String bind, Duration limit, RaftTransport transport)
@@ -82,8 +82,8 @@ public record Membership(Identity identity, Member own, List<RaftPeer> first, bo
                 }
             }
             if (System.nanoTime() > deadline) {
-                throw new IOException("flare.raft.join = true, but none of flare.raft.peers, " + members.all()
-                        + ", told of a Raft group within " + limit.toSeconds() + " s");
+                throw new IOException("Cannot join: flare.raft.join = true, but none of flare.raft.peers "
+                        + members.all() + " reported a Raft group within " + limit.toSeconds() + " s");
             }
             GroupAdmin.pause();
         }
@@ -98,7 +98,7 @@ public record Membership(Identity identity, Member own, List<RaftPeer> first, bo
                 if (conf.isPresent() && conf.get().getPeersCount() > 0) {
                     Member own = members.own().named(members.own().id() + "-" + randomEnd());
                     List<RaftPeer> first = new ArrayList<>();
-                    // A lone voter that has just moved may not have written down its new address yet.
+                    // A sole voter that has just moved may not have recorded its new address yet.
                     conf.get()
                             .getPeersList()
                             .forEach(voter -> first.add(RaftPeer.newBuilder()
@@ -117,7 +117,7 @@ public record Membership(Identity identity, Member own, List<RaftPeer> first, bo
                 }
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("{} does not answer yet", seed, e);
+            LOG.debug("{} does not respond yet", seed, e);
         }
         return Optional.empty();
     }

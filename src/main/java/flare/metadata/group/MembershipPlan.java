@@ -10,16 +10,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What a change makes of the group, decided from its members as they are now; refused where it would leave less than there
- * is. Pure.
+ * Plans a membership change from the current members, and rejects unsafe changes. Does no I/O.
  *
- * @param steps the voters after each step: one more or one exchanged at a time, since Ratis refuses a step in which the new
- *     voters are half of all (RATIS-1912), and so that each new one is needed only once it has caught up
- * @param listeners after the last step; a new voter leaves them in its own
+ * @param steps the voters after each step. Each step adds or replaces one voter, because Ratis rejects a change in
+ *     which half of the voters are new (RATIS-1912), and so that a new voter is needed only after it has caught up
+ * @param listeners the listeners after the last step; a promoted listener is removed in its own step
  */
 record MembershipPlan(List<List<String>> steps, List<String> listeners) {
 
-    /** A voter further behind than this holds up commits where it is needed for them. */
+    /** A voter that lags by more entries than this would delay commits if it is needed for the majority. */
     static final long MAX_LAG = 10_000;
 
     MembershipPlan {
@@ -27,7 +26,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         listeners = List.copyOf(listeners);
     }
 
-    /** The voters after the last step. */
+    /** Returns the voters after the last step. */
     List<String> goal() {
         return steps.get(steps.size() - 1);
     }
@@ -37,19 +36,21 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
                 add.peers().stream().map(name -> member(name, members)).toList();
         for (RaftPeerView peer : added) {
             if (peer.voter()) {
-                throw conflict(peer.id() + " is a voter already");
+                throw conflict(peer.id() + " is already a voter");
             } else if (!peer.isReachable()) {
-                throw conflict(peer.id() + " does not answer at " + peer.address() + ": start it first");
+                throw conflict(peer.id() + " does not respond at " + peer.address() + "; start it first");
             } else if (!keepsUp(peer)) {
-                throw conflict(peer.id() + " is " + peer.lag() + " entries behind: it can vote once it is at most "
-                        + MAX_LAG + " behind; 'flare raft status' shows how far it is");
+                throw conflict(
+                        peer.id() + " is " + peer.lag() + " entries behind and can become a voter once it is at most "
+                                + MAX_LAG + " behind; 'flare raft status' shows its progress");
             }
         }
         Optional<RaftPeerView> replaced = add.replaced().map(name -> voter(name, members));
         List<String> voters = new ArrayList<>(ids(members, true));
         List<List<String>> steps = new ArrayList<>();
         for (int i = 0; i < added.size(); i++) {
-            // Of one or two the new voter would be half of all, and somebody must hand it the lead.
+            // With one or two voters, add before removing: the new voter would be half of all, and may need to take
+            // over.
             boolean exchanges = i == 0 && voters.size() > 2;
             if (exchanges) {
                 replaced.ifPresent(peer -> voters.remove(peer.id()));
@@ -61,7 +62,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
                 steps.add(List.copyOf(voters));
             }
         }
-        refuseEven(voters, add.even(), "add two at once, or one in place of another (--replace)");
+        refuseEven(voters, add.even(), "Add two voters at once, or replace an existing one (--replace)");
         steps.forEach(step -> refuseWithoutMajority(step, members));
         List<String> listeners = new ArrayList<>(ids(members, false));
         listeners.removeAll(voters);
@@ -76,49 +77,53 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         removed.forEach(peer -> voters.remove(peer.id()));
         removed.forEach(peer -> listeners.remove(peer.id()));
         if (voters.isEmpty()) {
-            throw conflict("nobody would be left to vote: the metadata would be lost");
+            throw conflict("Cannot remove all voters, because the metadata would be lost");
         }
         if (voters.size() < ids(members, true).size()) {
-            refuseEven(
-                    voters, remove.even(), "remove two at once, or have another take its place (raft add --replace)");
+            refuseEven(voters, remove.even(), "Remove two voters at once, or replace this one (raft add --replace)");
             refuseWithoutMajority(voters, members);
         }
         return new MembershipPlan(List.of(voters), listeners);
     }
 
-    /** The voter to lead after a change: one that answers, the furthest of those that stay: before it has applied its log it serves nobody. */
+    /**
+     * Selects the next leader: the requested voter, or else the reachable remaining voter with the highest applied
+     * index, because a new leader serves no requests until it has applied its log.
+     */
     static RaftPeerView successor(RaftChange.Transfer transfer, List<RaftPeerView> members, List<String> among) {
         if (transfer.to().isPresent()) {
             RaftPeerView peer = voter(transfer.to().get(), members);
             if (!peer.isReachable()) {
-                throw conflict(peer.id() + " does not answer at " + peer.address());
+                throw conflict(peer.id() + " does not respond at " + peer.address());
             }
             return peer;
         }
         return members.stream()
                 .filter(peer -> peer.voter() && peer.isReachable() && !peer.isLeader() && among.contains(peer.id()))
                 .max(java.util.Comparator.comparingLong(RaftPeerView::appliedIndex))
-                .orElseThrow(() -> conflict("no other voter answers that could lead"));
+                .orElseThrow(() -> conflict("No other voter is reachable to take over as leader"));
     }
 
-    /** Where a change that was refused or cut off has left the voters, and how to go on from there. */
+    /** Describes the voters after a failed or interrupted change, and how to continue or undo it. */
     static String reached(List<String> before, List<String> now, List<String> goal) {
         List<String> missing = without(goal, now);
         List<String> added = without(now, before);
         List<String> leaving = without(now, goal);
-        String voting = String.join(", ", now) + (now.size() == 1 ? " votes" : " vote") + " now";
+        String voting = "The voters are now: " + String.join(", ", now);
         if (missing.isEmpty() && !leaving.isEmpty()) {
-            return voting + ": 'flare raft remove " + String.join(" ", leaving) + even(goal) + "' goes on";
+            return voting + ". To continue, run 'flare raft remove " + String.join(" ", leaving) + even(goal) + "'";
         }
         boolean halfWay = !added.isEmpty() && !missing.isEmpty() && leaving.isEmpty();
         if (!halfWay) {
-            return voting + (missing.isEmpty() ? ", as was asked for" : "");
+            return voting + (missing.isEmpty() ? ", as requested" : "");
         }
-        return voting + ": 'flare raft add " + String.join(" ", missing) + even(goal) + "' goes on"
+        return voting + ". To continue, run 'flare raft add " + String.join(" ", missing) + even(goal) + "'"
                 + (without(before, now).isEmpty()
-                        ? ", 'flare raft remove " + String.join(" ", added) + even(before) + "' goes back"
+                        ? "; to undo, run 'flare raft remove " + String.join(" ", added) + even(before) + "'"
                         : "")
-                + (now.size() % 2 == 0 ? ". Until then no more of them may fail than of one less" : "");
+                + (now.size() % 2 == 0
+                        ? ". Until then, the group tolerates no more failures than with one voter fewer"
+                        : "");
     }
 
     private static String even(List<String> voters) {
@@ -138,9 +143,9 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
 
     private static void refuseEven(List<String> voters, boolean meant, String better) {
         if (voters.size() % 2 == 0 && !meant) {
-            throw conflict("there would be " + voters.size() + " voters, which survive no more failures than "
-                    + (voters.size() - 1) + " and need " + (voters.size() / 2 + 1)
-                    + " to go on: " + better + ", or say --even if that is meant for a while");
+            throw conflict("The change would leave " + voters.size() + " voters, which need a majority of "
+                    + (voters.size() / 2 + 1) + " and tolerate no more failures than " + (voters.size() - 1) + ". "
+                    + better + ", or pass --even if this is temporary");
         }
     }
 
@@ -151,12 +156,15 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         int needed = voters.size() / 2 + 1;
         int answering = voters.size() - unfit.size();
         if (answering < needed) {
-            throw conflict("of " + voters.size() + " voters " + needed + " would have to answer and be at most "
+            throw conflict("The change would block all writes: " + voters.size() + " voters need a majority of "
+                    + needed + " that respond and are at most "
                     + MAX_LAG
-                    + " entries behind, and " + answering + " do: each write would wait for the others. "
+                    + " entries behind, but there are only " + answering + ". "
                     + unfit.stream()
                             .map(peer -> peer.id() + " at " + peer.address()
-                                    + (peer.isReachable() ? " is " + peer.lag() + " behind" : " is silent"))
+                                    + (peer.isReachable()
+                                            ? " is " + peer.lag() + " entries behind"
+                                            : " does not respond"))
                             .collect(Collectors.joining(", ")));
         }
     }
@@ -168,12 +176,12 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
     private static RaftPeerView voter(String name, List<RaftPeerView> members) {
         RaftPeerView peer = member(name, members);
         if (!peer.voter()) {
-            throw conflict(peer.id() + " does not vote: 'flare raft add' makes it a voter");
+            throw conflict(peer.id() + " is not a voter; promote it with 'flare raft add'");
         }
         return peer;
     }
 
-    /** By its id, or by what its id begins with where only one does. */
+    /** Finds a member by its full id, or by its id without the random suffix if that is unambiguous. */
     private static RaftPeerView member(String name, List<RaftPeerView> members) {
         List<RaftPeerView> exact =
                 members.stream().filter(peer -> peer.id().equals(name)).toList();
@@ -186,11 +194,11 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         if (found.isEmpty()) {
             throw new FlareException(
                     Fault.NO_SUCH_NODE,
-                    "there is no peer " + name + ": " + all
-                            + " are. A new one is an API process started with flare.raft.join = true");
+                    "Unknown peer " + name + "; the members are " + all
+                            + ". To add a peer, first start an API process with flare.raft.join = true");
         }
         if (found.size() > 1) {
-            throw conflict(name + " may be several: " + all + "; name the whole id");
+            throw conflict("The name " + name + " is ambiguous; use the full id (the members are " + all + ")");
         }
         return found.get(0);
     }

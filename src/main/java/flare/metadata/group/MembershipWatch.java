@@ -14,36 +14,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has this process become a member when it joins, and notices when it is none any more: a listener that was removed hears
- * nothing, and would wait for a leader for ever.
+ * Adds a joining process to the group, and detects when this peer has been removed. A removed listener is not notified
+ * and would otherwise wait for a leader forever.
  */
 public final class MembershipWatch implements Closeable {
 
     /**
-     * What the watch asks of its peer.
+     * The local peer and its state.
      *
-     * @param hasPlace whether others can reach it at its address
+     * @param hasPlace true if other peers can reach this peer at its address
      */
     public record Own(
             RaftPeer peer, boolean hasPlace, BooleanSupplier isMember, BooleanSupplier hasLeader, LongSupplier term) {}
 
-    /** What becomes of the peer. */
+    /** Callbacks for changes in the local peer's membership. */
     public interface Events {
-        /** Its process must become a member first, should it end before it is one. */
+        /** Records that the peer must join again, in case the process stops before it has done so. */
         void joining() throws IOException;
 
         void joined() throws IOException;
 
         void removed();
 
-        /** It stopped by itself, and is a member still. */
+        /** Called if the peer stopped unexpectedly and is still a member. */
         void broken();
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(MembershipWatch.class);
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final int SILENT_PERIODS = 10;
-    /** For a leader to be there that knows why the peer ended. */
+    /** Time to wait for a leader that can tell whether the stopped peer was removed. */
     private static final Duration ENDED_LIMIT = Duration.ofSeconds(5);
 
     private final Own own;
@@ -82,15 +82,17 @@ public final class MembershipWatch implements Closeable {
                 askWhatBecame();
             }
         } catch (IOException | RuntimeException e) {
-            LOG.warn("looking for the members of the metadata log failed, trying again: {}", e.toString());
+            LOG.warn("Cannot check the Raft group's membership, retrying: {}", e.toString());
         }
     }
 
     private void join() throws IOException {
-        // This peer's own log names it from the start, since Ratis starts no listener otherwise.
+        // Ask the leader: the local configuration always lists this peer, or Ratis would not start a listener.
         if (group.joinAsListener(own.peer)) {
             joining = false;
-            LOG.info("{} follows the metadata log; 'flare raft add' makes it a voter", own.peer.getId());
+            LOG.info(
+                    "Peer {} has joined the Raft group as a listener. Run 'flare raft add' to make it a voter.",
+                    own.peer.getId());
             events.joined();
         }
     }
@@ -106,22 +108,22 @@ public final class MembershipWatch implements Closeable {
                 events.removed();
             }
         } else if (told.get().listenerIds().contains(id) && !told.get().leaderSendsTo(id)) {
-            // One that joined in its term was lost, and all of those with it. Without a vote, going and coming is safe.
-            LOG.warn("the leader has stopped sending the metadata log to {}: it leaves and joins again", id);
+            // Ratis drops all listeners added in a term if one of them is lost. A listener can safely leave and rejoin.
+            LOG.warn("The Raft leader has stopped replicating to listener {}. Leaving and rejoining the group.", id);
             events.joining();
             joining = true;
             group.leaveAsListener(told.get(), own.peer);
         }
     }
 
-    /** Ratis closed the peer. It does so with one that was removed, and at any failure of its own. */
+    /** Called when Ratis closes the peer, which happens after its removal or after an internal failure. */
     public void ended() {
         timer.execute(() -> {
             boolean removed;
             try {
                 removed = !own.isMember.getAsBoolean() || wasRemoved();
             } catch (IOException | RuntimeException e) {
-                LOG.warn("whether this peer was removed is not known: {}", e.toString());
+                LOG.warn("Cannot determine whether this peer was removed from the Raft group: {}", e.toString());
                 removed = false;
             }
             if (removed) {
@@ -132,7 +134,7 @@ public final class MembershipWatch implements Closeable {
         });
     }
 
-    /** A voter ends at its next pre-vote, and may not have heard of the entry that removed it. */
+    /** Asks the leader, because a removed voter stops at its next pre-vote and may not have seen its removal. */
     private boolean wasRemoved() throws IOException {
         long deadline = System.nanoTime() + ENDED_LIMIT.toNanos();
         while (true) {
@@ -147,7 +149,7 @@ public final class MembershipWatch implements Closeable {
         }
     }
 
-    /** Only a leader of this term or a later one knows: one that was cut off may know less than this peer. */
+    /** Ignores leaders of earlier terms, because a partitioned leader may know less than this peer. */
     private Optional<GroupView> leadersView() {
         return Optional.of(group.look())
                 .filter(view -> view.leader().isPresent()

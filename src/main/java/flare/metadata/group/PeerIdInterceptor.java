@@ -13,8 +13,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Has a peer answer only what is meant for it. Ratis doesn't look: where one that lost its disk comes back under a new id at
- * the old address, its word would count as that of the voter it was, though it has no vote.
+ * Rejects Raft requests that are addressed to a different peer id, which Ratis does not check. Otherwise a peer that
+ * returns under a new id at its old address would be counted as the voter that it used to be.
  */
 final class PeerIdInterceptor implements ServerInterceptor {
 
@@ -35,7 +35,7 @@ final class PeerIdInterceptor implements ServerInterceptor {
                 if (!refused && isForAnother(message)) {
                     refused = true;
                     call.close(
-                            Status.FAILED_PRECONDITION.withDescription("another peer, " + own + ", is here now"),
+                            Status.FAILED_PRECONDITION.withDescription("This address now belongs to peer " + own),
                             new Metadata());
                 }
                 if (!refused) {

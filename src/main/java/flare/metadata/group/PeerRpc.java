@@ -21,7 +21,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 
-/** Questions and orders to peers beside the log's own traffic. Each blocks, up to the limit given at first. */
+/** Blocking client for status and admin requests to peers. All calls have the same timeout. */
 public final class PeerRpc implements Closeable {
 
     private final ClientId id = ClientId.randomId();
@@ -32,12 +32,12 @@ public final class PeerRpc implements Closeable {
         rpc = new GrpcFactory(transport.parameters()).newRaftClientRpc(id, RatisProperties.client(limit));
     }
 
-    /** Uses this address of the peer from now on, whatever others say. */
+    /** Uses this address for the peer from now on, regardless of the configuration. */
     void reachAt(RaftPeer peer) {
         rpc.addRaftPeers(List.of(peer));
     }
 
-    /** The groups that the process is a member of. */
+    /** Returns the groups that the peer is a member of. */
     List<RaftGroupId> groups(RaftPeer peer) throws IOException {
         RaftClientReply reply =
                 send(peer, new GroupListRequest(id, peer.getId(), RaftGroupId.randomId(), calls.getAndIncrement()));
@@ -73,7 +73,7 @@ public final class PeerRpc implements Closeable {
         try {
             return rpc.sendRequest(request);
         } catch (IOException | RuntimeException e) {
-            // The next call makes a new connection: gRPC would wait longer and longer with this one.
+            // Reconnect on the next call, because gRPC's reconnect backoff would keep growing on this channel.
             rpc.handleException(peer.getId(), e, true);
             throw new IOException(peer.getId() + " at " + peer.getAddress() + ": " + e.getMessage(), e);
         }

@@ -10,12 +10,12 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The group as the settings name it, and which of it this process is. A founded group's id is made from the peers' ids, so
- * that processes with one list form one group, and with another list another. It stays when members come and go.
+ * The configured Raft peers and this process's place among them. The group id is derived from the ids of the initial
+ * peers, so only processes with the same list form a group. It does not change with later membership changes.
  *
- * @param own this process's entry; its port is what is listened on
- * @param all those that found the group
- * @param joins whether this process is none of them
+ * @param own this process's entry, including the port to listen on
+ * @param all the peers that bootstrap the group
+ * @param joins true if this process is not one of them
  */
 public record RaftMembers(Member own, List<Member> all, boolean joins) {
 
@@ -34,19 +34,19 @@ public record RaftMembers(Member own, List<Member> all, boolean joins) {
                         Integer.parseInt(text.substring(colon + 1)));
             }
             throw new InvalidSettingException(
-                    "flare.raft.peers = " + text + " is not allowed: id@host:port, such as a@host-a:8010, is");
+                    "flare.raft.peers = " + text + " is not allowed: expected id@host:port, such as a@host-a:8010");
         }
 
         public String address() {
             return host + ":" + port;
         }
 
-        /** Whether others could reach it there: any address and any free port are no place. */
+        /** Returns true if other peers can connect to this address, which rules out wildcard hosts and port 0. */
         public boolean isPlace() {
             return port != 0 && !ANY.contains(host);
         }
 
-        /** The same place under an id that the settings do not know. */
+        /** Returns the same address with a different id. */
         Member named(String other) {
             return new Member(other, host, port);
         }
@@ -61,7 +61,7 @@ public record RaftMembers(Member own, List<Member> all, boolean joins) {
         all = List.copyOf(all);
     }
 
-    /** Throws {@link InvalidSettingException} if the settings contradict themselves. */
+    /** Throws {@link InvalidSettingException} if the settings are inconsistent. */
     public static RaftMembers of(RaftSettings settings, String bind) {
         if (settings.peers().isEmpty()) {
             Member own = new Member(settings.peer().orElse(ALONE), bind, settings.port());
@@ -72,7 +72,7 @@ public record RaftMembers(Member own, List<Member> all, boolean joins) {
         for (Member member : all) {
             if (!ids.add(member.id)) {
                 throw new InvalidSettingException(
-                        "flare.raft.peers names " + member.id + " twice: an id of its own for each peer is allowed");
+                        "flare.raft.peers lists " + member.id + " twice; each peer needs a unique id");
             }
         }
         if (settings.join()) {
@@ -90,13 +90,14 @@ public record RaftMembers(Member own, List<Member> all, boolean joins) {
         String name = settings.peer().orElseThrow();
         if (founders.contains(name)) {
             throw new InvalidSettingException("flare.raft.join = true is not allowed: flare.raft.peer = " + name
-                    + " is one of flare.raft.peers, which found the group; a new name is");
+                    + " is one of the initial peers in flare.raft.peers; choose a new name");
         }
         Member own = new Member(name, bind, settings.port());
         if (!own.isPlace()) {
             throw new InvalidSettingException(
-                    "flare.raft.join = true is not allowed: the others must reach flare.bind = " + bind
-                            + ", flare.raft.port = " + settings.port() + "; an address of this machine and a port are");
+                    "flare.raft.join = true is not allowed: other peers cannot reach flare.bind = " + bind
+                            + ", flare.raft.port = " + settings.port()
+                            + "; set a specific address of this machine and a fixed port");
         }
         return own;
     }
@@ -108,14 +109,14 @@ public record RaftMembers(Member own, List<Member> all, boolean joins) {
                         : member.port == settings.port())
                 .toList();
         if (candidates.size() != 1) {
-            throw new InvalidSettingException("flare.raft.peer = "
-                    + settings.peer().orElse("null") + " is not allowed: with flare.raft.peers = " + settings.peers()
-                    + " the id of one of them is");
+            throw new InvalidSettingException(
+                    "flare.raft.peer = " + settings.peer().orElse("null")
+                            + " is not allowed: expected one of the ids in flare.raft.peers = " + settings.peers());
         }
         Member own = candidates.get(0);
         if (settings.port() != 0 && settings.port() != own.port) {
-            throw new InvalidSettingException("flare.raft.port = " + settings.port() + " is not allowed: " + own.port
-                    + ", the port of " + own.id + " in flare.raft.peers, is");
+            throw new InvalidSettingException("flare.raft.port = " + settings.port() + " is not allowed: expected "
+                    + own.port + ", the port of " + own.id + " in flare.raft.peers");
         }
         return own;
     }

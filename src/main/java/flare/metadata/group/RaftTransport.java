@@ -11,7 +11,7 @@ import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
-/** How peers of the metadata log reach each other: plainly, or over TLS with certificates on both sides. */
+/** The transport between Raft peers: plain TCP or mutual TLS. */
 public final class RaftTransport {
 
     private final Optional<GrpcTlsConfig> tls;
@@ -25,8 +25,8 @@ public final class RaftTransport {
     }
 
     /**
-     * @param keys asked anew for each connection
-     * @param trust of either side; whether the host is to be compared is its matter
+     * @param keys consulted for each new connection
+     * @param trust used by both client and server; responsible for any host name verification
      */
     public static RaftTransport secured(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
         return new RaftTransport(Optional.of(new GrpcTlsConfig(keys, trust, true)));
@@ -36,14 +36,14 @@ public final class RaftTransport {
         return tls.isPresent();
     }
 
-    /** For a client of Ratis. */
+    /** Returns the parameters for a Ratis client. */
     public Parameters parameters() {
         Parameters parameters = new Parameters();
         tls.ifPresent(config -> GrpcConfigKeys.TLS.setConf(parameters, config));
         return parameters;
     }
 
-    /** For the server of one peer. */
+    /** Returns the parameters for a peer's Ratis server. */
     public Parameters parameters(RaftPeerId own) {
         Parameters parameters = parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(

@@ -1,4 +1,4 @@
-/** The members of the Raft group: how it is founded, joined, changed and reached. */
+/** Raft group membership: bootstrap, joining, membership changes and transport. */
 @NullMarked
 package flare.metadata.group;
 

@@ -15,13 +15,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The commands that have no outcome yet: those that wait, in the order they came, and those that were packed into batches, each of
- * which becomes a log entry. Packing gives a command its operation id, which it keeps until the log has answered. Knows no log, no
- * clock and no actor.
+ * Holds the commands that have no outcome yet, either waiting in arrival order or packed into batches. Each batch
+ * becomes one log entry. Packing assigns an operation id, which the command keeps across retries. Does no I/O.
  */
 final class CommandQueue {
 
-    /** A command under its operation id. */
+    /** A command with its operation id. */
     record Pending(EncodedEnvelope written, Submit submit) {
 
         Envelope envelope() {
@@ -29,8 +28,8 @@ final class CommandQueue {
         }
 
         /**
-         * What is proposed from now on. Under the id of a command that was given up goes one without effect: it is answered
-         * what became of the first if that was applied, and else keeps it from being applied later.
+         * Returns the command to propose on a retry. A timed-out command is replaced by a no-op with the same id, which
+         * returns the original's outcome if it was applied and otherwise prevents it from being applied later.
          */
         private Pending current(long nowNanos) {
             return envelope().session() == 0 || !submit.isGivenUp(nowNanos)
@@ -50,7 +49,7 @@ final class CommandQueue {
 
     record Refusal(Submit submit, FlareException reason) {}
 
-    /** @param batch without commands if nothing that was left could go */
+    /** @param batch empty if no waiting command could be packed */
     record Packed(Batch batch, List<Refusal> refused) {}
 
     private final long maxEntryBytes;
@@ -61,12 +60,12 @@ final class CommandQueue {
     private long numberedSession;
     private long nextSequence;
 
-    /** @param maxEntryBytes of several commands together; one alone may be larger */
+    /** @param maxEntryBytes size limit for a batch; a single command may exceed it */
     CommandQueue(long maxEntryBytes) {
         this.maxEntryBytes = maxEntryBytes;
     }
 
-    /** Commands without an outcome, packed or not. */
+    /** Returns the number of commands without an outcome, whether packed or waiting. */
     int size() {
         return size;
     }
@@ -76,11 +75,7 @@ final class CommandQueue {
         size++;
     }
 
-    /**
-     * The next batch, of {@code most} commands at most.
-     *
-     * @param session the live one's id, 0 while there is none
-     */
+    /** Packs the next batch of at most {@code most} commands. {@code session} is 0 if there is no live session. */
     Packed pack(int most, long session, long nowNanos) {
         if (session != 0 && session != numberedSession) {
             numberedSession = session;
@@ -96,7 +91,8 @@ final class CommandQueue {
             if (next.isGivenUp(nowNanos)) {
                 refused.add(new Refusal(waiting.remove(), givenUp()));
             } else if (needsSession && session == 0) {
-                refused.add(new Refusal(waiting.remove(), Unavailable.because("this process has no live session")));
+                refused.add(new Refusal(
+                        waiting.remove(), Unavailable.because("This process has no live metadata session")));
             } else if (fits(next, commands, bytes)) {
                 Envelope envelope = needsSession
                         ? new Envelope(session, nextSequence++, lowestUnanswered, next.command())
@@ -126,7 +122,7 @@ final class CommandQueue {
         return CommandSpecs.of(submit.command()).is(trait);
     }
 
-    /** Batches are numbered in the order of their sequences, so the first one of the session has its lowest. */
+    /** Batches are numbered in sequence order, so the session's first pending command has its lowest sequence. */
     private long lowestUnanswered(long session) {
         return unanswered.values().stream()
                 .flatMap(batch -> batch.commands.stream())
@@ -137,7 +133,7 @@ final class CommandQueue {
                 .orElse(nextSequence);
     }
 
-    /** The batch has its outcomes. */
+    /** Removes a batch whose outcomes have arrived. */
     void settle(Batch batch) {
         unanswered.remove(batch.number);
         size -= batch.commands.size();
@@ -153,6 +149,6 @@ final class CommandQueue {
 
     static FlareException givenUp() {
         return new FlareException(
-                Fault.SLOW_DOWN, "the metadata log took no entry in time; the command was given up and has no effect");
+                Fault.SLOW_DOWN, "The command timed out waiting for the Raft log and was not applied");
     }
 }

@@ -10,10 +10,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Lets one backup be read at a time: each keeps a checkpoint, and with it tables that the state has given up. */
+/** Allows one export at a time, because each holds a checkpoint that keeps obsolete RocksDB files on disk. */
 final class Exports implements Closeable {
 
-    /** Who asked for one begins to read it at once, or has left. */
+    /** An export that is not read within this time is considered abandoned. */
     private static final Duration BEGIN_LIMIT = Duration.ofSeconds(10);
 
     private final LongSupplier nanoTime;
@@ -24,17 +24,19 @@ final class Exports implements Closeable {
         this.nanoTime = nanoTime;
     }
 
-    /** Throws SLOW_DOWN while one is being read, or about to be. */
+    /** Throws SLOW_DOWN if another export is being read or is about to be. */
     synchronized BackupSource begin(Supplier<BackupSource> exporter) {
         BackupSource before = current;
         if (before != null && !before.closed() && !isAbandoned(before)) {
             throw new FlareException(
-                    Fault.SLOW_DOWN, "the metadata is being exported: wait for that to end, or end what reads it");
+                    Fault.SLOW_DOWN,
+                    "Another metadata export is in progress. Wait for it to finish, or stop the "
+                            + "client that reads it.");
         }
         try {
             close();
         } catch (IOException e) {
-            throw new FlareException(Fault.INTERNAL, "the export before can't be cleaned up: " + e.getMessage(), e);
+            throw new FlareException(Fault.INTERNAL, "Cannot clean up the previous export: " + e.getMessage(), e);
         }
         BackupSource backup = exporter.get();
         current = backup;

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** What reads all of the state, and takes long: over a checkpoint, while the state itself goes on. */
+/** Long-running operations that read the entire state. They use a checkpoint, so writes can continue. */
 final class FullScans {
 
     private final LiveState live;
@@ -32,17 +32,17 @@ final class FullScans {
         this.directory = directory;
     }
 
-    /** Checks the rows against each other. */
+    /** Checks the rows for consistency. */
     FsckReport fsck() throws IOException {
         return walk(rows -> new Fsck(rows, Fsck.BLOBS_PER_PASS).run());
     }
 
-    /** What refers to chunks. */
+    /** Returns the objects and parts that have data in the chunks. */
     List<Referent> referents(Set<ChunkId> chunks, int limit) throws IOException {
         return walk(rows -> new ChunkUsers(rows, limit).of(chunks));
     }
 
-    /** A backup of the state as of now, which is deleted once that is closed. One at a time. */
+    /** Creates a backup of the current state, which is deleted when it is closed. Only one may exist at a time. */
     BackupSource export(Instant now) throws IOException {
         Path scratch = directory.exported();
         DurableFiles.deleteTree(scratch);

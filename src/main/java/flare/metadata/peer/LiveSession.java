@@ -16,21 +16,21 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This process's registration as its uploads and reads use it; {@link SessionKeeper} opens, renews and ends it.
+ * This process's session, as used by uploads and reads. {@link SessionKeeper} opens, renews and closes it.
  *
- * <p>A counter enters the in-flight set in the step that draws it, and a pin takes its index in the step that registers
- * it: both under one lock with the marks, which therefore never pass an upload or a read under way (I7, I13).
+ * <p>Allocating a blob id, pinning a read and computing the marks all happen under one lock. The write mark and the
+ * read mark therefore never pass an upload or a read in flight (I7, I13).
  */
 final class LiveSession implements Session {
 
-    /** Chunks that one renewal names: with all that many aborted uploads left behind, it would not fit a log entry. */
+    /** Maximum chunks per renewal. Reporting all chunks of many aborted uploads would not fit in a log entry. */
     static final int MAX_REPORTED_CHUNKS = 4_096;
 
     /**
-     * What a renewal says.
+     * The contents of a renewal.
      *
-     * @param abandoned blobs that will never be committed, and copies that committed ones went without
-     * @param more whether there are some that did not fit
+     * @param abandoned blobs that will never be committed, and copies that were left out of committed blobs
+     * @param more true if further abandoned blobs did not fit
      */
     record Marks(long session, long writeMark, long readMark, List<NewContent.Blob> abandoned, boolean more) {
         Marks {
@@ -42,12 +42,12 @@ final class LiveSession implements Session {
     private final Object lock = new Object();
     private @Nullable Registration registration;
     /**
-     * Reads under way, by the index they go by. They outlive the session they began in: what is freed once the next one is open
-     * waits for them, too.
+     * Number of reads in flight by pinned index. Pins outlive their session, so that they also protect data that is
+     * freed after the next session opens.
      */
     private final TreeMap<Long, Integer> pins = new TreeMap<>();
 
-    /** @param appliedIndex the last log index known applied here; never falls */
+    /** @param appliedIndex the last locally applied log index; never decreases */
     LiveSession(LongSupplier appliedIndex) {
         this.appliedIndex = appliedIndex;
     }
@@ -83,7 +83,7 @@ final class LiveSession implements Session {
     public void abandon(BlobId blob, List<ChunkRecord> chunks) {
         synchronized (lock) {
             Registration current = registration;
-            // Of a session that ended, nothing can be committed any more: the sweep finds its copies.
+            // An ended session can commit nothing more, and the orphan sweep finds its copies.
             if (current != null && current.id == blob.session() && current.inFlight.contains(blob.counter())) {
                 current.abandoned.put(blob.counter(), report(blob, chunks));
             }
@@ -100,7 +100,7 @@ final class LiveSession implements Session {
         }
     }
 
-    /** What is not named is found by the sweep. */
+    /** Chunks beyond the limit are left to the orphan sweep. */
     private static NewContent.Blob report(BlobId blob, List<ChunkRecord> chunks) {
         List<ChunkRecord> named = chunks.subList(0, Math.min(chunks.size(), MAX_REPORTED_CHUNKS));
         return new NewContent.Blob(blob, Math.max(1, copies(named)), named);
@@ -116,14 +116,14 @@ final class LiveSession implements Session {
         }
     }
 
-    /** The live session's id, 0 while there is none. */
+    /** Returns the live session's id, or 0 if there is none. */
     long idOrZero() {
         synchronized (lock) {
             return registration == null ? 0 : registration.id;
         }
     }
 
-    /** The lowest index a read under way pins, for the metric that names the oldest pin; the applied index if none. */
+    /** Returns the lowest index that a read in flight has pinned, or the applied index if there is none. */
     long readMark() {
         synchronized (lock) {
             long applied = appliedIndex.getAsLong();
@@ -143,7 +143,7 @@ final class LiveSession implements Session {
         }
     }
 
-    /** The marks now, with the abandoned blobs that fit. Only while live. */
+    /** Returns the current marks and as many abandoned blobs as fit. Requires a live session. */
     Marks marks(int maxAbandoned) {
         synchronized (lock) {
             Registration live = live();
@@ -161,7 +161,7 @@ final class LiveSession implements Session {
         }
     }
 
-    /** The renewal was applied: what it reported is settled. */
+    /** Called after a renewal is applied. Removes the blobs that it reported. */
     void renewed(Marks marks) {
         synchronized (lock) {
             Registration current = registration;
@@ -176,7 +176,7 @@ final class LiveSession implements Session {
 
     private Registration live() {
         if (registration == null) {
-            throw Unavailable.because("this process has no live session");
+            throw Unavailable.because("This process has no live metadata session");
         }
         return registration;
     }
@@ -185,7 +185,7 @@ final class LiveSession implements Session {
         return chunks.stream().mapToInt(chunk -> chunk.nodes().size()).max().orElse(0);
     }
 
-    /** One session, from its opening to its end. Guarded by the lock. */
+    /** The state of one session. Guarded by the lock. */
     private static final class Registration {
         private final long id;
         private long nextCounter = 1;

@@ -11,13 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether the disk of this process's log has room for what grows the metadata. Without a reserve the last byte would go to
- * a write, and then there is none for the deletes that would make room, nor for votes. Measured by whoever asks, at most
- * once each {@link #MAX_AGE_NANOS}.
+ * Rejects commands that grow the metadata when the log's disk is nearly full. Without a reserve, writes would use the
+ * last byte and leave no space for deletes or votes. Measures on demand, at most once per {@link #MAX_AGE_NANOS}.
  */
 final class LogDiskReserve {
 
-    /** The file system's answer. */
+    /** Measures the fraction of the disk that is free. */
     interface Gauge {
         double freeShare() throws IOException;
     }
@@ -32,7 +31,7 @@ final class LogDiskReserve {
     private long measuredAtNanos;
     private Optional<String> shortage = Optional.empty();
 
-    /** @param reserve share of the disk that is kept free */
+    /** @param reserve fraction of the disk to keep free */
     LogDiskReserve(double reserve, Gauge gauge, LongSupplier nanoTime) {
         this.reserve = reserve;
         this.gauge = gauge;
@@ -40,7 +39,7 @@ final class LogDiskReserve {
         this.measuredAtNanos = nanoTime.getAsLong() - MAX_AGE_NANOS;
     }
 
-    /** The refusal of what would grow the metadata, empty while there is room. */
+    /** Returns the error for commands that grow the metadata, or empty if there is enough free space. */
     synchronized Optional<FlareException> refusal() {
         long now = nanoTime.getAsLong();
         if (now - measuredAtNanos >= MAX_AGE_NANOS) {
@@ -50,28 +49,28 @@ final class LogDiskReserve {
         return shortage.map(message -> new FlareException(Fault.INSUFFICIENT_STORAGE, message).shownToClients());
     }
 
-    /** A disk that does not say how full it is stops nothing: whether it can be written, the log finds out. */
+    /** A failed measurement rejects nothing, because the log itself detects a disk that cannot be written. */
     private void measure() {
         double free;
         try {
             free = gauge.freeShare();
         } catch (IOException e) {
-            LOG.warn("How much of the metadata's disk is free can't be told", e);
+            LOG.warn("Cannot determine the free space on the metadata disk", e);
             return;
         }
         boolean wasShort = shortage.isPresent();
         shortage = free < reserve ? Optional.of(message(free)) : Optional.empty();
         if (shortage.isPresent() && !wasShort) {
-            LOG.warn("Refusing what is new, deletes and reads go on: {}", shortage.get());
+            LOG.warn("Rejecting new writes: {}. Reads and deletes still work.", shortage.get());
         } else if (shortage.isEmpty() && wasShort) {
-            LOG.info("The metadata's disk has room again");
+            LOG.info("The metadata disk has enough free space again. Writes are accepted.");
         }
     }
 
     private String message(double free) {
         return String.format(
                 Locale.ROOT,
-                "%.1f %% of the metadata's disk are free, less than the %.1f %% of flare.raft.reserve",
+                "%.1f %% of the metadata disk is free, less than the %.1f %% required by flare.raft.reserve",
                 free * 100,
                 reserve * 100);
     }

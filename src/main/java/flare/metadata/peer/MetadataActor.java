@@ -32,25 +32,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees each command through to its outcome: proposes the batches that {@link CommandQueue} packs, each under the same operation
- * ids until the log answers it. Commands are packed in the order they came; only a change of leader can let a later batch go
- * first.
+ * Commits metadata commands to the Raft log. This is the last step of a PUT: once the chunks are durable on the data
+ * nodes, the write path submits the command that records the object and the locations of its chunks. The object becomes
+ * visible when that command is applied, and only then does the client get its 200 response (I6).
  *
- * <p>At most {@code max-pending} commands are here, packed or not, and at most {@code entries-in-flight} batches proposed.
+ * <p>The actor packs concurrent commands into one log entry ({@link CommandQueue}), so that they share one replication
+ * round and one fsync. It retries a failed batch with the same operation ids, so that each command takes effect at most
+ * once. Batches keep their arrival order, except across a leader change.
+ *
+ * <p>At most {@code max-pending} commands are queued, and at most {@code entries-in-flight} batches are proposed.
  */
 final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
 
     sealed interface Message {}
 
     /**
-     * {@code result} is completed off the actor: its dependents may be slow.
+     * Submits a command. {@code result} is completed outside the actor, because its callbacks may be slow.
      *
-     * @param lastProposalNanos on {@link System#nanoTime}; not proposed after that
+     * @param lastProposalNanos the {@link System#nanoTime} after which the command is no longer proposed
      */
     record Submit(Command<?> command, CommandBytes bytes, long lastProposalNanos, CompletableFuture<Object> result)
             implements Message {
 
-        /** @param limit how long the caller waits: what is proposed earlier by the time a proposal takes can't come later */
+        /** @param limit the caller's timeout; proposing stops earlier, so that the last attempt arrives in time */
         static Submit within(Duration limit, Command<?> command, CompletableFuture<Object> result) {
             Duration half = limit.dividedBy(2);
             Duration early = limit.minus(RatisProperties.REQUEST_TIMEOUT);
@@ -63,7 +67,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         }
     }
 
-    /** Fails everything that has no outcome, and ends. */
+    /** Fails all commands without an outcome and stops the actor. */
     record Stop() implements Message {}
 
     private record Answered(Batch batch, Committed committed) implements Message {}
@@ -75,7 +79,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataActor.class);
     private static final Duration FIRST_BACKOFF = Duration.ofMillis(20);
     private static final Duration LAST_BACKOFF = Duration.ofMillis(500);
-    /** Reads wait for an entry that is being applied. */
+    /** Target time to apply one entry, because reads wait while an entry is being applied. */
     private static final long ENTRY_WORK_NANOS = Duration.ofMillis(250).toNanos();
 
     private static final int FEWEST_COMMANDS = 8;
@@ -104,7 +108,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         this.queue = new CommandQueue(settings.maxEntryBytes().bytes());
     }
 
-    /** @param liveSession the live session's id, 0 while there is none */
+    /** @param liveSession supplies the live session's id, or 0 if there is none */
     static Behavior<Message> create(RaftSettings settings, CommandLog commandLog, LongSupplier liveSession) {
         return Behaviors.setup(context ->
                 Behaviors.withTimers(timers -> new MetadataActor(context, timers, settings, commandLog, liveSession)));
@@ -128,7 +132,8 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
                     submit.result,
                     new FlareException(
                             Fault.SLOW_DOWN,
-                            queue.size() + " metadata commands are pending, as many as flare.raft.max-pending allows"));
+                            "Too many pending metadata commands: " + queue.size()
+                                    + " is the limit of flare.raft.max-pending"));
             return this;
         }
         long limit = RatisProperties.maxCommandBytes(settings);
@@ -137,9 +142,8 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
                     submit.result,
                     new FlareException(
                             Fault.ENTITY_TOO_LARGE,
-                            "a command of " + submit.bytes.size()
-                                    + " bytes does not fit an entry of the metadata log, which has " + limit
-                                    + " for one"));
+                            "A metadata command of " + submit.bytes.size()
+                                    + " bytes exceeds the Raft log entry limit of " + limit + " bytes"));
             return this;
         }
         queue.add(submit);
@@ -151,8 +155,8 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         List<Pending> commands = answered.batch.commands();
         List<Outcome> outcomes = answered.committed.outcomes();
         if (commands.size() != outcomes.size()) {
-            throw new IllegalStateException("entry " + answered.committed.index() + " of " + commands.size()
-                    + " commands has " + outcomes.size() + " outcomes");
+            throw new IllegalStateException("Log entry " + answered.committed.index() + " has " + commands.size()
+                    + " commands but " + outcomes.size() + " outcomes");
         }
         inFlight--;
         backoff = FIRST_BACKOFF;
@@ -167,7 +171,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     }
 
     private Behavior<Message> onFailed(Failed failed) {
-        LOG.debug("batch {} has no outcome yet", failed.batch.number(), failed.cause);
+        LOG.debug("The outcome of batch {} is unknown; retrying", failed.batch.number(), failed.cause);
         inFlight--;
         retries.add(failed.batch);
         if (!waiting) {
@@ -185,7 +189,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     }
 
     private Behavior<Message> onStop(Stop stop) {
-        FlareException stopped = Unavailable.because("the metadata actor is stopped");
+        FlareException stopped = Unavailable.because("The metadata actor is stopped");
         queue.all().forEach(submit -> refuse(submit.result, stopped));
         return Behaviors.stopped();
     }
@@ -218,8 +222,8 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     }
 
     /**
-     * Some commands are a thousand times the work of others, as the deletion of an object of 10,000 parts is, and only applying them
-     * tells. They come in runs.
+     * Sizes batches by the measured apply time. Some commands, such as deleting an object with 10,000 parts, cost a
+     * thousand times more than others. The cost cannot be predicted, but such commands tend to come in runs.
      */
     private int mostCommands() {
         long fitting = ENTRY_WORK_NANOS / Math.max(1, commandLog.nanosACommand());
@@ -230,7 +234,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         getContext().getExecutionContext().execute(() -> result.completeExceptionally(refusal));
     }
 
-    /** The state machine's SLOW_DOWN names a limit that the client has reached. */
+    /** SLOW_DOWN from the state machine describes a limit that the client has reached, so clients may see it. */
     private static FlareException rejection(Outcome.Rejected refused) {
         FlareException rejection = new FlareException(refused.fault(), refused.message());
         return refused.fault() == Fault.SLOW_DOWN ? rejection.shownToClients() : rejection;

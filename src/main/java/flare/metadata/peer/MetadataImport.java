@@ -40,16 +40,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the directory of a peer that goes on alone from a backup, while no process uses it. The group is a new one, so that
- * no peer of the old one that turns up again is ever heard. Its log goes on at an index that the clock tells, above those of
- * all entries that were ever written: what was issued after the backup and is lost (versions, uploads, sessions) is never
- * issued again for something else, nor is what was issued since the same backup was restored before.
+ * Restores a backup into the unused directory of a new sole voter. The peer forms a new Raft group, so any old peer
+ * that reappears is ignored. The new log starts at an index derived from the clock, above any index that was ever used.
+ * Ids of versions, uploads and sessions issued after the backup, or after an earlier restore of it, are therefore never
+ * reused.
  *
- * <p>Everything is made in {@code import/}; while that is there, no peer starts on the directory.
+ * <p>The work is done in {@code import/}. No peer starts on the directory while that exists.
  */
 public final class MetadataImport {
 
-    /** More than any log takes for long, since each waits for a disk. Versions have room for so many until the year 2109. */
+    /** Higher than any sustained rate of log entries. Version ids can hold the resulting indexes until 2109. */
     private static final long ENTRIES_A_MILLI = 32;
 
     private static final long LOST_TERMS = 1L << 20;
@@ -57,12 +57,14 @@ public final class MetadataImport {
     private static final Pattern CLUSTER = Pattern.compile("(?m)^cluster ([0-9a-f-]{36})$");
 
     /**
-     * @param backup what was read
-     * @param epoch of the cluster from now on
-     * @param index of the snapshot that the log goes on behind
-     * @param sessions that were open in the backup, and are closed
-     * @param fileKeys fingerprints of the keys, in files named encryption-key, that encrypted objects need
-     * @param repaired null if no repair was asked for
+     * The result of an import.
+     *
+     * @param backup the backup that was read
+     * @param epoch the cluster's new epoch
+     * @param index the index of the snapshot after which the log continues
+     * @param sessions number of sessions that were open in the backup and are now closed
+     * @param fileKeys fingerprints of the keys (in encryption-key files) that encrypted objects need
+     * @param repaired null if no repair was requested
      */
     public record Imported(
             BackupReport backup,
@@ -78,9 +80,9 @@ public final class MetadataImport {
     }
 
     /**
-     * @param problems that a check of the backup's rows against each other found
-     * @param left of them after the repair
-     * @param first of those, a sentence each
+     * @param problems number of problems that the consistency check found in the backup
+     * @param left number of problems left after the repair
+     * @param first descriptions of the first remaining problems
      */
     public record Repaired(long problems, long left, List<String> first) {
 
@@ -109,11 +111,11 @@ public final class MetadataImport {
     }
 
     /**
-     * Throws {@link IOException} with a sentence, if the directory is used, the clock is behind the backup, or that is damaged,
-     * of a newer version or of another cluster than the data nodes in the directory.
+     * Imports a backup. Throws {@link IOException} if the directory is in use, the clock is behind the backup, or the
+     * backup is damaged, from a newer version, or from a different cluster than the data nodes in the directory.
      *
-     * @param dataDir as {@code flare.data-dir} of the process that is to start on it
-     * @param peer as in {@code flare.raft.peers}: {@code id@host:port}
+     * @param dataDir the {@code flare.data-dir} of the process that will use the metadata
+     * @param peer {@code id@host:port}, as in {@code flare.raft.peers}
      */
     public static Imported run(InputStream backup, Path dataDir, String peer, FsckRepair repair) throws IOException {
         Member member = Member.parse(peer);
@@ -175,7 +177,7 @@ public final class MetadataImport {
             @Override
             public void header(BackupHeader header) throws IOException {
                 FeatureLevel.check("The backup", header.featureLevel());
-                // Better refused now than after the whole backup was read.
+                // Fail now instead of after reading the whole backup.
                 goesOnAt(header, now);
                 refuseOtherClusters(header);
             }
@@ -187,14 +189,15 @@ public final class MetadataImport {
         };
     }
 
-    /** The log's index. Throws {@link IOException} if the clock tells one that may have been used. */
+    /** Returns the new log index. Throws {@link IOException} if the clock yields one that may have been used. */
     static long goesOnAt(BackupHeader header, Instant now) throws IOException {
-        // Of a cluster that was restored before, by a clock that was ahead.
+        // The index is ahead of the backup's time if an earlier restore ran with a clock that was ahead.
         Instant ofLog = Instant.ofEpochMilli(header.index() / ENTRIES_A_MILLI + 1);
         Instant latest = ofLog.isAfter(header.taken()) ? ofLog : header.taken();
         if (now.isBefore(latest)) {
-            throw new IOException("the clock of this machine says " + now + ", but the backup is of " + latest
-                    + ": set the clock, since it tells which versions and sessions were never given out");
+            throw new IOException("The system clock (" + now + ") is behind the time of the backup (" + latest
+                    + "). Set the clock first, because it is used to generate version and session ids that "
+                    + "were never issued.");
         }
         return now.toEpochMilli() * ENTRIES_A_MILLI;
     }
@@ -209,8 +212,8 @@ public final class MetadataImport {
         for (Path node : nodes) {
             Matcher cluster = CLUSTER.matcher(Files.readString(node, StandardCharsets.ISO_8859_1));
             if (cluster.find() && !cluster.group(1).equals(header.cluster().toString())) {
-                throw new IOException("the backup is of cluster " + header.cluster() + ", but " + node.getParent()
-                        + " holds data of cluster " + cluster.group(1) + ": take a backup of that one");
+                throw new IOException("The backup is from cluster " + header.cluster() + ", but " + node.getParent()
+                        + " holds data of cluster " + cluster.group(1) + ". Use a backup of that cluster.");
             }
         }
     }
@@ -223,7 +226,8 @@ public final class MetadataImport {
         TableCheck.readAll(directory);
         try (RocksState state = RocksState.open(directory, MEMORY)) {
             if (!state.applied().equals(from)) {
-                throw new IOException("the backup says that it is of " + from + ", its rows are of " + state.applied());
+                throw new IOException("The backup's header gives log position " + from + ", but its contents are at "
+                        + state.applied());
             }
             Repaired repaired = repair == FsckRepair.NONE ? null : repair(state);
             Restore.Done done = Restore.of(state, header.cluster(), to);

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The threads on which queries read the state. Not those that the actor system has for whoever blocks: a worker of repair that waits
- * there for a query would hold the thread which that needs.
+ * Thread pool for metadata queries. It is separate from the blocking dispatcher, because workers that wait there for
+ * queries could otherwise occupy all threads and deadlock.
  */
 final class QueryThreads {
 
@@ -30,7 +30,7 @@ final class QueryThreads {
                     thread.setDaemon(true);
                     return thread;
                 },
-                // Once it is shut down: a query then says that the state is closed.
+                // After shutdown, run the query in the caller, where it fails because the state is closed.
                 (work, closed) -> work.run());
         threads.allowCoreThreadTimeOut(true);
         return threads;

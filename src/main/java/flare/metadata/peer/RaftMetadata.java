@@ -61,19 +61,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metadata of this process: its Raft peer, the actors in front of it, and its session.
+ * The Raft implementation of {@link Metadata}: the local peer, the actors in front of it, and the session.
  *
- * <p>Commands go through {@link MetadataActor}. Reads of a peer that is alone and leads need no confirmation and, where
- * they look up single rows, run on the caller's thread; all others wait for {@link ReadActor} and run on the blocking
- * dispatcher.
+ * <p>Commands go through {@link MetadataActor}. Reads wait for confirmation by {@link ReadActor} and run on
+ * {@link QueryThreads}. A sole voter needs no confirmation, and runs single-row lookups on the caller's thread.
  */
 public final class RaftMetadata implements Metadata, AutoCloseable {
 
-    /**
-     * How a process takes part in the metadata.
-     *
-     * @param adminPort told to the other processes, at the host by which its peer is reached; empty: they are told none
-     */
+    /** @param adminPort the admin port that is advertised to other processes; empty to advertise none */
     public record Options(
             RaftSettings raft,
             SessionSettings session,
@@ -102,7 +97,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     private final AtomicBoolean checking = new AtomicBoolean();
     private final Exports exports = new Exports(System::nanoTime);
     private final Clock clock;
-    /** The cluster's, as far as this process knows: it only rises. */
+    /** The cluster's last known feature level, which never decreases. */
     private volatile int featureLevel = 1;
 
     private RaftMetadata(ActorSystem<?> system, Options options, RatisNode node, Clock clock) {
@@ -134,7 +129,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
                 Props.empty());
     }
 
-    /** By which other processes reach this one: as {@code flare.raft.peers} has it, where it is named there. */
+    /** Returns the host name at which other processes reach this one, from {@code flare.raft.peers} if listed. */
     public String host() {
         return node.host();
     }
@@ -143,7 +138,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return port.isPresent() ? Optional.of(URI.create("http://" + host + ":" + port.getAsInt())) : Optional.empty();
     }
 
-    /** Whether a peer has been here, whoever it was. */
+    /** Returns true if the directory has ever been used by a peer. */
     public static boolean isUsed(Path directory) {
         return Files.exists(directory.resolve(MetaDirectory.IDENTITY));
     }
@@ -154,11 +149,11 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     }
 
     /**
-     * Starts this process's part; the group may have no leader and the process no session yet ({@link #status}). Throws
-     * {@link IOException} with a sentence if the directory can't be used, {@link flare.config.InvalidSettingException} if
-     * the settings contradict themselves.
+     * Starts the local peer. There may be no leader and no session yet ({@link #status}).
      *
-     * @param onFailure called once when the state can't be trusted any more: the process must stop
+     * @param onFailure called once if the state can no longer be trusted; the process must then stop
+     * @throws IOException with a message for the operator, if the directory cannot be used
+     * @throws flare.config.InvalidSettingException if the settings are inconsistent
      */
     public static RaftMetadata start(ActorSystem<?> system, Options options, Clock clock, Consumer<Throwable> onFailure)
             throws IOException {
@@ -185,7 +180,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         }
     }
 
-    /** Where the Raft port listens. */
+    /** Returns the address on which the Raft port listens. */
     public InetSocketAddress address() {
         return node.address();
     }
@@ -193,7 +188,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
         CompletableFuture<Object> result = new CompletableFuture<>();
-        // Reads need a live session, so its commands go on after a loss of files.
+        // Reads need a live session, so session commands are still accepted after a loss of files.
         boolean mustBeDurable = !CommandSpecs.of(command).is(Trait.KEEPS_SESSION);
         try {
             if (mustBeDurable) {
@@ -243,7 +238,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return node.lostFiles();
     }
 
-    /** As all processes of the cluster know it: nothing else may reach the log, where an older one would stop at it. */
+    /** Restricts the command to the cluster's feature level, because an older peer would stop at a newer entry. */
     private <R> Command<R> allowed(Command<R> command) {
         CommandSpec<R, ?> spec = CommandSpecs.of(command);
         if (spec.level(command) > featureLevel) {
@@ -273,7 +268,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     @Override
     public <R> CompletionStage<R> read(Query<R> query) {
         if (node.failed()) {
-            return CompletableFuture.failedFuture(Unavailable.because("the metadata state failed"));
+            return CompletableFuture.failedFuture(Unavailable.because("The metadata state machine has failed"));
         }
         if (node.confirmed()) {
             return isLookup(query) ? answer(query) : CompletableFuture.supplyAsync(() -> query(query), readers);
@@ -298,7 +293,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return node.peers();
     }
 
-    /** Whether the directory makes renames durable by itself, so that a vote is not forgotten in a power loss. */
+    /** Returns true if renames in the directory are durable, so that a vote survives a power loss. */
     public boolean renamesDurable() {
         return node.renamesDurable();
     }
@@ -319,32 +314,32 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         });
     }
 
-    /** One walk over all rows at a time. */
+    /** Runs a full scan, of which only one may run at a time. */
     private <T> CompletionStage<T> checking(Supplier<T> walk) {
         if (!checking.compareAndSet(false, true)) {
             return CompletableFuture.failedFuture(
-                    new FlareException(Fault.SLOW_DOWN, "a check of the metadata is under way: wait for its end"));
+                    new FlareException(Fault.SLOW_DOWN, "A metadata check is already running. Wait for it to finish."));
         }
         return CompletableFuture.supplyAsync(walk, readers).whenComplete((result, failure) -> checking.set(false));
     }
 
     private static FlareException unchecked(Exception e) {
-        return new FlareException(Fault.INTERNAL, "the metadata can't be checked: " + e.getMessage(), e);
+        return new FlareException(Fault.INTERNAL, "Cannot check the metadata: " + e.getMessage(), e);
     }
 
     @Override
     public CompletionStage<BackupSource> export() {
-        // Once this is answered, everything committed before is in this process's state.
+        // After this linearizable read, the local state contains everything that was committed before the call.
         return read(new Query.GetCluster()).thenApplyAsync(cluster -> exports.begin(this::exported), readers);
     }
 
     private BackupSource exported() {
         try {
             BackupSource backup = walks.export(clock.instant());
-            LOG.info("Exported the metadata up to entry {}", backup.header().index());
+            LOG.info("Exported the metadata up to log entry {}", backup.header().index());
             return backup;
         } catch (IOException | UncheckedIOException e) {
-            throw new FlareException(Fault.INTERNAL, "the metadata can't be exported: " + e.getMessage(), e);
+            throw new FlareException(Fault.INTERNAL, "Cannot export the metadata: " + e.getMessage(), e);
         }
     }
 
@@ -352,7 +347,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         try {
             FsckReport report = walks.fsck();
             LOG.info(
-                    "{} rows of the metadata up to entry {} were checked: {} problems",
+                    "Checked {} metadata rows up to log entry {}: {} problems",
                     report.rows(),
                     report.index(),
                     report.problems());
@@ -362,36 +357,37 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         }
     }
 
-    /** Registers what is to be known of snapshots. */
+    /** Registers the metrics for the metadata disk and snapshots. */
     public void measure(MeterRegistry metrics) {
         Gauge.builder(
                         "flare.metadata.disk.short",
                         this,
                         metadata -> metadata.shortage().isPresent() ? 1 : 0)
-                .description("1 while the metadata's disk has too little room for anything new")
+                .description("1 while the metadata disk has too little free space for new writes")
                 .register(metrics);
         Gauge.builder(
                         "flare.metadata.files.lost",
                         node,
                         peer -> peer.lostFiles().isPresent() ? 1 : 0)
-                .description("1 while writes are refused because the metadata directory was deleted, moved or replaced")
+                .description(
+                        "1 while writes are rejected because the metadata directory was deleted, moved or replaced")
                 .register(metrics);
         Gauge.builder("flare.snapshot.index", node, RatisNode::snapshotIndex)
-                .description("Log index of the last snapshot, -1 before the first: the log is kept from there on")
+                .description("Log index of the last snapshot, -1 if there is none")
                 .register(metrics);
         Gauge.builder("flare.snapshot.failures", node, RatisNode::snapshotFailures)
-                .description("Snapshots that failed since one was taken: the log grows until one is")
+                .description("Failed snapshots since the last successful one; the Raft log grows until one succeeds")
                 .register(metrics);
     }
 
-    /** Renews the session at once; completes when the abandoned blobs known now are reported. */
+    /** Renews the session immediately. Completes when the blobs abandoned so far have been reported. */
     public CompletionStage<Void> renewSession() {
         CompletableFuture<Void> renewed = new CompletableFuture<>();
         keeper.tell(new SessionKeeper.RenewNow(renewed));
         return renewed;
     }
 
-    /** Closes the session, refuses what has no outcome, and stops the peer. */
+    /** Closes the session, fails the commands without an outcome, and stops the peer. */
     @Override
     public void close() throws IOException {
         if (!node.failed()) {
@@ -410,15 +406,15 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         try {
             closed.get(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            LOG.warn("the session was not closed within {}; it will expire", Durations.format(CLOSE_LIMIT));
+            LOG.warn("Could not close the metadata session within {}. It will expire.", Durations.format(CLOSE_LIMIT));
         } catch (ExecutionException e) {
-            LOG.warn("the session was not closed; it will expire", e);
+            LOG.warn("Could not close the metadata session. It will expire.", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Queries that look up a handful of rows: cheaper than a change of threads. */
+    /** Returns true for queries that read only a few rows, which is cheaper than switching threads. */
     private static boolean isLookup(Query<?> query) {
         return query instanceof Query.GetCluster
                 || query instanceof Query.FindBucket
@@ -437,17 +433,17 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         }
     }
 
-    /** A row that can't be read is damage: what this process knows can't be trusted any more, also where it leads. */
+    /** An unreadable row means that the local state is damaged, so the peer stops even if it is the leader. */
     private <R> R query(Query<R> query) {
         try {
             return node.live().read(state -> state.query(query));
         } catch (UncheckedIOException e) {
             node.stateFailed(Objects.requireNonNull(e.getCause()));
-            throw Unavailable.because("the metadata state failed", e);
+            throw Unavailable.because("The metadata state machine has failed", e);
         }
     }
 
-    /** The state machine answers each command with a value of its result type. */
+    /** The cast is safe because the state machine returns a value of each command's result type. */
     @SuppressWarnings("unchecked")
     private static <R> CompletionStage<R> typed(CompletableFuture<Object> result) {
         return (CompletionStage<R>) (CompletionStage<?>) result;

@@ -18,17 +18,17 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * Confirms reads: one question to the group serves every read that waited when it was asked; those that come meanwhile
- * wait for the next. A read that isn't confirmed within the read timeout is refused, never answered (I11).
+ * Confirms linearizable reads in batches. One confirmation covers all reads that were waiting when it was requested,
+ * and later reads wait for the next. A read that is not confirmed within the timeout fails (I11).
  */
 final class ReadActor extends AbstractBehavior<ReadActor.Message> {
 
     sealed interface Message {}
 
-    /** {@code confirmed} completes when the local state may answer, or fails with UNAVAILABLE. Off the actor. */
+    /** {@code confirmed} completes, outside the actor, when the local state may be read, or fails as UNAVAILABLE. */
     record Confirm(CompletableFuture<Void> confirmed) implements Message {}
 
-    /** Refuses what waits, and ends. */
+    /** Fails all waiting reads and stops the actor. */
     record Stop() implements Message {}
 
     private record Confirmed() implements Message {}
@@ -54,7 +54,6 @@ final class ReadActor extends AbstractBehavior<ReadActor.Message> {
         this.nanoTime = nanoTime;
     }
 
-    /** @param nanoTime a monotonic clock, such as {@link System#nanoTime} */
     static Behavior<Message> create(CommandLog commandLog, Duration timeout, LongSupplier nanoTime) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(new Tick(), RETRY_AFTER);
@@ -104,7 +103,7 @@ final class ReadActor extends AbstractBehavior<ReadActor.Message> {
     private Behavior<Message> onStop(Stop stop) {
         List<Waiting> all = new ArrayList<>(asked);
         all.addAll(waiting);
-        refuse(all, Unavailable.because("the metadata is stopped"));
+        refuse(all, Unavailable.because("The metadata service is stopped"));
         return Behaviors.stopped();
     }
 
@@ -138,8 +137,7 @@ final class ReadActor extends AbstractBehavior<ReadActor.Message> {
         refuse(
                 late,
                 Unavailable.because(
-                        "the leader of the metadata log did not confirm a read within " + Durations.format(timeout),
-                        cause));
+                        "The Raft leader did not confirm the read within " + Durations.format(timeout), cause));
     }
 
     private void refuse(List<Waiting> reads, FlareException refusal) {

@@ -24,17 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this process registered: opens a session, renews it with its marks through the log, and opens another when the
- * state machine says it ended. At most one of these is under way.
+ * Keeps this process's session alive. Opens a session, renews it with the current marks, and opens a new one if it has
+ * expired. At most one of these commands is in flight.
  */
 final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
 
     sealed interface Message {}
 
-    /** Closes the session, completes {@code closed} whatever comes of it, and ends. */
+    /** Closes the session, completes {@code closed} even on failure, and stops the actor. */
     record Close(CompletableFuture<Void> closed) implements Message {}
 
-    /** Renews now, so that what was abandoned is reported; {@code renewed} completes after the next renewal. */
+    /** Renews immediately to report abandoned blobs. {@code renewed} completes after the next renewal. */
     record RenewNow(CompletableFuture<Void> renewed) implements Message {}
 
     private record Tick() implements Message {}
@@ -47,14 +47,14 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
 
     private record Closed() implements Message {}
 
-    /** How a command is submitted; {@link Metadata#submit} in production. */
+    /** Submits commands; {@link Metadata#submit} in production. */
     interface Submitter {
         <R> CompletionStage<R> submit(Command<R> command);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionKeeper.class);
 
-    /** Abandoned blobs that one renewal reports; the rest waits for the next. */
+    /** Maximum number of abandoned blobs per renewal. The rest are reported by the next renewal. */
     private static final int MAX_ABANDONED = 64;
 
     private final LiveSession session;
@@ -107,7 +107,7 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
     private Behavior<Message> onOpened(Opened opened) {
         busy = false;
         session.opened(opened.session);
-        LOG.info("session {} is open", opened.session);
+        LOG.info("Opened metadata session {}", opened.session);
         CrashPoint.SESSION_OPENED.reached();
         return afterNext.isPresent() || closing.isPresent() ? step() : this;
     }
@@ -131,11 +131,11 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
         }
         boolean ended = failed.failure.fault() == Fault.UNAVAILABLE && session.idOrZero() != 0;
         if (ended) {
-            LOG.warn("session {} has ended; opening another", session.idOrZero(), failed.failure);
+            LOG.warn("Metadata session {} has ended. Opening a new one.", session.idOrZero(), failed.failure);
             session.ended();
             return step();
         }
-        LOG.warn("the session could not be opened or renewed; trying again", failed.failure);
+        LOG.warn("Cannot open or renew the metadata session. Retrying.", failed.failure);
         return this;
     }
 
@@ -149,7 +149,7 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
         return Behaviors.stopped();
     }
 
-    /** Does what is to be done next, unless something is under way. */
+    /** Starts the next operation, unless one is in flight. */
     private Behavior<Message> step() {
         if (busy) {
             return this;
@@ -206,6 +206,6 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
         return new Failed(
                 cause instanceof FlareException flare
                         ? flare
-                        : new FlareException(Fault.INTERNAL, "the session's command failed", cause));
+                        : new FlareException(Fault.INTERNAL, "A session command failed", cause));
     }
 }

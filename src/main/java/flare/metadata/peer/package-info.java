@@ -1,7 +1,4 @@
-/**
- * This process's part in the metadata: the actors in front of the log, its session, backup and restore. Only here is
- * Pekko used.
- */
+/** The local metadata service: the actors in front of the Raft log, the session, backup and restore. */
 @NullMarked
 package flare.metadata.peer;
 

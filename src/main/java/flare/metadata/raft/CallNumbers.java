@@ -5,12 +5,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The numbers of a process's calls, never given twice: each is the time it was given at, in microseconds of the process's
- * monotonic clock, so that {@link LateCalls} can tell how old a call is.
+ * Generates unique Raft call ids for this process. Each id is a timestamp in microseconds of the process's monotonic
+ * clock, so that {@link LateCalls} can estimate the age of a call.
  */
 final class CallNumbers {
 
-    /** Version 0.1.0 numbers its calls from 0. */
+    /** Offset that distinguishes these ids from those of version 0.1.0, which counts from 0. */
     static final long FIRST = 1L << 52;
 
     private final LongSupplier nanoTime;

@@ -5,28 +5,28 @@ import flare.metadata.codec.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The replicated log as the actors see it. Nothing here blocks for longer than it takes to hand over. */
+/** The interface of the replicated log that the actors use. No method waits for the log. */
 public interface CommandLog {
 
     /**
-     * Puts the commands into one entry. Completes once it is committed and applied where it was proposed; a failure says
-     * nothing about the outcome, so that the same commands are to be proposed again under the same operation ids.
+     * Proposes the commands as one log entry. Completes once the entry is committed and applied. After a failure the
+     * outcome is unknown, so the caller must propose the same commands again with the same operation ids.
      */
     CompletionStage<Committed> propose(List<EncodedEnvelope> commands);
 
-    /** What it took lately to apply a command here, without its way through the log. */
+    /** Returns the recent average time to apply one command locally, excluding replication. */
     long nanosACommand();
 
     /**
-     * Completes when the local state holds everything that was committed, anywhere in the group, before the call. Fails
-     * when no leader confirms that.
+     * Completes when the local state contains everything that was committed before the call. Fails if no leader
+     * confirms this.
      */
     CompletionStage<Void> confirm();
 
-    /** Whether {@link #confirm} would complete at once: a peer that is alone has nobody to ask. */
+    /** Returns true if {@link #confirm} would complete immediately, which requires a sole voter. */
     boolean confirmed();
 
-    /** One outcome a command, in order. */
+    /** A committed entry, with one outcome per command in the same order. */
     record Committed(long index, List<Outcome> outcomes) {
         public Committed {
             outcomes = List.copyOf(outcomes);

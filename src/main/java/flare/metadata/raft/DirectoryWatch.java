@@ -38,7 +38,7 @@ final class DirectoryWatch implements Closeable {
     private record Loss(String cause, boolean stateOnly) {
 
         String message() {
-            return "The metadata directory is incomplete, so writes are refused: " + cause + ". "
+            return "The metadata directory is incomplete, so writes are rejected: " + cause + ". "
                     + (stateOnly ? REBUILD : RESCUE);
         }
     }

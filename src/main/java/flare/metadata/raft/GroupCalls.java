@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this process asks of the group's peers: of its own in process, of the others over the network. Each is a new call
- * for Ratis, sent once.
+ * Sends requests to the peers of the Raft group: in process to the local peer, and over the network to the others. Each
+ * request has a new call id and is sent once.
  */
 final class GroupCalls {
 
@@ -45,28 +45,28 @@ final class GroupCalls {
         this.conf = conf;
     }
 
-    /** Has the leader append an entry. */
+    /** Asks the leader to append an entry. */
     CompletableFuture<RaftClientReply> append(ByteString entry, RaftPeerId leader) {
         return send(request(leader, Message.valueOf(entry), RaftClientRequest.writeRequestType()), leader);
     }
 
-    /** Asks another peer's state machine; its answer may be of any age. */
+    /** Queries another peer's state machine with a stale read. */
     CompletionStage<Message> ask(RaftPeer peer, Message question) {
         RaftClientRequest request = request(peer.getId(), question, RaftClientRequest.staleReadRequestType(0));
         return others.send(request, peer).thenApply(reply -> {
             if (!reply.isSuccess()) {
-                throw Unavailable.because(peer.getId() + " does not answer", reply.getException());
+                throw Unavailable.because("Raft peer " + peer.getId() + " does not respond", reply.getException());
             }
             return reply.getMessage();
         });
     }
 
-    /** A follower hears of a commit with the next heartbeat only; Ratis' read index has the leader send one at once. */
+    /** Triggers a heartbeat with a Ratis read, because a follower learns the commit index only from heartbeats. */
     void learnCommit() {
         RaftClientRequest request = request(own.getId(), Message.EMPTY, RaftClientRequest.readRequestType());
         var unused = send(request, own.getId()).whenComplete((reply, failure) -> {
             if (failure != null) {
-                LOG.debug("the leader sent no heartbeat; the next one comes by itself", failure);
+                LOG.debug("Cannot trigger a heartbeat; waiting for the next regular one", failure);
             }
         });
     }
@@ -76,7 +76,7 @@ final class GroupCalls {
                 client, own.getId(), group, numbers.next(), RatisProperties.REQUEST_TIMEOUT.toMillis());
         var unused = own.snapshotManagementAsync(request).whenComplete((reply, failure) -> {
             if (failure != null) {
-                LOG.debug("no snapshot was taken; the state machine says why, and asks again later", failure);
+                LOG.debug("Snapshot request failed; the state machine logs the cause and retries later", failure);
             }
         });
     }
@@ -97,7 +97,7 @@ final class GroupCalls {
             RaftPeer peer = conf.get().getPeer(to, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
             return peer == null
                     ? CompletableFuture.failedFuture(
-                            Unavailable.because("the leader " + to + " is no member known here"))
+                            Unavailable.because("The Raft leader " + to + " is not in this peer's configuration"))
                     : others.send(request, peer);
         }
         try {

@@ -8,16 +8,16 @@ import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.ClientId;
 
 /**
- * Which calls reach this peer later than their callers wait for them. A network that was cut delivers, once it heals, what
- * it kept; a write given up long before would undo those that came since. Thread-safe.
+ * Detects calls that arrive after their caller has timed out. A healed network partition delivers delayed packets, and
+ * a write that was abandoned long ago would then overwrite newer ones. Thread-safe.
  */
 final class LateCalls {
 
-    /** Processes, each under a new id at every start. */
+    /** Maximum number of tracked callers. A process gets a new id at every start. */
     private static final int MAX_CALLERS = 256;
-    /** Two clocks drift apart by less than one part in so many, also while both are put right: chrony slews by a twelfth. */
+    /** Clocks drift apart by less than 1/DRIFT, even while both are being slewed (chrony slews by up to 1/12). */
     private static final long DRIFT = 5;
-    /** A caller all of whose calls seem late for so long is in time: its clock stood still, as a suspended machine's does. */
+    /** If all of a caller's calls look late for this long, its clock is assumed to have stopped (as in a suspend). */
     static final Duration DOUBT = Duration.ofSeconds(10);
 
     private final long limitMicros;
@@ -31,14 +31,14 @@ final class LateCalls {
         }
     };
 
-    /** @param limit how long a caller waits */
+    /** @param limit the callers' timeout */
     LateCalls(Duration limit, LongSupplier nanoTime) {
-        // What drift is allowed for comes on top, and nobody may be in time who is later than the limit.
+        // Reduce the limit by the drift allowance, so that no call older than the timeout is accepted.
         this.limitMicros = micros(limit.toNanos()) * DRIFT / (DRIFT + 1);
         this.nanoTime = nanoTime;
     }
 
-    /** @param number of {@link CallNumbers}; nothing is known of the first call of a process, nor of a version that counts */
+    /** Never true for a caller's first call, or for older versions whose call ids are not {@link CallNumbers}. */
     synchronized boolean isLate(ClientId caller, long number) {
         if (number < CallNumbers.FIRST) {
             return false;
@@ -52,7 +52,7 @@ final class LateCalls {
         return TimeUnit.NANOSECONDS.toMicros(nanos);
     }
 
-    /** Its lead is how far its numbers are ahead of this peer's clock, in microseconds: the longer a call took, the less. */
+    /** Tracks a caller's clock offset (call id minus local time, in microseconds). A delay reduces the offset. */
     private final class Caller {
         private long mostLead;
         private long driftedUntil;
@@ -66,7 +66,7 @@ final class LateCalls {
         }
 
         boolean isLate(long lead, long now) {
-            // A cut network delivers what it kept before anything new, so silence must not make old calls young.
+            // Cap the drift, because delayed calls arrive first after a partition and must not look recent.
             long drift = Math.min(now - driftedUntil, limitMicros) / DRIFT;
             driftedUntil = now;
             mostLead = Math.max(lead, mostLead - drift);

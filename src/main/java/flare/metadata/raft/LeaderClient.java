@@ -21,15 +21,15 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Sends requests to another peer, once each. Below Ratis' own client, whose retries and ordering would stand between the
- * metadata actor's and the log.
+ * Sends each request to another peer exactly once. Bypasses the Ratis client, whose retries and ordering would
+ * interfere with those of the metadata actor.
  */
 final class LeaderClient implements Closeable {
 
     private static final Duration RECONNECT_PAUSE = Duration.ofSeconds(1);
 
     private final RaftClientRpc rpc;
-    /** By peer, then by call. */
+    /** Requests in flight, by peer and call id. */
     private final Map<RaftPeerId, Map<Long, CompletableFuture<RaftClientReply>>> underWay = new ConcurrentHashMap<>();
 
     private final Set<RaftPeerId> reconnecting = ConcurrentHashMap.newKeySet();
@@ -39,9 +39,9 @@ final class LeaderClient implements Closeable {
     }
 
     /**
-     * Fails after the request timeout; the request may have taken effect all the same.
+     * Fails after the request timeout, although the request may still take effect.
      *
-     * @param peer whom the request is for: members come and go
+     * @param peer the recipient, passed on every call because membership can change
      */
     CompletableFuture<RaftClientReply> send(RaftClientRequest request, RaftPeer peer) {
         rpc.addRaftPeers(List.of(peer));
@@ -59,8 +59,8 @@ final class LeaderClient implements Closeable {
     }
 
     /**
-     * On a thread of its own: Ratis waits up to five seconds for the old connection to end, and here that would hold up each
-     * timeout of the process, or the log's own thread. Not for each of many requests that fail together.
+     * Reconnects once for all requests that fail together. Uses a separate thread, because Ratis waits up to five
+     * seconds for the old connection to close, which would block the JVM's timeout thread or the log's thread.
      */
     private void reconnect(RaftPeerId peer, Throwable failure) {
         if (!reconnecting.add(peer)) {
@@ -81,13 +81,13 @@ final class LeaderClient implements Closeable {
     }
 
     /**
-     * Fails what is under way to others than the one that leads now: a leader that was cut off answers nothing, and all that
-     * comes later would wait behind it.
+     * Fails the requests in flight to any peer other than the new leader. A partitioned leader never responds, and all
+     * later requests would wait behind them.
      */
     void ledBy(RaftPeerId leader) {
         underWay.forEach((peer, replies) -> {
             if (!peer.equals(leader)) {
-                IOException over = new IOException(leader + " leads the log now, and " + peer + " no more");
+                IOException over = new IOException("The Raft leader changed from " + peer + " to " + leader);
                 replies.values().forEach(reply -> reply.completeExceptionally(over));
             }
         });

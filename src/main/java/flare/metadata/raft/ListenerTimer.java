@@ -6,13 +6,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Ends the election timer that Ratis 3.3.0 runs for a listener too, which never uses it. At the entry that makes the
- * listener a voter Ratis waits for that timer's end while it holds the server's lock; a timer that has just woken waits
- * for this lock, and the peer hangs for good. One that has ended has nothing to wait for; the voter gets a new one.
+ * Works around a deadlock in Ratis 3.3.0 by stopping a listener's unused election timer. When a listener is promoted to
+ * voter, Ratis waits for the timer thread to end while holding the server lock, which a timer that has just woken up
+ * also needs. The promoted voter gets a new timer.
  */
 final class ListenerTimer {
 
-    /** What Ratis calls it, after the name of its server. */
+    /** Suffix of the timer thread's name in Ratis. */
     private static final String NAME_END = "-FollowerState";
 
     private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -20,15 +20,15 @@ final class ListenerTimer {
     private ListenerTimer() {}
 
     /**
-     * To be called as the peer starts: the timer first wakes after the shortest election timeout. Throws {@link
-     * IOException} if there is none or it does not end.
+     * Stops the timer. Must be called at startup, before the timer first wakes after the minimum election timeout.
      *
-     * @param threads those of the peer
+     * @param threads the peer's thread group
+     * @throws IOException if there is no timer or it does not stop
      */
     static void end(ThreadGroup threads) throws IOException {
         List<Thread> timers = of(threads);
         if (timers.isEmpty()) {
-            throw new IOException("the listener's election timer is not found among " + names(threads));
+            throw new IOException("Cannot find the Raft listener's election timer among the threads " + names(threads));
         }
         for (Thread timer : timers) {
             timer.interrupt();
@@ -39,12 +39,12 @@ final class ListenerTimer {
                 throw new IOException("interrupted", e);
             }
             if (timer.isAlive()) {
-                throw new IOException(timer.getName() + " has not ended within " + LIMIT.toSeconds() + " s");
+                throw new IOException("Thread " + timer.getName() + " did not stop within " + LIMIT.toSeconds() + " s");
             }
         }
     }
 
-    /** Those that run. */
+    /** Returns the running timer threads. */
     static List<Thread> of(ThreadGroup threads) {
         return threads(threads).stream()
                 .filter(thread -> thread.getName().endsWith(NAME_END))
@@ -56,7 +56,7 @@ final class ListenerTimer {
     }
 
     private static List<Thread> threads(ThreadGroup group) {
-        // Grown until some room is left: what does not fit is left out silently.
+        // Grow the array until it has unused slots, because enumerate() silently omits threads that don't fit.
         for (int room = 64; ; room *= 2) {
             Thread[] found = new Thread[room];
             int count = group.enumerate(found, true);

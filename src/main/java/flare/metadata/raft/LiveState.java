@@ -20,14 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state that is open now. An installed snapshot takes its place while readers are still in the old one, which is
- * closed and deleted after its last reader. Lives outside Ratis' own directory, which an installation replaces whole.
+ * Holds the currently open state. When an installed snapshot replaces it, the old state is closed and deleted after its
+ * last reader finishes. It is stored outside the Ratis directory, which a snapshot installation replaces.
  *
- * <p>Each generation has a directory of its own; the highest number counts, and a number appears only complete and synced.
+ * <p>Each generation has its own numbered directory, and the highest number is current. A directory gets its number
+ * only when it is complete and synced.
  */
 public final class LiveState implements AutoCloseable {
 
-    /** Opens the state in a directory, making it if there is none. */
+    /** Opens the state in a directory, creating it if necessary. */
     public interface Opener {
         ReplicatedState open(Path directory) throws IOException;
     }
@@ -46,14 +47,14 @@ public final class LiveState implements AutoCloseable {
         this.opener = opener;
     }
 
-    /** Opens what is on disk, or, where that is behind the snapshot, the snapshot: the log before it may be purged. */
+    /** Opens the state on disk, or restores the snapshot if it is newer, because older entries may be purged. */
     void open(Snapshots.@Nullable Snapshot snapshot) throws IOException {
         long generation = highest();
         removeAllBut(generation);
         Handle handle = generation == 0 && snapshot != null ? null : openGeneration(Math.max(generation, 1));
         if (handle != null && snapshot != null && behind(handle.state.applied(), snapshot)) {
             LOG.warn(
-                    "the state at {} is behind the snapshot at {}: restoring that",
+                    "The metadata state at {} is older than the snapshot at {}. Restoring the snapshot.",
                     handle.state.applied(),
                     snapshot.position());
             handle.retire();
@@ -66,7 +67,7 @@ public final class LiveState implements AutoCloseable {
         }
     }
 
-    /** Makes an installed snapshot the state. */
+    /** Replaces the state with an installed snapshot. */
     void replaceBy(Snapshots.Snapshot snapshot) throws IOException {
         Handle old = current;
         current = restore(snapshot, highest() + 1);
@@ -75,16 +76,16 @@ public final class LiveState implements AutoCloseable {
         }
     }
 
-    /** For the applier, which is also the one that swaps. */
+    /** Only for the apply thread, which needs no reference count because it also replaces the state. */
     ReplicatedState state() {
         Handle handle = current;
         if (handle == null) {
-            throw new IllegalStateException("the state is not open");
+            throw new IllegalStateException("The metadata state is not open");
         }
         return handle.state;
     }
 
-    /** Applies an entry, and remembers how much work its commands were. */
+    /** Applies an entry and measures the time per command. */
     List<Outcome> apply(Position position, LogTime time, List<Envelope> commands) throws IOException {
         long began = System.nanoTime();
         List<Outcome> outcomes = state().apply(position, time, commands);
@@ -92,17 +93,17 @@ public final class LiveState implements AutoCloseable {
         return outcomes;
     }
 
-    /** What each command of the entry applied last took, on average. */
+    /** Returns the average time per command of the last applied entry. */
     long nanosACommand() {
         return nanosACommand;
     }
 
-    /** Reads from one generation, which stays open meanwhile. */
+    /** Runs the reader on the current generation, which stays open until the reader returns. */
     public <T> T read(Function<ReplicatedState, T> reader) {
         while (true) {
             Handle handle = current;
             if (handle == null) {
-                throw Unavailable.because("the metadata is not open");
+                throw Unavailable.because("The metadata state is not open");
             }
             if (handle.acquire()) {
                 try {
@@ -141,8 +142,8 @@ public final class LiveState implements AutoCloseable {
         Handle handle = openGeneration(generation);
         if (!handle.state.applied().equals(snapshot.position())) {
             handle.release();
-            throw new IOException("snapshot " + snapshot.directory() + " holds the state at " + handle.state.applied()
-                    + ", expected " + snapshot.position());
+            throw new IOException("Snapshot " + snapshot.directory() + " contains the state at "
+                    + handle.state.applied() + ", expected " + snapshot.position());
         }
         return handle;
     }
@@ -163,7 +164,7 @@ public final class LiveState implements AutoCloseable {
         }
     }
 
-    /** Cut off in the middle, it must leave no directory that could pass for a state. */
+    /** Renames the directory first, so that an interrupted deletion cannot be mistaken for a valid state. */
     private static void remove(Path directory) throws IOException {
         Path removed = directory.resolveSibling(REMOVED + number(directory));
         DurableFiles.rename(directory, removed);
@@ -185,7 +186,7 @@ public final class LiveState implements AutoCloseable {
         return Long.parseLong(directory.getFileName().toString().substring(PREFIX.length()));
     }
 
-    /** Counts its readers and the reference of {@link #current}. */
+    /** A reference-counted state. Each reader holds one reference, and so does {@link #current}. */
     private static final class Handle {
         private final ReplicatedState state;
         private final Path directory;
@@ -208,7 +209,10 @@ public final class LiveState implements AutoCloseable {
                     try {
                         remove(directory);
                     } catch (IOException e) {
-                        LOG.warn("could not delete the old state {}; the next start does", directory, e);
+                        LOG.warn(
+                                "Cannot delete the old metadata state {}. It will be deleted at the next start.",
+                                directory,
+                                e);
                     }
                 }
             }

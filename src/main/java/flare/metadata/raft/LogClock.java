@@ -16,21 +16,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time under which a leader puts its entries: the median of the members' clocks, its own among them, so that one clock
- * that is wrong moves the log's time nowhere. Those of others are known from what they propose, as each process does at least
- * when it renews its session, and kept against this process's monotonic clock: a jump of its own changes nothing of theirs.
+ * Computes the log time with which the leader stamps its entries: the median of the voters' clocks, so that one wrong
+ * clock has no effect. Other voters report their clocks in their proposals, at least with each session renewal. Their
+ * times are stored relative to the local monotonic clock, so local clock jumps don't affect them.
  *
- * <p>While fewer than a majority are known, the log's time stands still; and of an even number the earlier of the middle two
- * counts. Time that is late delays what expires; time that is early would expire it. Thread-safe.
+ * <p>Log time does not advance until the clocks of a majority are known. With an even number of clocks, the earlier of
+ * the middle two is used, because expiring late is safer than expiring early. Thread-safe.
  *
- * <p>A member that is alone has only its own clock. What must not end early, as locks must not, ends by the clock as it was when
- * this process started: while it runs, a clock that goes ahead, or was asleep, puts that off.
+ * <p>A sole voter has only its own clock. Deadlines that must not pass early, such as object locks, use the clock at
+ * process start plus the elapsed monotonic time, so a forward jump or a suspend does not end them.
  */
 final class LogClock {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogClock.class);
 
-    /** By how much clocks are put right without anybody's wondering. */
+    /** Clock adjustments up to this size are considered normal. */
     private static final long ADJUSTED_MILLIS = Command.ResetTime.TOLERANCE.toMillis();
 
     private static final long TOLD_MILLIS = Duration.ofHours(1).toMillis();
@@ -38,11 +38,11 @@ final class LogClock {
     private final long own;
     private final Clock clock;
     private final LongSupplier nanoTime;
-    /** How far the own clock was ahead of the monotonic one at the start. */
+    /** Offset of the local wall clock from the monotonic clock at startup. */
     private final long startedAheadMillis;
 
     private final AtomicBoolean told = new AtomicBoolean();
-    /** How far each other member's clock is ahead of the monotonic one, as last heard. */
+    /** Last known offset of each other member's wall clock from the local monotonic clock. */
     private final Map<Long, Long> aheadMillis = new ConcurrentHashMap<>();
 
     LogClock(long own, Clock clock, LongSupplier nanoTime) {
@@ -52,14 +52,16 @@ final class LogClock {
         this.startedAheadMillis = clock.millis() - monotonicMillis();
     }
 
-    /** This process's clock, for its proposals. */
+    /** Returns the local wall-clock time, which this process includes in its proposals. */
     long ownMillis() {
         return clock.millis();
     }
 
     /**
-     * @param member as {@link ProposerId} names it
-     * @param theirMillis the proposer's clock, when it proposed what has just come; 0 from one that tells none
+     * Records a member's clock from a proposal that has just arrived.
+     *
+     * @param member the member's {@link ProposerId}
+     * @param theirMillis the proposer's wall-clock time, or 0 if the proposer does not send it
      */
     void heard(long member, long theirMillis) {
         if (theirMillis != 0) {
@@ -67,7 +69,7 @@ final class LogClock {
         }
     }
 
-    /** What the log's next entry is stamped with. Arguments as those of {@link #stampMillis}. */
+    /** Returns the time for the next log entry. The arguments are those of {@link #stampMillis}. */
     LogTime now(Collection<Long> members, long logMillis) {
         long stampMillis = stampMillis(members, logMillis);
         long surelyMillis = stampMillis;
@@ -76,8 +78,9 @@ final class LogClock {
             surelyMillis = Math.min(stampMillis, steadyMillis + ADJUSTED_MILLIS);
             if (stampMillis - surelyMillis > TOLD_MILLIS && told.compareAndSet(false, true)) {
                 LOG.warn(
-                        "The clock of this machine went ahead by {} while Flare ran. Locks of objects end by the clock as it was"
-                                + " before, until this process is started again: check the clock first",
+                        "The system clock jumped forward by {} while Flare was running. Object locks expire"
+                                + " according to the time before the jump until this process is restarted. Check the "
+                                + "clock before you restart.",
                         Durations.format(Duration.ofMillis(clock.millis() - steadyMillis)));
             }
         }
@@ -87,8 +90,8 @@ final class LogClock {
     }
 
     /**
-     * @param members whose clocks count, this process's own among them or not
-     * @param logMillis the log's time so far; a group that has none yet begins with the clock of its first leader
+     * @param members the members whose clocks are used; may or may not include this process
+     * @param logMillis the current log time; if it is 0, the group starts from its first leader's clock
      */
     long stampMillis(Collection<Long> members, long logMillis) {
         long now = monotonicMillis();

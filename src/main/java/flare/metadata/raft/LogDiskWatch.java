@@ -11,25 +11,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has another peer lead where this one's disk neither takes an entry nor fails, as a stalled volume does. Such a leader goes
- * on sending heartbeats, so nobody else stands; and it commits nothing that its own disk hasn't, so no write is answered.
+ * Transfers leadership if the leader's log disk hangs without failing, as a stalled volume does. Such a leader keeps
+ * sending heartbeats, so no election starts, but it cannot commit entries, so all writes block.
  */
 final class LogDiskWatch implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogDiskWatch.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
-    /** Longer than a disk that works takes for a sync, shorter than clients wait for their writes. */
+    /** Longer than a sync on a healthy disk, and shorter than the clients' write timeout. */
     static final Duration LIMIT = Duration.ofSeconds(8);
 
-    /** This peer's log. */
     interface Log {
 
         boolean leads();
 
-        /** The last entry's index. */
+        /** Returns the index of the last appended entry. */
         long appended();
 
-        /** The index of the last entry that is on disk. */
+        /** Returns the index of the last entry that is synced to disk. */
         long flushed();
     }
 
@@ -44,7 +43,7 @@ final class LogDiskWatch implements Closeable {
     private long lastFlushed = -1;
     private long movedNanos;
 
-    /** @param giveUpLead tried again after the limit, as long as this peer leads and its disk hangs */
+    /** @param giveUpLead called after each {@link #LIMIT} for as long as this peer is leader and its disk hangs */
     LogDiskWatch(Log own, Runnable giveUpLead, LongSupplier nanoTime) {
         this.own = own;
         this.giveUpLead = giveUpLead;
@@ -65,14 +64,14 @@ final class LogDiskWatch implements Closeable {
             } else if (now - movedNanos >= LIMIT.toNanos()) {
                 movedNanos = now;
                 LOG.error(
-                        "the disk of the metadata log took nothing for {}: entry {} is still not on it. Another peer is"
-                                + " to lead",
+                        "The Raft log disk has made no progress for {}: entry {} is still not synced. "
+                                + "Transferring leadership to another peer. Check this server's metadata disk.",
                         Durations.format(LIMIT),
                         flushed + 1);
                 giveUpLead.run();
             }
         } catch (RuntimeException e) {
-            LOG.debug("the log could not be looked at", e);
+            LOG.debug("Cannot check the progress of the Raft log", e);
         }
     }
 

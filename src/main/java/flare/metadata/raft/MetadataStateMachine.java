@@ -42,49 +42,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis' side of the replicated state.
+ * Adapts the replicated state to the Ratis state machine interface.
  *
- * <p>Ratis applies again from its last snapshot at a start; the state knows its own position and entries up to it are
- * passed over. Everything is applied from the bytes of the log, on the leader too, so that no peer sees anything else.
- * After a failed apply nothing more is applied or answered: the process must stop.
+ * <p>At startup Ratis replays the log from the last snapshot, and entries that the state already contains are skipped.
+ * Entries are always decoded from the log's bytes, even on the leader, so that all peers apply the same data. After a
+ * failed apply, the state machine rejects all further work and the process must stop.
  */
 final class MetadataStateMachine extends BaseStateMachine {
 
-    /** What the state machine needs from the one who starts it. */
+    /** Callbacks to the peer that owns this state machine. */
     interface Host {
-        /** Ratis' directory is formatted or recovered; nothing was voted yet. */
+        /** Called after the Ratis directory is formatted or recovered, before the peer votes. */
         void storageReady() throws IOException;
 
         /**
-         * What was kept is readable. Throws if this peer must not vote with it.
+         * Called after the log is recovered. Throws if this peer must not vote with this log.
          *
-         * @param current Ratis' directory of the group's log
-         * @param last the last entry there is
+         * @param current the Ratis directory that contains the log
+         * @param last the index of the last entry
          */
         void reaches(Path current, long last) throws IOException;
 
-        /** Enough was applied since the last snapshot: replaying it would make the next start slow. */
+        /** Called when enough entries have been applied since the last snapshot to slow down the next start. */
         void snapshotDue();
 
         /** Returns false if a loss of files forbids a snapshot: nothing may be created at the path of a deleted directory. */
         boolean allowsSnapshot() throws IOException;
 
-        /** Whether another peer still needs the log that a snapshot would purge. */
+        /** Returns true if a follower still needs log entries that a snapshot would purge. */
         boolean isBringingUpAPeer();
 
-        /** Another peer leads, or this one. */
+        /** Called when the leader changes. */
         void ledBy(RaftPeerId leader);
 
-        /** Those whose majority decides now, as {@link ProposerId} names them. */
+        /** Returns the {@link ProposerId} of each current voter. */
         List<Long> voters();
 
-        /** Ratis closed the state: this process is stopping, or it is no member any more. */
+        /** Called when Ratis closes the state machine, because the process is stopping or the peer was removed. */
         void closed();
 
-        /** Answers another peer. */
+        /** Handles a request from another peer. */
         CompletableFuture<Message> asked(Message question);
 
-        /** The state can't be trusted any more. */
+        /** Called when the state can no longer be trusted. */
         void failed(Throwable cause);
     }
 
@@ -107,7 +107,6 @@ final class MetadataStateMachine extends BaseStateMachine {
         this.host = host;
     }
 
-    /** The last index whose effects are in the state. */
     long appliedIndex() {
         return appliedIndex;
     }
@@ -116,7 +115,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     CompletableFuture<Void> applied(long index) {
         synchronized (waiting) {
             if (failed) {
-                return CompletableFuture.failedFuture(Unavailable.because("the metadata state failed"));
+                return CompletableFuture.failedFuture(Unavailable.because("The metadata state machine has failed"));
             }
             if (index <= appliedIndex) {
                 return CompletableFuture.completedFuture(null);
@@ -148,12 +147,12 @@ final class MetadataStateMachine extends BaseStateMachine {
         return getLifeCycleState() != LifeCycle.State.RUNNING;
     }
 
-    /** Snapshots that failed since one was taken. */
+    /** Returns the number of failed snapshots since the last successful one. */
     int snapshotFailures() {
         return pace.failuresInARow();
     }
 
-    /** The index of the last snapshot, -1 before the first: the log is kept from there on. */
+    /** Returns the index of the last snapshot, or -1 if there is none. Earlier log entries may be purged. */
     long snapshotIndex() {
         Snapshots.Snapshot latest = snapshots.latest();
         return latest == null ? -1 : latest.position().index();
@@ -186,7 +185,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         } catch (DamagedStateException e) {
             throw fail(e);
         } catch (UncheckedIOException e) {
-            // Ratis would stop the peer.
+            // Ratis would stop the peer on an unchecked exception.
             throw notTaken(position, new IOException(e.getMessage(), e));
         } catch (IOException e) {
             throw notTaken(position, e);
@@ -196,8 +195,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     private IOException notTaken(Position position, IOException failure) {
         Duration pause = pace.failed();
         LOG.warn(
-                "no snapshot was taken at index {}, {} in a row failed, and the log grows until one is; the next try"
-                        + " is in {}",
+                "Cannot take a snapshot at index {} ({} consecutive failures). The Raft log grows until a "
+                        + "snapshot succeeds. Retrying in {}.",
                 position.index(),
                 pace.failuresInARow(),
                 Durations.format(pause),
@@ -205,13 +204,13 @@ final class MetadataStateMachine extends BaseStateMachine {
         return failure;
     }
 
-    /** Called before Ratis puts a new snapshot in the place of the old one; it sends it again where this throws. */
+    /** Called before Ratis replaces the snapshot with a received one. If this throws, the leader sends it again. */
     @Override
     public void pause() {
         try {
             snapshots.syncIncoming();
         } catch (IOException e) {
-            // Ratis goes on to publish; what is not on disk must not be built on.
+            // Stop the process, because Ratis could otherwise publish a snapshot that is not durable.
             throw fail(e);
         }
         if (getLifeCycleState() != LifeCycle.State.PAUSED) {
@@ -220,14 +219,14 @@ final class MetadataStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Called on the applier's thread after a snapshot was installed. */
+    /** Called on the apply thread after a snapshot was installed. */
     @Override
     public void reinitialize() throws IOException {
         snapshots.restoring(true);
         try {
             snapshots.reload();
-            Snapshots.Snapshot installed = Objects.requireNonNull(snapshots.latest(), "no snapshot was installed");
-            LOG.info("installing snapshot at {}", installed.position());
+            Snapshots.Snapshot installed = Objects.requireNonNull(snapshots.latest(), "No snapshot was installed");
+            LOG.info("Installing the leader's snapshot at {}", installed.position());
             if (installed.position().index() > appliedIndex) {
                 live.replaceBy(installed);
             }
@@ -259,22 +258,19 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     // ---- entries ----------------------------------------------------------------------------------------------------
 
-    /** Nobody asks this way; Ratis' reads serve only to hear of a commit. */
+    /** Returns nothing, because Ratis reads are only used to learn the commit index. */
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
-    /** Questions of peers to each other; none is about the state. */
+    /** Handles the read index requests between peers. They never read the state. */
     @Override
     public CompletableFuture<Message> queryStale(Message request, long minIndex) {
         return host.asked(request);
     }
 
-    /**
-     * The leader stamps the log's time in place of the proposer's; everything else is as proposed. What its proposer has given
-     * up is refused.
-     */
+    /** Replaces the proposer's timestamp with the log time, and rejects proposals that have already timed out. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         byte[] proposed = request.getMessage().getContent().toByteArray();
@@ -287,7 +283,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                 .setLogData(UnsafeByteOperations.unsafeWrap(stamped))
                 .build();
         if (lateCalls.isLate(request.getClientId(), request.getCallId())) {
-            transaction.setException(new IOException("the proposal came too late: its proposer waits for it no more"));
+            transaction.setException(new IOException("The proposal arrived after its proposer had timed out"));
         }
         return transaction;
     }
@@ -308,7 +304,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(answer);
     }
 
-    /** Entries without commands: a leader's first, and configurations. */
+    /** Handles entries without commands: a new leader's first entry and configuration changes. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         if (index > appliedIndex) {
@@ -324,8 +320,8 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     /**
-     * The log could not be written or synced. What the disk has of it is not known any more, and a sync that is tried
-     * again proves nothing: the process stops, and a restart reads what is really there.
+     * Stops the process after a failed log write or sync. The contents of the disk are then unknown, and retrying the
+     * sync would prove nothing. A restart reads what is actually on disk.
      */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
@@ -347,16 +343,16 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private void refuseIfFailed() {
         if (failed) {
-            throw new IllegalStateException("the metadata state failed; nothing more is applied");
+            throw new IllegalStateException("The metadata state machine has failed and applies no more entries");
         }
     }
 
     private IllegalStateException fail(Throwable cause) {
         failed = true;
-        LOG.error("the metadata state failed at index {}; this process must stop", appliedIndex, cause);
+        LOG.error("The metadata state machine failed at log index {}. Stopping this process.", appliedIndex, cause);
         failWaiting();
         host.failed(cause);
-        return new IllegalStateException("the metadata state failed", cause);
+        return new IllegalStateException("The metadata state machine has failed", cause);
     }
 
     private void failWaiting() {
@@ -366,7 +362,8 @@ final class MetadataStateMachine extends BaseStateMachine {
             lost = List.copyOf(waiting.values());
             waiting.clear();
         }
-        lost.forEach(future -> future.completeExceptionally(Unavailable.because("the metadata state is closed")));
+        lost.forEach(
+                future -> future.completeExceptionally(Unavailable.because("The metadata state machine is closed")));
     }
 
     private void appliedIndexIs(Position position) {
@@ -384,7 +381,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         return TermIndex.valueOf(position.term(), position.index());
     }
 
-    /** Outcomes on their way back: the objects themselves in this process, bytes only for another. */
+    /** The outcomes of an entry. They are serialized only if the proposer is another process. */
     static final class Answer implements Message {
         private final Committed committed;
 

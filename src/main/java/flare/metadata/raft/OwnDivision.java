@@ -10,10 +10,10 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
-/** What this process's peer knows of the group at the moment, and its part in it. */
+/** The local peer's current role and view of the Raft group (a "division" in Ratis). */
 final class OwnDivision implements LogDiskWatch.Log {
 
-    /** A leader sends a heartbeat in less than half of the shortest election timeout. */
+    /** Much longer than the heartbeat interval, which is less than half of the minimum election timeout. */
     private static final Duration SILENCE = Duration.ofSeconds(3);
 
     private final RaftServer server;
@@ -24,12 +24,12 @@ final class OwnDivision implements LogDiskWatch.Log {
         this.group = group;
     }
 
-    /** UNAVAILABLE once the server is stopped. */
+    /** Throws UNAVAILABLE after the server has stopped. */
     RaftServer.Division get() {
         try {
             return server.getDivision(group);
         } catch (IOException e) {
-            throw Unavailable.because("the metadata log is stopped", e);
+            throw Unavailable.because("The Raft peer is stopped", e);
         }
     }
 
@@ -49,13 +49,13 @@ final class OwnDivision implements LogDiskWatch.Log {
         return conf().getPeer(own(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
     }
 
-    /** Whether this peer is the only voter, and was before a change under way, too. */
+    /** Returns true if this peer is the sole voter and no configuration change is in progress. */
     boolean isAlone() {
         RaftConfiguration conf = conf();
         return conf.getPreviousPeers().isEmpty() && conf.getCurrentPeers().size() == 1 && conf.getPeer(own()) != null;
     }
 
-    /** A listener that was removed goes on naming the leader that has stopped sending to it. */
+    /** Returns true if the leader was heard from recently. A removed listener still reports its old leader. */
     boolean hearsLeader() {
         DivisionInfo info = info();
         return info.isLeader()
@@ -67,7 +67,7 @@ final class OwnDivision implements LogDiskWatch.Log {
                                 < SILENCE.toMillis());
     }
 
-    /** Leads others, who could lead in its place. */
+    /** Returns true if this peer is the leader and there are other voters that could take over. */
     @Override
     public boolean leads() {
         return info().isLeader() && !isAlone();

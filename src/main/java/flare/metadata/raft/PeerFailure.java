@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** Why this process's peer takes no more part: told once, and the process must stop. */
+/** Reports, at most once, a fatal failure of the local peer, after which the process must stop. */
 final class PeerFailure {
 
     private final String peer;
@@ -25,16 +25,16 @@ final class PeerFailure {
     }
 
     void removed() {
-        tell(new IllegalStateException("peer " + peer
-                + " is no member of the metadata log any more: it was removed, and this process ends with all"
-                + " its roles. If it has data nodes, they go on once it is started with flare.roles = [data]."
-                + " To have it join under a new id, empty " + directory + " and start it " + MetaDirectory.JOINING));
+        tell(new IllegalStateException(
+                "Peer " + peer + " was removed from the Raft group, so this process is stopping. If it has data nodes, "
+                        + "restart it with flare.roles = [data]. To rejoin under a new id, empty " + directory
+                        + " and start it " + MetaDirectory.JOINING));
     }
 
     void broken() {
-        tell(new IllegalStateException("the metadata log of peer " + peer
-                + " stopped by itself; what is logged before says why. Restart this process; leave " + directory
-                + " as it is: it is a member still"));
+        tell(new IllegalStateException("Raft peer " + peer
+                + " stopped unexpectedly; see the earlier log messages for the cause. Restart this process. "
+                + "Do not change " + directory + ", because the peer is still a member."));
     }
 
     void lostFiles(String cause, boolean stateOnly) {

@@ -17,10 +17,10 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
 
-/** From a directory and settings to a peer that runs. */
+/** Starts the local Raft peer from its settings and directory. */
 public final class PeerStart {
 
-    /** How long a process that joins looks for the group. */
+    /** Timeout for finding the group when joining. */
     private static final Duration JOIN_LIMIT = Duration.ofSeconds(60);
 
     private final RaftSettings settings;
@@ -37,10 +37,10 @@ public final class PeerStart {
     }
 
     /**
-     * Starts the peer; it may have no leader yet. Throws {@link IOException} with a sentence if the directory can't be
-     * used. An interrupt ends the wait for other peers, and nothing else.
+     * Starts the peer, which may not have a leader yet. An interrupt only ends the wait for other peers.
      *
-     * @param onFailure called once when the state can't be trusted any more: the process must stop
+     * @param onFailure called once if the state can no longer be trusted; the process must then stop
+     * @throws IOException with a message for the operator, if the directory cannot be used
      */
     public static RatisNode start(
             RaftSettings settings,
@@ -63,7 +63,7 @@ public final class PeerStart {
         }
     }
 
-    /** On a thread of its own, where no interrupt reaches Ratis: it would lose files that it has locked. */
+    /** Opens the peer on a separate thread, because an interrupt would close files that Ratis has locked. */
     private RatisNode shielded(MetaDirectory directory, RaftMembers members, Membership membership) throws IOException {
         CompletableFuture<RatisNode> opened = new CompletableFuture<>();
         Runnable work = () -> {
@@ -105,7 +105,7 @@ public final class PeerStart {
                 throw damaged;
             }
             throw new IOException(
-                    "the metadata log in " + directory.raft() + " can't be opened, and was left as it is: "
+                    "Cannot open the Raft log in " + directory.raft() + " (the files were left unchanged): "
                             + FlareException.rootMessage(e),
                     e);
         } catch (IOException | RuntimeException | Error e) {
@@ -116,9 +116,10 @@ public final class PeerStart {
 
     private static void refuseInsecure(RaftSettings settings, String bind) throws IOException {
         if (!settings.insecure() && !InetAddress.getByName(bind).isLoopbackAddress()) {
-            throw new InvalidSettingException("flare.bind = " + bind + " is not allowed for the Raft port without"
-                    + " flare.nodes-tls: anyone who reaches it could change the metadata; a loopback address is, or"
-                    + " flare.raft.insecure = true");
+            throw new InvalidSettingException("flare.bind = " + bind
+                    + " is not allowed for the Raft port without flare.nodes-tls, because anyone who can "
+                    + "reach the port could change the metadata. Configure flare.nodes-tls, use a loopback "
+                    + "address, or set flare.raft.insecure = true");
         }
     }
 }

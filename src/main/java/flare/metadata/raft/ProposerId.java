@@ -9,14 +9,14 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which member a proposal comes from: half of the id under which a process calls the leader is made from its peer id. The
- * other half is drawn at each start, for Ratis takes two calls with one id and number for the same.
+ * Identifies the member that sent a proposal. Half of the Ratis client id is derived from the peer id. The other half
+ * is random for each start, because Ratis deduplicates calls by client id and call id.
  */
 final class ProposerId {
 
     private ProposerId() {}
 
-    /** An id to make calls with, never given twice. */
+    /** Returns a new, unique client id for the peer. */
     static ClientId draw(RaftPeerId peer) {
         return ClientId.valueOf(new UUID(of(peer), UUID.randomUUID().getLeastSignificantBits()));
     }
@@ -30,14 +30,14 @@ final class ProposerId {
         return UUID.nameUUIDFromBytes(name).getMostSignificantBits();
     }
 
-    /** The voters of a group. Each proposal asks for them, and a name is a hash: they are named once a configuration. */
+    /** Caches the voters' ids per configuration, because every proposal needs them and each is a hash. */
     static final class Voters {
 
         private volatile @Nullable Named last;
 
         private record Named(RaftConfiguration configuration, List<Long> members) {}
 
-        /** @param configuration never changed: Ratis makes another when members do */
+        /** @param configuration immutable; Ratis creates a new one when membership changes */
         List<Long> of(RaftConfiguration configuration) {
             Named known = last;
             if (known == null || !known.configuration.equals(configuration)) {

@@ -12,7 +12,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
-/** What Ratis knows of the group, for reads. */
+/** The Ratis implementation of the group view that {@link ReadIndex} needs. */
 final class RatisGroup implements ReadIndex.Group {
 
     private final RaftPeerId own;
@@ -44,7 +44,7 @@ final class RatisGroup implements ReadIndex.Group {
         long term = info.getCurrentTerm();
         RaftConfiguration conf = division.get().getRaftConf();
         boolean settled = conf.getPreviousPeers().isEmpty() && conf.getPeer(own) != null;
-        // The term is read again: it may have led in another.
+        // Read the term again, because this peer may have become leader in a later term.
         if (!settled || !info.isLeader() || !info.isLeaderReady() || info.getCurrentTerm() != term) {
             return Optional.empty();
         }

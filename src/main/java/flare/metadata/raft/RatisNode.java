@@ -43,12 +43,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This process's peer of the Raft group. Proposes in process where it leads, and forwards to the leader where not. Every
- * attempt is a new call for Ratis; that a command takes effect once is the state machine's doing (I4).
+ * The local Raft peer. Proposes entries in process if it is the leader, and otherwise forwards them to the leader.
+ * Every attempt is a new Ratis call; the state machine ensures that a command takes effect only once (I4).
  */
 public final class RatisNode implements CommandLog, AutoCloseable {
 
-    /** What is applied, how it is written down, and how it travels. */
+    /** The replicated state, the clock for log time, and the transport between peers. */
     public record Replicated(LiveState.Opener opener, Clock clock, RaftTransport transport) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisNode.class);
@@ -73,7 +73,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private volatile Optional<DirectoryWatch> directoryWatch = Optional.empty();
     private volatile boolean closing;
 
-    /** @param directory the caller's until the peer is open */
+    /** @param directory owned by the caller until the peer is open */
     RatisNode(
             RaftSettings settings,
             RaftProperties properties,
@@ -105,7 +105,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                 .setGroup(RaftGroup.valueOf(groupId, membership.first()))
                 .setProperties(properties)
                 .setParameters(replicated.transport().parameters(own))
-                // Formats only what was never there; the builder's default would format always.
+                // Format only a new directory. The builder's default would always format.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)
                 .build();
@@ -128,7 +128,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         this.diskWatch = new LogDiskWatch(division, transfer::begin, System::nanoTime);
     }
 
-    /** It may have no leader yet. What it throws leaves it half open: see {@link #abandon}. */
+    /** Starts the peer, which may not have a leader yet. If this throws, the caller must call {@link #abandon}. */
     void open(RaftMembers members) throws IOException {
         server.start();
         endListenersTimer();
@@ -145,7 +145,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     }
 
     private void begin(RaftMembers members) {
-        // The port may be any free one.
+        // Use the bound port, because the configured port may be 0.
         peers.reachAt(RaftPeer.newBuilder(membership.peer())
                 .setAddress(membership.own().host() + ":" + address().getPort())
                 .build());
@@ -162,13 +162,13 @@ public final class RatisNode implements CommandLog, AutoCloseable {
                                         member.id().equals(peer.getId().toString())));
         if (!asSet) {
             LOG.info(
-                    "the group's members are {}; flare.raft.peers, {}, only founded it",
+                    "The Raft group's members are {}. flare.raft.peers ({}) was only used to bootstrap the group.",
                     division.conf().getAllPeers(),
                     members.all());
         }
     }
 
-    /** Stops the peer and leaves the directory open; after a start that failed it is the caller's. */
+    /** Stops the peer without closing the directory, which the caller still owns after a failed start. */
     void abandon() throws IOException {
         closing = true;
         if (directoryWatch.isPresent()) {
@@ -186,28 +186,28 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         return membership.id();
     }
 
-    /** By which other peers reach this one. */
+    /** Returns the host name at which other peers reach this peer. */
     public String host() {
         return membership.own().host();
     }
 
-    /** Where other peers reach this one. */
+    /** Returns the address on which the Raft port listens. */
     public InetSocketAddress address() {
         return server.getServerRpc().getInetSocketAddress();
     }
 
-    /** Whether the state can't be trusted any more. */
+    /** Returns true if the state can no longer be trusted. */
     public boolean failed() {
         return failure.happened();
     }
 
-    /** The state can't be read: nothing is proposed, confirmed or led here any more, and the process must stop. */
+    /** Reports an unreadable state. The peer stops proposing, confirming and leading, and the process must stop. */
     public void stateFailed(Throwable cause) {
-        LOG.error("the metadata state can't be read; this process must stop", cause);
+        LOG.error("Cannot read the metadata state. Stopping this process.", cause);
         failure.tell(cause);
     }
 
-    /** Returns the loss of files that the next start needs, with its remedy. No write may be acknowledged meanwhile. */
+    /** Describes lost metadata files and the remedy. No write may be acknowledged while files are lost. */
     public Optional<String> lostFiles() {
         return directoryWatch.flatMap(DirectoryWatch::problem);
     }
@@ -235,7 +235,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     public RaftStatus status(boolean sessionLive) {
         DivisionInfo info = division.info();
         long term = info.getCurrentTerm();
-        // Ready: the first entry of its own term is applied. The term is read again, since it may have changed between.
+        // A leader is ready once its term's first entry is applied. Read the term again in case it has changed.
         boolean leads = !failure.happened() && info.isLeader() && info.isLeaderReady() && info.getCurrentTerm() == term;
         return new RaftStatus(
                 membership.id(),
@@ -256,7 +256,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         DivisionInfo info = division.info();
         RaftPeerId leader = info.isLeader() ? server.getId() : info.getLeaderId();
         if (failure.happened() || leader == null) {
-            return CompletableFuture.failedFuture(Unavailable.because("no leader of the metadata log is known"));
+            return CompletableFuture.failedFuture(Unavailable.because("No Raft leader is known"));
         }
         return calls.append(bytes, leader).thenApply(this::committed);
     }
@@ -268,8 +268,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
     @Override
     public boolean confirmed() {
-        // Alone, nobody else can have committed anything. A listener may have applied, and shown, what this peer has
-        // not yet.
+        // Only a sole voter can commit. Check the applied index, because a listener may already expose newer data.
         return !failure.happened()
                 && division.isAlone()
                 && division.info().isLeaderReady()
@@ -277,8 +276,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     }
 
     /**
-     * Where no read index is to be had, as while members change or some are of an older version, an empty entry does as well:
-     * proposed after the call and applied here, it shows that whoever proposed it led the group then.
+     * Uses the read index if possible. During a membership change or with older peers it commits an empty entry
+     * instead: once an entry proposed after the call is applied here, so is everything committed before the call.
      */
     @Override
     public CompletionStage<Void> confirm() {
@@ -297,7 +296,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         });
     }
 
-    /** Leaves a snapshot, so that the next start has nothing to replay. */
+    /** Takes a final snapshot, so that the next start has nothing to replay. */
     @Override
     public void close() throws IOException {
         transfer.finish();
@@ -308,7 +307,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private Committed committed(RaftClientReply reply) {
         directoryWatch.ifPresent(DirectoryWatch::checkLogDirectory);
         if (!reply.isSuccess()) {
-            throw Unavailable.because("the metadata log did not take an entry", reply.getException());
+            throw Unavailable.because("The Raft leader did not accept the entry", reply.getException());
         }
         if (reply.getMessage() instanceof MetadataStateMachine.Answer answer) {
             return answer.committed();
@@ -317,12 +316,12 @@ public final class RatisNode implements CommandLog, AutoCloseable {
             ByteString outcomes = reply.getMessage().getContent();
             return new Committed(reply.getLogIndex(), OutcomeCodec.decodeAll(outcomes.asReadOnlyByteBuffer()));
         } catch (IOException e) {
-            // Committed, but what came of it can't be read here: asked again, it is answered from the kept results.
-            throw Unavailable.because("the outcomes of entry " + reply.getLogIndex() + " can't be read", e);
+            // The entry is committed, so a retry gets the stored outcomes.
+            throw Unavailable.because("Cannot decode the outcomes of log entry " + reply.getLogIndex(), e);
         }
     }
 
-    /** Whether a vote is kept through a power loss without more ado. */
+    /** Returns true if this peer's vote is guaranteed to survive a power loss. */
     public boolean renamesDurable() {
         return directory.renamesDurable();
     }

@@ -15,36 +15,37 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * The log index that a read has to see, found without an entry: the leader's commit index, once a majority of the voters, itself among
- * them, have said after the question that they know of no later term. Whoever leads in a later one has the vote of one of them, got it
- * after that answer, and had committed nothing when the question came (D. Ongaro, Consensus, 2014, section 6.4).
+ * Raft's read index protocol (D. Ongaro, Consensus, 2014, section 6.4), which finds the log index that a read must see
+ * without appending an entry. The leader notes its commit index, and then a majority of voters confirm that they know
+ * no later term. A later leader needs a vote from one of them, so it cannot have committed anything before the read
+ * began.
  */
 final class ReadIndex {
 
-    /** Then an entry does it: one that does not answer must not hold up reads that the others could confirm. */
+    /** After this timeout an empty entry is used instead, so that one silent peer cannot block reads. */
     static final Duration LIMIT = Duration.ofMillis(500);
 
     private static final Message TERM = Message.valueOf("term");
     private static final Message INDEX = Message.valueOf("read index");
 
-    /** The Raft group as this peer sees it, and reaches it. */
+    /** This peer's view of the Raft group. */
     interface Group {
 
         RaftPeerId own();
 
         long term();
 
-        /** Empty unless it leads, has committed an entry of its own term, and no change of members is under way. */
+        /** Returns empty unless this peer is leader, has committed in its term, and membership is not changing. */
         Optional<Leading> leading();
 
-        /** As far as it is known. */
+        /** Returns the leader, if it is known and is another peer. */
         Optional<RaftPeer> leader();
 
-        /** Puts a question that {@link ReadIndex#answer} answers there. */
+        /** Sends a request, which the peer handles in {@link ReadIndex#answer}. */
         CompletionStage<Message> ask(RaftPeer peer, Message question);
     }
 
-    /** @param others voters beside this peer */
+    /** @param others the other voters */
     record Leading(long term, long committedIndex, List<RaftPeer> others) {
         Leading {
             others = List.copyOf(others);
@@ -54,13 +55,13 @@ final class ReadIndex {
     private final Group group;
     private final Duration limit;
 
-    /** @param limit on the others' answers */
+    /** @param limit timeout for the other voters' responses */
     ReadIndex(Group group, Duration limit) {
         this.group = group;
         this.limit = limit;
     }
 
-    /** Fails where nobody is known to lead, or too few confirm it in time, or are of a version that can't be asked. */
+    /** Fails if no leader is known, too few voters confirm it in time, or they run an older version. */
     CompletionStage<Long> find() {
         Optional<Leading> leading = group.leading();
         if (leading.isPresent()) {
@@ -69,10 +70,10 @@ final class ReadIndex {
         return group.leader()
                 .map(leader -> ask(leader, INDEX))
                 .orElseGet(() -> CompletableFuture.failedStage(
-                        Unavailable.because("no leader of the metadata log is known that could be asked")));
+                        Unavailable.because("No Raft leader is known to ask for the read index")));
     }
 
-    /** What this peer is asked by others; nothing where it can't say: a failure would end the connection. */
+    /** Handles another peer's request. Returns an empty message on failure, which keeps the connection open. */
     CompletableFuture<Message> answer(Message question) {
         if (question.getContent().equals(TERM.getContent())) {
             return CompletableFuture.completedFuture(message(group.term()));
@@ -89,13 +90,13 @@ final class ReadIndex {
     private CompletionStage<Long> confirmed(Leading leading) {
         return majority(leading).thenApply(done -> {
             if (group.leading().filter(now -> now.term() == leading.term()).isEmpty()) {
-                throw Unavailable.because("this peer leads the metadata log no more");
+                throw Unavailable.because("This peer is no longer the Raft leader");
             }
             return leading.committedIndex();
         });
     }
 
-    /** Completes once so many of the others that they are a majority together with this peer know of no later term. */
+    /** Completes once a majority of voters, including this peer, have confirmed that they know no later term. */
     private CompletableFuture<Void> majority(Leading leading) {
         int needed = (leading.others().size() + 1) / 2;
         AtomicInteger missing = new AtomicInteger(needed);
@@ -111,8 +112,8 @@ final class ReadIndex {
                         reached.complete(null);
                     }
                 } else if (spare.getAndDecrement() == 0) {
-                    reached.completeExceptionally(
-                            new IllegalStateException("too few peers confirm that this one leads", failure));
+                    reached.completeExceptionally(new IllegalStateException(
+                            "Too few voters confirmed that this peer is the leader", failure));
                 }
             });
         }
@@ -123,19 +124,21 @@ final class ReadIndex {
         return group.ask(peer, question).thenApply(answer -> number(answer, peer.getId()));
     }
 
-    /** With its own id: behind an address there may be another peer by now. */
+    /** Includes this peer's id, because a different peer may now be running at the same address. */
     private Message message(long number) {
         ByteString bytes = ByteString.copyFrom(
                 ByteBuffer.allocate(Long.BYTES).putLong(0, number).array());
         return Message.valueOf(bytes.concat(ByteString.copyFromUtf8(group.own().toString())));
     }
 
-    /** Older versions answer all questions with nothing. */
+    /** Decodes a response. Older versions respond to every request with an empty message. */
     private static long number(Message answer, RaftPeerId asked) {
         ByteString bytes = answer.getContent();
         if (bytes.size() < Long.BYTES
                 || !bytes.substring(Long.BYTES).toStringUtf8().equals(asked.toString())) {
-            throw Unavailable.because(asked + " can't say, is of an older version, or another peer answers there");
+            throw Unavailable.because("Peer " + asked
+                    + " sent no valid response; it may be unable to confirm, run an older version, or have "
+                    + "been replaced");
         }
         return bytes.asReadOnlyByteBuffer().getLong();
     }

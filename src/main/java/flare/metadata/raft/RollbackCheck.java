@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the other peers that run remember of this one: how far it had committed, which is never further than what it had
- * synced. One whose log ends before that was put back from an older copy of its directory. It has forgotten votes, and entries
- * that were answered because it had them: with its vote a group could lose them.
+ * Detects a metadata directory that was restored from an older copy. Running peers remember this peer's commit index,
+ * which never exceeds what it had synced. If its log ends before that index, it has forgotten votes and acknowledged
+ * entries, and letting it vote could lose committed data.
  */
 final class RollbackCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(RollbackCheck.class);
-    /** A start waits so long for peers that are gone without a word. */
+    /** Maximum startup delay caused by unreachable peers. */
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
     private final RaftGroupId group;
@@ -33,7 +33,7 @@ final class RollbackCheck {
     private final List<RaftPeer> named;
     private final RaftTransport transport;
 
-    /** @param named in the settings: a copy from when this peer was alone names no others */
+    /** @param named the configured peers, because a copy from a single-peer group lists no others */
     RollbackCheck(RaftGroupId group, RaftPeerId own, List<RaftPeer> named, RaftTransport transport) {
         this.named = List.copyOf(named);
         this.group = group;
@@ -42,10 +42,10 @@ final class RollbackCheck {
     }
 
     /**
-     * Throws {@link IOException} with a sentence if another one knows that this peer had more.
+     * Throws {@link IOException} if another peer knows that this peer's log was longer.
      *
-     * @param current Ratis' directory of the group's log
-     * @param last the last entry that the log or a snapshot has
+     * @param current the Ratis directory that contains the log
+     * @param last the index of the last entry in the log or a snapshot
      */
     void check(Path current, long last) throws IOException {
         List<RaftPeer> others = Stream.concat(LogFiles.recordedPeers(current).stream(), named.stream())
@@ -59,11 +59,10 @@ final class RollbackCheck {
         for (int i = 0; i < others.size(); i++) {
             OptionalLong known = answers.get(i).join();
             if (known.isPresent() && known.getAsLong() > last) {
-                throw new IOException("the log ends at entry " + last + ", but peer "
-                        + others.get(i).getId() + " knows that this peer had entry " + known.getAsLong() + ": "
-                        + current
-                        + " was put back from an older copy. Put the newest one back. Without it this peer must"
-                        + " not vote: " + LogGap.WAY_OUT);
+                throw new IOException("The Raft log ends at entry " + last + ", but peer "
+                        + others.get(i).getId() + " knows that this peer had entry " + known.getAsLong() + ", so "
+                        + current + " was restored from an older copy. Restore the newest copy. Otherwise this peer "
+                        + "must not vote: " + LogGap.WAY_OUT);
             }
         }
     }
@@ -75,8 +74,10 @@ final class RollbackCheck {
                     .mapToLong(info -> info.getCommitIndex())
                     .max();
         } catch (IOException | RuntimeException e) {
-            LOG.info("Peer {} does not answer yet, and can't say whether this one has all that it had", other.getId());
-            LOG.debug("It was asked in vain", e);
+            LOG.info(
+                    "Peer {} does not respond yet, so it cannot confirm that the local Raft log is complete",
+                    other.getId());
+            LOG.debug("The rollback check failed", e);
             return OptionalLong.empty();
         }
     }

@@ -5,15 +5,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * When the next snapshot is due: after so many entries, or bytes of them, and after a failure not before a pause that
- * doubles with each. Ratis' own trigger would try again with each entry. Used by the applier's thread; the failures are
- * read by any.
+ * Decides when to take a snapshot: after a number of entries or bytes, with exponential backoff after failures (the
+ * Ratis trigger would retry on every entry). Used by the apply thread; any thread may read the failure count.
  */
 final class SnapshotPace {
 
     static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
     static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
-    /** How many times as much as one is due after may come before it isn't put off any more. */
+    /** A snapshot is no longer postponed once the log has reached this multiple of the threshold. */
     static final int OVERDUE = 4;
 
     private final long maxEntries;
@@ -32,7 +31,7 @@ final class SnapshotPace {
         this.notBeforeNanos = nanoTime.getAsLong();
     }
 
-    /** Counts an applied entry; answers whether to ask for a snapshot. One that was asked for and never taken is asked for again. */
+    /** Counts an applied entry and returns true if a snapshot should be requested. Lost requests are repeated. */
     boolean isDueAfter(int entryBytes) {
         entries++;
         bytes += entryBytes;
@@ -47,7 +46,7 @@ final class SnapshotPace {
         return true;
     }
 
-    /** Whether the log has grown so long that no other peer's need for it counts. */
+    /** Returns true if the log is so long that a snapshot must be taken even if a follower is catching up. */
     boolean isOverdue() {
         return entries / OVERDUE >= maxEntries || bytes / OVERDUE >= maxBytes;
     }
@@ -60,7 +59,7 @@ final class SnapshotPace {
         notBeforeNanos = nanoTime.getAsLong();
     }
 
-    /** Answers how long none is asked for now. */
+    /** Records a failure and returns the backoff before the next attempt. */
     Duration failed() {
         failuresInARow.incrementAndGet();
         Duration now = pause;

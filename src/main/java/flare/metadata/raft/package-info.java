@@ -1,4 +1,4 @@
-/** This process's peer of the Raft group: proposes entries, applies what is committed, and confirms reads. */
+/** The local Raft peer: proposes entries, applies committed entries and confirms reads. */
 @NullMarked
 package flare.metadata.raft;
 

@@ -105,7 +105,7 @@ class LogDamageTest {
     private void assertRefusedUntouched(Path log, byte[] bytes) throws IOException {
         assertThatThrownBy(() -> cluster.start(PEER))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("can't be opened, and was left as it is")
+                .hasMessageContaining("(the files were left unchanged)")
                 .hasMessageContaining("checksum");
         assertThat(Files.readAllBytes(log)).isEqualTo(bytes);
     }
@@ -155,7 +155,7 @@ class LogDamageTest {
         assertRefusedUntouched(log, bytes);
         int first = Integer.parseInt(log.getFileName().toString().substring("log_inprogress_".length()));
         assertThatThrownBy(() -> cluster.start(PEER))
-                .hasMessageContaining("entry " + (first + entry) + ", at byte " + bounds.get(entry) + " of " + log)
+                .hasMessageContaining("entry " + (first + entry) + " at byte " + bounds.get(entry) + " of " + log)
                 .hasMessageContaining("import a backup");
     }
 
@@ -185,12 +185,12 @@ class LogDamageTest {
         assertThatThrownBy(() -> cluster.start(PEER))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("entries 20 to 29 are missing between " + head + " and " + tail)
-                .hasMessageContaining("replace it by a new peer id");
+                .hasMessageContaining("replace it with a new peer id");
         assertThat(head).hasBinaryContent(entries(bytes, 0, 20));
         assertThat(tail).hasBinaryContent(entries(bytes, 30, 40));
 
         Files.write(log.resolveSibling("log_15-29"), entries(bytes, 15, 30));
-        assertThatThrownBy(() -> cluster.start(PEER)).hasMessageContaining("both have entry 15");
+        assertThatThrownBy(() -> cluster.start(PEER)).hasMessageContaining("both contain entry 15");
     }
 
     @Test

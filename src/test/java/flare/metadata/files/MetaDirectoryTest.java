@@ -53,7 +53,7 @@ class MetaDirectoryTest {
         try (MetaDirectory directory = MetaDirectory.open(root)) {
             assertThatThrownBy(() -> directory.identity("a"))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("its votes and its log are lost")
+                    .hasMessageContaining("Its votes and its log are lost")
                     .hasMessageContaining("'flare raft add NEW --replace a'")
                     .hasMessageContaining("a new flare.raft.peer");
         }

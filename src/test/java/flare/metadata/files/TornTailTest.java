@@ -87,8 +87,8 @@ class TornTailTest {
         Files.write(open(), damaged);
         assertThatThrownBy(() -> TornTail.check(directory, FIRST + 1))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("entry " + (FIRST + 1) + ", at byte ")
-                .hasMessageContaining("applied already");
+                .hasMessageContaining("entry " + (FIRST + 1) + " at byte ")
+                .hasMessageContaining("already applied");
         assertThat(TornTail.check(directory, FIRST).get(0).last()).isEqualTo(FIRST);
     }
 
@@ -184,7 +184,7 @@ class TornTailTest {
         Files.write(file, bytes);
         assertThatThrownBy(this::clear)
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("was left as it is")
+                .hasMessageContaining("was left unchanged")
                 .hasMessageContaining(file.toString());
         assertThat(Files.readAllBytes(file)).isEqualTo(bytes);
     }

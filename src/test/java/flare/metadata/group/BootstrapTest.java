@@ -66,7 +66,7 @@ class BootstrapTest {
                 .withThrowableThat()
                 .havingRootCause()
                 .isInstanceOf(IOException.class)
-                .withMessageContaining("peer c has lost its log")
+                .withMessageContaining("Peer c has lost its Raft log")
                 .withMessageContaining("'flare raft add NEW --replace c'")
                 .withMessageContaining("a new flare.raft.peer");
 
@@ -78,7 +78,7 @@ class BootstrapTest {
         }
         assertThat(cluster.failures).isEmpty();
         assertThat(Files.exists(cluster.directory("c").resolve("identity"))).isFalse();
-        assertThatThrownBy(() -> cluster.start("c")).hasMessageContaining("peer c has lost its log");
+        assertThatThrownBy(() -> cluster.start("c")).hasMessageContaining("Peer c has lost its Raft log");
     }
 
     @Test

@@ -93,7 +93,7 @@ class LonePeerTest {
         cluster.name("b");
         assertThatThrownBy(() -> cluster.start("a"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("was put back from an older copy");
+                .hasMessageContaining("was restored from an older copy");
     }
 
     /** One that joins knows only the peers of its settings, and none of these need lead. */

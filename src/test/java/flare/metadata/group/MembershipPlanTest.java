@@ -34,7 +34,7 @@ class MembershipPlanTest {
         voters("a");
         listener("b", 0);
 
-        refused(() -> MembershipPlan.of(add("b"), members), "there would be 2 voters");
+        refused(() -> MembershipPlan.of(add("b"), members), "would leave 2 voters");
         assertThat(MembershipPlan.of(new Add(List.of("b"), Optional.empty(), true), members)
                         .steps())
                 .containsExactly(List.of("a", "b"));
@@ -67,10 +67,10 @@ class MembershipPlanTest {
         silent("d", false);
         listener("e", MembershipPlan.MAX_LAG + 1);
 
-        refused(() -> MembershipPlan.of(add("d"), members), "d does not answer");
+        refused(() -> MembershipPlan.of(add("d"), members), "d does not respond");
         refused(() -> MembershipPlan.of(add("e"), members), "e is 10001 entries behind");
-        refused(() -> MembershipPlan.of(add("a"), members), "a is a voter already");
-        refused(() -> MembershipPlan.of(add("f"), members), "there is no peer f: a, b, c, d, e are");
+        refused(() -> MembershipPlan.of(add("a"), members), "a is already a voter");
+        refused(() -> MembershipPlan.of(add("f"), members), "Unknown peer f; the members are a, b, c, d, e.");
         refused(
                 () -> MembershipPlan.of(new Add(List.of("e"), Optional.of("d"), false), members),
                 "e is 10001 entries behind");
@@ -82,9 +82,9 @@ class MembershipPlanTest {
         silent("d", true);
         silent("e", true);
 
-        refused(() -> MembershipPlan.of(remove("a"), members), "there would be 4 voters");
-        refused(() -> MembershipPlan.of(remove("a", "b"), members), "of 3 voters 2 would have to answer");
-        refused(() -> MembershipPlan.of(remove("a", "b", "c", "d", "e"), members), "nobody would be left to vote");
+        refused(() -> MembershipPlan.of(remove("a"), members), "would leave 4 voters");
+        refused(() -> MembershipPlan.of(remove("a", "b"), members), "3 voters need a majority of 2");
+        refused(() -> MembershipPlan.of(remove("a", "b", "c", "d", "e"), members), "Cannot remove all voters");
         assertThat(MembershipPlan.of(remove("d", "e"), members).steps()).containsExactly(List.of("a", "b", "c"));
     }
 
@@ -98,9 +98,9 @@ class MembershipPlanTest {
 
         refused(
                 () -> MembershipPlan.of(remove("c", "d"), members),
-                "of 3 voters 2 would have to answer and be at most 10000 entries behind, and 1 do: each write would wait for"
-                        + " the others. b at host:1 is 10001 behind, e at host:1 is silent");
-        refused(() -> MembershipPlan.of(new Remove(List.of("d"), true), members), "of 4 voters 3 would have to answer");
+                "3 voters need a majority of 2 that respond and are at most 10000 entries behind, but there are"
+                        + " only 1. b at host:1 is 10001 entries behind, e at host:1 does not respond");
+        refused(() -> MembershipPlan.of(new Remove(List.of("d"), true), members), "4 voters need a majority of 3");
         assertThat(MembershipPlan.of(new Remove(List.of("b"), true), members).steps())
                 .containsExactly(List.of("a", "c", "d", "e"));
         assertThat(MembershipPlan.of(new Add(List.of("f"), Optional.of("b"), false), members)
@@ -112,18 +112,18 @@ class MembershipPlanTest {
     void tellsHowToGoOnFromHalfWay() {
         assertThat(MembershipPlan.reached(List.of("a"), List.of("a", "b"), List.of("a", "b", "c")))
                 .isEqualTo(
-                        "a, b vote now: 'flare raft add c' goes on, 'flare raft remove b' goes back. Until then no more of"
-                                + " them may fail than of one less");
+                        "The voters are now: a, b. To continue, run 'flare raft add c'; to undo, run 'flare raft remove b'."
+                                + " Until then, the group tolerates no more failures than with one voter fewer");
         assertThat(MembershipPlan.reached(List.of("a", "b", "c"), List.of("a", "b", "d"), List.of("a", "b", "d", "e")))
-                .isEqualTo("a, b, d vote now: 'flare raft add e --even' goes on");
+                .isEqualTo("The voters are now: a, b, d. To continue, run 'flare raft add e --even'");
         assertThat(MembershipPlan.reached(List.of("a"), List.of("a", "b"), List.of("b")))
-                .isEqualTo("a, b vote now: 'flare raft remove a' goes on");
+                .isEqualTo("The voters are now: a, b. To continue, run 'flare raft remove a'");
         assertThat(MembershipPlan.reached(List.of("a"), List.of("a"), List.of("a", "b", "c")))
-                .isEqualTo("a votes now");
+                .isEqualTo("The voters are now: a");
         assertThat(MembershipPlan.reached(List.of("a", "b"), List.of("b", "x"), List.of("a", "b", "c")))
-                .isEqualTo("b, x vote now");
+                .isEqualTo("The voters are now: b, x");
         assertThat(MembershipPlan.reached(List.of("a"), List.of("a", "b", "c"), List.of("a", "c", "b")))
-                .isEqualTo("a, b, c vote now, as was asked for");
+                .isEqualTo("The voters are now: a, b, c, as requested");
     }
 
     @Test
@@ -143,7 +143,7 @@ class MembershipPlanTest {
         listener("d-00000001", 0);
         silent("d-00000002", false);
 
-        refused(() -> MembershipPlan.of(remove("d"), members), "d may be several");
+        refused(() -> MembershipPlan.of(remove("d"), members), "d is ambiguous");
         assertThat(MembershipPlan.of(remove("d-00000002"), members).listeners()).containsExactly("d-00000001");
     }
 
@@ -158,11 +158,11 @@ class MembershipPlanTest {
                 .isEqualTo("b");
         refused(
                 () -> MembershipPlan.successor(new Transfer(Optional.of("c")), members, List.of()),
-                "c does not answer");
-        refused(() -> MembershipPlan.successor(new Transfer(Optional.of("d")), members, List.of()), "d does not vote");
+                "c does not respond");
+        refused(() -> MembershipPlan.successor(new Transfer(Optional.of("d")), members, List.of()), "d is not a voter");
         refused(
                 () -> MembershipPlan.successor(new Transfer(Optional.empty()), members, List.of("c")),
-                "no other voter answers");
+                "No other voter is reachable");
     }
 
     @Test

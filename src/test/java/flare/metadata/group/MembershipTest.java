@@ -95,8 +95,8 @@ class MembershipTest {
             assertThat(voters("c")).containsExactlyInAnyOrder(b, c, d);
             await().atMost(LIMIT).until(() -> cluster.failures.containsKey("a"));
             assertThat(cluster.failures.get("a"))
-                    .hasMessageContaining("peer a is no member of the metadata log any more")
-                    .hasMessageContaining("they go on once it is started with flare.roles = [data]");
+                    .hasMessageContaining("Peer a was removed from the Raft group")
+                    .hasMessageContaining("restart it with flare.roles = [data]");
             load.end();
             Results.of("C13 peers change in one process")
                     .with("commands answered", load.answered.size())
@@ -201,13 +201,13 @@ class MembershipTest {
 
         assertThatThrownBy(() -> cluster.start("c"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("peer c has lost its log")
+                .hasMessageContaining("Peer c has lost its Raft log")
                 .hasMessageContaining("flare.raft.join = true");
         String again = join("d");
         change("a", new Add(List.of(again), Optional.of("c"), false));
 
         assertThat(voters("a")).containsExactlyInAnyOrder("a", "b", again);
-        assertThatThrownBy(() -> cluster.start("c")).hasMessageContaining("peer c was removed from the group");
+        assertThatThrownBy(() -> cluster.start("c")).hasMessageContaining("Peer c was removed from the Raft group");
         create("d", 2).get(20, SECONDS);
         assertThat(find("b", 2)).isPresent();
     }

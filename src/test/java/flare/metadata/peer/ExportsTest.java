@@ -37,7 +37,7 @@ class ExportsTest {
         assertThatThrownBy(() -> exports.begin(this::backup))
                 .isInstanceOfSatisfying(
                         FlareException.class, e -> assertThat(e.fault()).isEqualTo(Fault.SLOW_DOWN))
-                .hasMessageContaining("the metadata is being exported");
+                .hasMessageContaining("Another metadata export is in progress");
 
         first.close();
         assertThat(exports.begin(this::backup).closed()).isFalse();

@@ -27,7 +27,9 @@ class LogDiskReserveTest {
         free = 0.049;
         assertThat(room.refusal()).hasValueSatisfying(refusal -> {
             assertThat(refusal.fault()).isEqualTo(Fault.INSUFFICIENT_STORAGE);
-            assertThat(refusal).hasMessageContaining("4.9 %").hasMessageContaining("5.0 % of flare.raft.reserve");
+            assertThat(refusal)
+                    .hasMessageContaining("4.9 %")
+                    .hasMessageContaining("5.0 % required by flare.raft.reserve");
         });
     }
 

@@ -40,12 +40,12 @@ class MetadataImportTest {
         assertThatThrownBy(() -> MetadataImport.goesOnAt(backup(5_000), TAKEN.minusSeconds(1)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(
-                        "the clock of this machine says 2026-12-31T11:59:59Z, but the backup is of " + TAKEN);
+                        "The system clock (2026-12-31T11:59:59Z) is behind the time of the backup (" + TAKEN);
 
         long ahead = MetadataImport.goesOnAt(backup(5_000), TAKEN.plus(Duration.ofDays(2)));
         assertThatThrownBy(() -> MetadataImport.goesOnAt(backup(ahead), TAKEN.plus(Duration.ofDays(1))))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("but the backup is of 2027-01-02T12:00:00.001Z");
+                .hasMessageContaining("behind the time of the backup (2027-01-02T12:00:00.001Z");
     }
 
     private static BackupHeader backup(long index) {

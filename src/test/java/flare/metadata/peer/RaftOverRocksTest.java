@@ -95,7 +95,7 @@ class RaftOverRocksTest {
                 // Two at once only if the first is over already.
                 assertThat(second.handle((report, failure) -> failure == null ? "" : failure.getMessage())
                                 .get(20, SECONDS))
-                        .matches("|.*a check of the metadata is under way: wait for its end");
+                        .matches("|.*A metadata check is already running. Wait for it to finish.");
                 CompletableFuture.allOf(puts.toArray(CompletableFuture<?>[]::new))
                         .get(20, SECONDS);
             }

@@ -146,7 +146,7 @@ public class SinglePeerTest {
 
         await().until(() -> cluster.failures.containsKey(PEER));
         assertThat(cluster.failures.get(PEER))
-                .hasMessageContaining("the metadata log of peer a stopped by itself")
+                .hasMessageContaining("Raft peer a stopped unexpectedly")
                 .hasMessageContaining("Restart this process");
     }
 
@@ -158,7 +158,7 @@ public class SinglePeerTest {
 
         assertThatThrownBy(() -> cluster.start(PEER))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("was initialised, but its Raft directory")
+                .hasMessageContaining("was initialized, but its Raft directory")
                 .hasMessageContaining("is empty");
     }
 

@@ -75,7 +75,7 @@ class LeaderClientTest {
         client.ledBy(RaftPeerId.valueOf("another"));
 
         assertThatThrownBy(() -> request.get(SOON.toMillis(), TimeUnit.MILLISECONDS))
-                .hasMessageContaining("another leads the log now, and silent no more");
+                .hasMessageContaining("The Raft leader changed from silent to another");
     }
 
     private CompletableFuture<RaftClientReply> send(long call) {

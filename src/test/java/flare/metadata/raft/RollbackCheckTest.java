@@ -57,8 +57,8 @@ class RollbackCheckTest {
         Files.move(older, cluster.directory("c"));
         assertThatThrownBy(() -> cluster.start("c"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("was put back from an older copy")
-                .hasMessageContaining("replace it by a new peer id");
+                .hasMessageContaining("was restored from an older copy")
+                .hasMessageContaining("replace it with a new peer id");
 
         Files.move(cluster.directory("c"), root.resolve("away"));
         Files.move(newest, cluster.directory("c"));

@@ -192,7 +192,7 @@ class DamagedStateTest {
         Files.move(segment, segment.resolveSibling("log_inprogress_30"));
         assertThatThrownBy(() -> start(""))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("the log begins at entry 30");
+                .hasMessageContaining("The Raft log starts at entry 30");
     }
 
     @Test
@@ -206,8 +206,8 @@ class DamagedStateTest {
         }
         assertThatThrownBy(() -> start(""))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("but the log ends at entry -1")
-                .hasMessageContaining("Put them back");
+                .hasMessageContaining("but the Raft log ends at entry -1")
+                .hasMessageContaining("Restore them");
     }
 
     private static void fill(RocksState state) throws IOException {
