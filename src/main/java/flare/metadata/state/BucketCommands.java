@@ -23,7 +23,7 @@ import java.util.TreeSet;
 /** Applies commands that create, delete and configure buckets. */
 final class BucketCommands {
 
-    static final Effects<BucketCommands> HANDLERS = new Effects<BucketCommands>()
+    static final HandlerTable<BucketCommands> HANDLERS = new HandlerTable<BucketCommands>()
             .on(Command.CreateBucket.class, BucketCommands::create)
             .on(Command.DeleteBucket.class, BucketCommands::delete)
             .on(Command.SetVersioning.class, BucketCommands::setVersioning)

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Applies commands that change the cluster's identity, settings, feature level and node map. */
 final class ClusterCommands {
 
-    static final Effects<ClusterCommands> HANDLERS = new Effects<ClusterCommands>()
+    static final HandlerTable<ClusterCommands> HANDLERS = new HandlerTable<ClusterCommands>()
             .on(Command.InitCluster.class, ClusterCommands::init)
             .on(Command.SetClusterSettings.class, ClusterCommands::set)
             .on(Command.RaiseFeatureLevel.class, ClusterCommands::raise)

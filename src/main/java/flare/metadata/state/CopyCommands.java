@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Applies commands that add and remove the copies of chunks (I12), and maintains the repair queue. */
 final class CopyCommands {
 
-    static final Effects<CopyCommands> HANDLERS = new Effects<CopyCommands>()
+    static final HandlerTable<CopyCommands> HANDLERS = new HandlerTable<CopyCommands>()
             .on(Command.FreeBlob.class, CopyCommands::freeBlob)
             .on(Command.FreeOrphans.class, CopyCommands::freeOrphans)
             .on(Command.AdoptCopies.class, CopyCommands::adopt)

@@ -14,7 +14,7 @@ import java.util.Optional;
 /** Applies the commands of one log entry to its batch in order. It has no effects other than on that batch. */
 final class EntryApplier {
 
-    static final Effects<EntryApplier> HANDLERS = new Effects<EntryApplier>()
+    static final HandlerTable<EntryApplier> HANDLERS = new HandlerTable<EntryApplier>()
             .onAll(ClusterCommands.HANDLERS, applier -> applier.cluster)
             .onAll(SessionCommands.HANDLERS, applier -> applier.sessions)
             .onAll(CopyCommands.HANDLERS, applier -> applier.copies)

@@ -15,8 +15,8 @@ import java.util.List;
 /** Reads and replaces the master keys. They share one row, because they are few and are changed as a whole. */
 final class KeyCommands {
 
-    static final Effects<KeyCommands> HANDLERS =
-            new Effects<KeyCommands>().on(Command.SetMasterKeys.class, KeyCommands::set);
+    static final HandlerTable<KeyCommands> HANDLERS =
+            new HandlerTable<KeyCommands>().on(Command.SetMasterKeys.class, KeyCommands::set);
 
     private final ApplyContext entry;
     private final EntryBatch batch;

@@ -28,7 +28,7 @@ import java.util.Map;
  */
 final class LifecycleCommands {
 
-    static final Effects<LifecycleCommands> HANDLERS = new Effects<LifecycleCommands>()
+    static final HandlerTable<LifecycleCommands> HANDLERS = new HandlerTable<LifecycleCommands>()
             .on(Command.SetLifecycle.class, LifecycleCommands::set)
             .on(Command.IndexAges.class, LifecycleCommands::index)
             .on(Command.ExpireVersions.class, LifecycleCommands::expire)

@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
  */
 final class LockCommands {
 
-    static final Effects<LockCommands> HANDLERS = new Effects<LockCommands>()
+    static final HandlerTable<LockCommands> HANDLERS = new HandlerTable<LockCommands>()
             .on(Command.SetObjectLock.class, LockCommands::set)
             .on(Command.SetRetention.class, LockCommands::setRetention)
             .on(Command.SetLegalHold.class, LockCommands::setLegalHold);

@@ -35,7 +35,7 @@ import java.util.Optional;
  */
 final class MultipartCommands {
 
-    static final Effects<MultipartCommands> HANDLERS = new Effects<MultipartCommands>()
+    static final HandlerTable<MultipartCommands> HANDLERS = new HandlerTable<MultipartCommands>()
             .on(Command.CreateUpload.class, MultipartCommands::create)
             .on(Command.PutPart.class, MultipartCommands::put)
             .on(Command.CopyPart.class, MultipartCommands::copy)

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /** Applies commands that put, copy, amend and delete objects, and checks their preconditions. */
 final class ObjectCommands {
 
-    static final Effects<ObjectCommands> HANDLERS = new Effects<ObjectCommands>()
+    static final HandlerTable<ObjectCommands> HANDLERS = new HandlerTable<ObjectCommands>()
             .on(Command.PutObject.class, ObjectCommands::put)
             .on(Command.CopyObject.class, ObjectCommands::copy)
             .on(Command.AmendVersion.class, ObjectCommands::amend)

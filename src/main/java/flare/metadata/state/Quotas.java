@@ -12,7 +12,7 @@ import java.util.Optional;
 /** Sets and enforces bucket quotas. They are exact, because the command that is checked also updates the totals. */
 final class Quotas {
 
-    static final Effects<Quotas> HANDLERS = new Effects<Quotas>().on(Command.SetQuota.class, Quotas::set);
+    static final HandlerTable<Quotas> HANDLERS = new HandlerTable<Quotas>().on(Command.SetQuota.class, Quotas::set);
 
     private final ApplyContext entry;
     private final BucketCommands buckets;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Applies commands for the sessions of API processes, and saves outcomes so that retries are not applied twice. */
 public final class SessionCommands {
 
-    static final Effects<SessionCommands> HANDLERS = new Effects<SessionCommands>()
+    static final HandlerTable<SessionCommands> HANDLERS = new HandlerTable<SessionCommands>()
             .on(Command.OpenSession.class, SessionCommands::open)
             .on(Command.RenewSession.class, SessionCommands::renew)
             .on(Command.CloseSession.class, SessionCommands::close)

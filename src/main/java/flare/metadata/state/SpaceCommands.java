@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Scans the rows that predate space accounting and adds them to the totals in {@link SpaceTally}. */
 final class SpaceCommands {
 
-    static final Effects<SpaceCommands> HANDLERS =
-            new Effects<SpaceCommands>().on(Command.CountSpace.class, SpaceCommands::count);
+    static final HandlerTable<SpaceCommands> HANDLERS =
+            new HandlerTable<SpaceCommands>().on(Command.CountSpace.class, SpaceCommands::count);
 
     private final ApplyContext entry;
     private final EntryBatch batch;

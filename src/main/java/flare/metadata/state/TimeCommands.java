@@ -14,8 +14,8 @@ import java.time.Instant;
  */
 final class TimeCommands {
 
-    static final Effects<TimeCommands> HANDLERS =
-            new Effects<TimeCommands>().on(Command.ResetTime.class, TimeCommands::reset);
+    static final HandlerTable<TimeCommands> HANDLERS =
+            new HandlerTable<TimeCommands>().on(Command.ResetTime.class, TimeCommands::reset);
 
     private final ApplyContext entry;
     private final LifecycleCommands lifecycles;

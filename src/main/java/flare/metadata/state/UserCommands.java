@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 /** Applies commands for users and their keys and policies. Index rows keep names and access keys unique. */
 final class UserCommands {
 
-    static final Effects<UserCommands> HANDLERS = new Effects<UserCommands>()
+    static final HandlerTable<UserCommands> HANDLERS = new HandlerTable<UserCommands>()
             .on(Command.CreateUser.class, UserCommands::create)
             .on(Command.RemoveUser.class, UserCommands::remove)
             .on(Command.EnableUser.class, UserCommands::enable)

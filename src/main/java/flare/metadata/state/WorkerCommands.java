@@ -11,7 +11,7 @@ import flare.metadata.wire.WorkerRow;
 /** Applies commands that save a worker's progress and that start, pause and resume workers. */
 public final class WorkerCommands {
 
-    static final Effects<WorkerCommands> HANDLERS = new Effects<WorkerCommands>()
+    static final HandlerTable<WorkerCommands> HANDLERS = new HandlerTable<WorkerCommands>()
             .on(Command.SaveCursor.class, WorkerCommands::save)
             .on(Command.ControlWorker.class, WorkerCommands::control);
 

@@ -13,18 +13,18 @@ import java.util.function.Function;
  *
  * @param <T> what has the methods
  */
-final class Effects<T> {
+final class HandlerTable<T> {
 
     private final Map<Class<?>, BiFunction<T, Command<?>, Object>> handlers = new HashMap<>();
 
     /** @param handler answers the command's result, or throws {@link flare.model.FlareException} before it writes anything */
-    <R, C extends Command<R>> Effects<T> on(Class<C> command, BiFunction<T, C, R> handler) {
+    <R, C extends Command<R>> HandlerTable<T> on(Class<C> command, BiFunction<T, C, R> handler) {
         add(command, (target, one) -> handler.apply(target, command.cast(one)));
         return this;
     }
 
     /** @param part answers what has the others' methods */
-    <U> Effects<T> onAll(Effects<U> others, Function<T, U> part) {
+    <U> HandlerTable<T> onAll(HandlerTable<U> others, Function<T, U> part) {
         others.handlers.forEach(
                 (command, handler) -> add(command, (target, one) -> handler.apply(part.apply(target), one)));
         return this;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.metadata.Command;
 import org.junit.jupiter.api.Test;
 
-class EffectsTest {
+class HandlerTableTest {
 
     @Test
     void eachCommandHasOne() {
