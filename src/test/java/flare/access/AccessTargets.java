@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Policies and ACLs from anybody. */
+/** Fuzz targets for policies and ACLs. */
 public final class AccessTargets {
 
     private static final Set<Class<? extends Exception>> REFUSALS = Set.of(FlareException.class);
@@ -67,7 +67,7 @@ public final class AccessTargets {
                 });
     }
 
-    /** Whatever it says, it says something of each request. */
+    /** Checks that a policy that was parsed can evaluate every request without failing. */
     private static void judged(Policy policy, Caller caller) {
         policy.isPublic();
         policy.asksForTags();
@@ -113,7 +113,7 @@ public final class AccessTargets {
                                                 Permission.WRITE_ACP)))
                                 .text()),
                 input -> Acl.parse(input).ifPresent(acl -> {
-                    Target.require(Acl.parse(acl.text()).equals(Optional.of(acl)), "reads what it writes");
+                    Target.require(Acl.parse(acl.text()).equals(Optional.of(acl)), "the ACL must survive a round trip");
                     acl.grants(Policies.ALICE, Policies.BOB);
                 }));
     }

@@ -35,7 +35,7 @@ class ParsedPoliciesTest {
     }
 
     @Test
-    void parsesTheSameBytesOnce() {
+    void parsesIdenticalJsonOnce() {
         Policy first = policies.ofUser(json("{'Statement': {" + STATEMENT + "}}"));
         assertThat(policies.ofUser(json("{'Statement': {" + STATEMENT + "}}"))).isSameAs(first);
         assertThat(policies.ofUser(json("{'Statement': [{" + STATEMENT + "}]}")))
@@ -47,7 +47,7 @@ class ParsedPoliciesTest {
     }
 
     @Test
-    void aPolicyIsOfItsBucketAndOfNoUser() {
+    void cachesPoliciesSeparatelyPerBucketAndForUsers() {
         Document ofBucket = json("{'Statement': {'Principal': '*', " + STATEMENT + "}}");
         assertThat(policies.of(bucket("photos", ofBucket)).policy()).isPresent();
         assertThatThrownBy(() -> policies.of(bucket("others", ofBucket))).isInstanceOf(FlareException.class);
@@ -55,7 +55,7 @@ class ParsedPoliciesTest {
     }
 
     @Test
-    void keepsSoManyBytesAtMost() {
+    void staysWithinItsSizeLimit() {
         String filling = " ".repeat(Policy.MAX_BYTES - 200);
         int fits = (int) (ParsedPolicies.MAX_BYTES / (Policy.MAX_BYTES - 200));
         for (int i = 0; i < 2 * fits; i++) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Short words for tests: single quotes for double ones. */
+/** Builders for test policies. Single quotes in the JSON stand for double quotes. */
 final class Policies {
 
     static final BucketName BUCKET = new BucketName("photos");

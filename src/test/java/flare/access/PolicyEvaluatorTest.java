@@ -53,7 +53,7 @@ class PolicyEvaluatorTest {
     }
 
     @Test
-    void denyWinsOrderDoesNotMatterAndMoreAllowsTakeNothing() {
+    void denyWinsInAnyOrderAndExtraAllowsRemoveNothing() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int round = 0; round < 2000; round++) {
@@ -89,7 +89,7 @@ class PolicyEvaluatorTest {
     }
 
     @Test
-    void nobodyHasWhatNobodyGave() {
+    void deniesByDefault() {
         BucketAccess alices = Policies.bucket(Policies.ALICE, Optional.empty());
         Caller none = Policies.user("alice");
         Caller owner = Policies.user("alice", Policy.ofUser(Policies.json(BuiltinPolicy.OWNER.json())));
@@ -115,7 +115,7 @@ class PolicyEvaluatorTest {
     }
 
     @Test
-    void tagsOfTheObjectAreAskedFor() {
+    void requiresObjectForTagConditions() {
         Policy policy = Policies.ofBucket("{'Effect': 'Deny', 'Principal': '*', 'Action': 's3:GetObject', 'Resource':"
                 + " 'arn:aws:s3:::photos/*', 'Condition': {'StringEquals': {'s3:ExistingObjectTag/Secret': 'yes'}}}");
         BucketAccess bucket = Policies.bucket(Policies.BOB, Optional.of(policy));
@@ -136,7 +136,7 @@ class PolicyEvaluatorTest {
                 "'Resource': 'arn:aws:s3:::photos/${s3:ExistingObjectTag/locked}'",
                 "'NotResource': 'arn:aws:s3:::photos/${s3:ExistingObjectTag/open}'"
             })
-    void tagsThatVariablesNameAreAskedFor(String where) {
+    void requiresObjectForTagVariables(String where) {
         Policy policy =
                 Policies.ofBucket("{'Effect': 'Deny', 'Principal': '*', 'Action': 's3:GetObject', " + where + "}");
         BucketAccess bucket = Policies.bucket(Policies.BOB, Optional.of(policy));
@@ -150,7 +150,7 @@ class PolicyEvaluatorTest {
     }
 
     @Test
-    void aclsGrantToGroupsAndUsersUnlessThereAreNone() {
+    void aclsGrantToGroupsAndUsersUnlessDisabled() {
         Caller alice = Policies.user("alice");
         Caller bob = Policies.user("bob");
         for (CannedAcl canned : CannedAcl.values()) {
@@ -190,7 +190,7 @@ class PolicyEvaluatorTest {
     }
 
     @Test
-    void grantsAreKeptAsTheyWere() {
+    void grantsRoundTripThroughText() {
         Acl acl = new Acl.Granted(List.of(
                 new Grant(new Grantee.User(Policies.ALICE), Permission.FULL_CONTROL),
                 new Grant(new Grantee.User(""), Permission.READ_ACP),

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Policies as other systems export them and as people mistype them. Input that is not understood never widens a permission. */
+/** Tests policies that other systems export or that contain typos. Unrecognized input must never widen a permission. */
 class PolicyInputTest {
 
     private static final String ALLOW_ALL = "'Effect': 'Allow', 'Action': 's3:*', 'Resource': '*'";
@@ -181,7 +181,7 @@ class PolicyInputTest {
                 "'Effect': 'Deny', 'Action': '*', 'Resource': '*', 'Condition': {'ArnLike': {'aws:PrincipalArn': 'arn:aws:iam::*:role/a'}}"
                         + " | cannot match any Flare user"
             })
-    void rejectsWhatCouldWidenAPermission(String statement, String message) {
+    void rejectsInputThatCouldWidenAPermission(String statement, String message) {
         rejected(document("{" + ALLOW_ALL + "}, {" + statement + "}"), "Statement 2: ", message);
     }
 

@@ -68,9 +68,9 @@ class PolicyTest {
         assertThat(effect(condition, key, value)).isEqualTo(expected);
     }
 
-    /** What a Deny says of all but one is said of all where that one is not known. */
+    /** A Deny for "everything except ${key}" applies to everything if the key has no value. */
     @Test
-    void aDenyHoldsWhereAVariableStandsForNothing() {
+    void denyAppliesWhenVariableHasNoValue() {
         Policy policy = Policies.ofBucket("{" + ALLOW_ALL.replace("Allow", "Deny")
                 + ", 'Condition': {'StringNotEquals': {'s3:prefix': '${aws:username}'}}}");
         assertThat(policy.of(Policies.get(Caller.ANONYMOUS, "a", "s3:prefix", "x")))
@@ -78,7 +78,7 @@ class PolicyTest {
     }
 
     @Test
-    void tellsAnyValueFromAllValues() {
+    void distinguishesForAnyValueFromForAllValues() {
         RequestContext facts = RequestContext.builder()
                 .put("s3:RequestObjectTagKeys", List.of("a", "b"))
                 .build();
@@ -138,11 +138,11 @@ class PolicyTest {
                 "{'Version': '2012-10-17', 'Statement': {'Effect': 'Allow', 'Principal': '*', 'Action': 's3:*', 'Resource': 'arn:aws:s3:::photos/${aws:nonsense}'}}",
                 "{'Version': '2012-10-17', 'Statement': {'Effect': 'Allow', 'Principal': '*', 'Action': 's3:*', 'Resource': 'arn:aws:s3:::photos/${aws:username'}}",
             })
-    void refusesWhatItDoesNotUnderstand(String policy) {
+    void rejectsWhatItDoesNotUnderstand(String policy) {
         refused(Policies.json(policy));
     }
 
-    /** As S3 refuses them when they are put; what is stored is read all the same. */
+    /** As in S3, a new policy is rejected, but a stored one still loads. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -164,7 +164,7 @@ class PolicyTest {
                 "'s3:ListBucket' | 'arn:aws:s3:::photos/${aws:username}' | false",
                 "'s3:ListBucket' | 'arn:aws:s3:::${aws:username}' | true",
             })
-    void refusesToPutActionsThatApplyToNoResource(String actions, String resources, boolean applies) {
+    void rejectsNewPolicyWhoseActionAppliesToNoResource(String actions, String resources, boolean applies) {
         for (String effect : List.of("Allow", "Deny")) {
             byte[] policy = Policies.json("{'Version': '2012-10-17', 'Statement': {'Effect': '" + effect
                     + "', 'Principal': '*', 'Action': " + actions + ", 'Resource': " + resources + "}}");
@@ -180,7 +180,7 @@ class PolicyTest {
     }
 
     @Test
-    void refusesTooMuch() {
+    void rejectsOversizedPolicies() {
         refused(Policies.json("{'Statement': {" + ALLOW_ALL + ", 'Sid': '" + "x".repeat(Policy.MAX_BYTES) + "'}}"));
         refused(Policies.json("[".repeat(5000)));
         refused(Policies.json("{'Statement': {'Effect': 'Allow', 'Principal': '*', 'Action': 's3:*', 'Resource':"
@@ -194,7 +194,7 @@ class PolicyTest {
     }
 
     @Test
-    void aVariableIsLiteralTextAndNobodyHasAnothersHome() {
+    void variablesMatchLiterallyAndIsolateHomeFolders() {
         Policy policy = Policies.ofUser(
                 "{'Effect': 'Allow', 'Action': 's3:GetObject', 'Resource': 'arn:aws:s3:::photos/${aws:username}/*'}");
         assertThat(policy.of(Policies.get(Caller.ANONYMOUS, "alice/x", "aws:username", "alice")))
@@ -239,7 +239,7 @@ class PolicyTest {
                 "'Principal': '*' | , 'Condition': {'StringLike': {'aws:username': 'a*'}} | true",
                 "'Principal': '*' | , 'Condition': {'StringEqualsIfExists': {'aws:username': 'alice'}} | true",
             })
-    void knowsWhatIsPublic(String principal, String condition, boolean expected) {
+    void detectsPublicPolicies(String principal, String condition, boolean expected) {
         String statement = "'Action': 's3:GetObject', 'Resource': 'arn:aws:s3:::photos/*', " + principal
                 + (condition == null ? "" : condition);
         assertThat(Policies.ofBucket("{'Effect': 'Allow', " + statement + "}").isPublic())
@@ -249,7 +249,7 @@ class PolicyTest {
     }
 
     @Test
-    void builtinPoliciesCanBeRead() {
+    void parsesBuiltinPolicies() {
         for (BuiltinPolicy builtin : BuiltinPolicy.values()) {
             Policy.ofUser(builtin.json().getBytes(java.nio.charset.StandardCharsets.UTF_8));
             assertThat(BuiltinPolicy.of(builtin.label())).contains(builtin);
@@ -272,7 +272,7 @@ class PolicyTest {
                 "'Deny', 'NotAction': 's3:GetObject' | DENY",
                 "'Deny', 'Action': 's3:*' | NOTHING"
             })
-    void theRightToAdministrateIsGivenByItsNameOnly(String statement, Effect expected) {
+    void administerMustBeAllowedByName(String statement, Effect expected) {
         Policy policy = Policies.ofUser("{'Effect': " + statement + ", 'Resource': '*'}");
         AccessRequest question = new AccessRequest(
                 Policies.user("alice"), PolicyEvaluator.ADMINISTER, AccessRequest.EVERYTHING, Policies.facts());
@@ -281,7 +281,7 @@ class PolicyTest {
     }
 
     @Test
-    void noBucketGivesTheRightToAdministrate() {
+    void bucketPolicyCannotGrantAdminister() {
         assertThatThrownBy(
                         () -> Policies.ofBucket(
                                 "{'Effect': 'Allow', 'Principal': '*', 'Action': 'flare:Administer', 'Resource': 'arn:aws:s3:::photos/*'}"))
@@ -289,7 +289,7 @@ class PolicyTest {
     }
 
     @Test
-    void hostileWildcardsTakeNoTime() {
+    void matchesPathologicalWildcardsQuickly() {
         StringBuilder resources = new StringBuilder();
         for (int i = 0; i < 9; i++) {
             resources

@@ -18,8 +18,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * As much of a browser as the console's rules are about: it keeps cookies by host and not by port, and says of each request which
- * page makes it.
+ * A minimal browser for testing the console's security rules. It stores cookies by host and not by port, and sends the
+ * headers that identify the requesting page.
  */
 public final class Browser {
 
@@ -33,7 +33,7 @@ public final class Browser {
         tls = null;
     }
 
-    /** @param tls for https:// */
+    /** @param tls the context for HTTPS requests */
     public Browser(SSLContext tls) {
         this.tls = tls;
     }
@@ -52,22 +52,22 @@ public final class Browser {
             try {
                 return JSON.readTree(body);
             } catch (IOException e) {
-                throw new AssertionError("no JSON: " + text(), e);
+                throw new AssertionError("Not JSON: " + text(), e);
             }
         }
 
-        /** The one sentence of a refusal. */
+        /** Returns the message of an error response. */
         public String error() {
             return json().path("error").asText();
         }
     }
 
-    /** A page of the console at this address, opened by who had this access key then. */
+    /** Returns a console page at this address, opened by the user with this access key. */
     public Page page(URI server, String accessKey) {
         return new Page(server, server.getRawAuthority(), accessKey, "same-origin");
     }
 
-    /** The host is as the address bar has it: it may be another name of the same server. */
+    /** An open page. Its host is the one in the address bar, which may be an alias of the server. */
     public final class Page {
         private final URI server;
         private final String host;
@@ -85,7 +85,7 @@ public final class Browser {
             return new Page(server, other, accessKey, site);
         }
 
-        /** A page of another origin, such as one on another port, that has the browser ask this server. */
+        /** Returns a page of another origin, such as another port, that sends requests to this server. */
         public Page from(String otherSite) {
             return new Page(server, host, accessKey, otherSite);
         }
@@ -130,7 +130,7 @@ public final class Browser {
         }
     }
 
-    /** Sent with every request, whatever its port is. */
+    /** Returns the cookies, which are sent to every port. */
     public Map<String, String> cookies() {
         return cookies;
     }

@@ -4,7 +4,7 @@ import flare.Flare;
 import flare.config.Settings;
 import java.nio.file.Path;
 
-/** A whole server in this process, for tests of its console. */
+/** A complete in-process server for console tests. */
 final class ConsoleServer {
 
     static final String ROOT_KEY = "root-key";

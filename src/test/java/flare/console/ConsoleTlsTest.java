@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console of a server with a certificate, which is reached from other machines. */
+/** Tests the console of a server that has a certificate and is accessed from other machines. */
 class ConsoleTlsTest {
 
     private static final String NAME = "flare.example.com";
@@ -41,7 +41,7 @@ class ConsoleTlsTest {
     }
 
     @Test
-    void isUsedFromElsewhereOverHttps() throws Exception {
+    void allowsRemoteAccessOverHttps() throws Exception {
         Page page = new Browser(TlsFiles.trusting("ec.crt")).page(https, ROOT_KEY);
 
         Answer login = page.login(ROOT_KEY, ROOT_SECRET);
@@ -59,7 +59,7 @@ class ConsoleTlsTest {
     }
 
     @Test
-    void leavesThePortsPlainHttpAsItIs() throws Exception {
+    void keepsServingPlainHttpOnTheSamePort() throws Exception {
         Page plain = new Browser().page(flare.admin(), ROOT_KEY);
 
         assertThat(plain.from("").get("/health/live").text()).isEqualTo("{\"live\":true}");
@@ -68,9 +68,9 @@ class ConsoleTlsTest {
         assertThat(plain.at(NAME).login(ROOT_KEY, ROOT_SECRET).status()).isEqualTo(403);
     }
 
-    /** Anybody can write the header; this client's address is no proxy's. */
+    /** Any client can send the header, and this client is not a trusted proxy. */
     @Test
-    void believesNobodyThatAClientUsedHttps() throws Exception {
+    void ignoresForwardedProtoFromUntrustedClient() throws Exception {
         Page plain = new Browser().page(flare.admin(), ROOT_KEY).at(NAME);
         Map<String, String> forwarded = Map.of("X-Forwarded-For", "192.0.2.1", "X-Forwarded-Proto", "https");
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The console's own routes, such as the login, are open to callers who are not administrators. */
+/** Error responses must hide internals, because routes such as the login are open to non-administrators. */
 class FailureResponseTest {
 
     @ParameterizedTest

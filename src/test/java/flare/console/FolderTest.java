@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the console does with many objects at once: search in their names, and pack them. */
+/** Tests key search and ZIP downloads. */
 class FolderTest {
 
     private static final int MANY = 1_300;
@@ -78,7 +78,7 @@ class FolderTest {
     }
 
     @Test
-    void findsPartsOfNamesAndSaysWhereToGoOn() throws IOException {
+    void findsSubstringsAndReturnsResumeKey() throws IOException {
         List<CompletableFuture<Void>> puts = IntStream.range(0, MANY)
                 .mapToObj(i -> "many/%05d%s".formatted(i, i % 100 == 7 ? "-Needle +&ü.txt" : ""))
                 .map(key -> CompletableFuture.runAsync(() -> putUnchecked(key)))
@@ -104,7 +104,7 @@ class FolderTest {
     }
 
     @Test
-    void refusesWhatCanNotBeSearchedOrPacked() throws IOException {
+    void rejectsInvalidSearchAndZipRequests() throws IOException {
         assertThat(page.get("/console/search?bucket=mine&contains=").status()).isEqualTo(400);
         assertThat(page.get("/console/search?bucket=none-such&contains=a").status())
                 .isEqualTo(404);
@@ -122,7 +122,7 @@ class FolderTest {
     }
 
     @Test
-    void packsOnlyTheSelectedObjectsAndFolders() throws IOException {
+    void zipsOnlySelectedObjectsAndFolders() throws IOException {
         for (String name : List.of("a +&ü", "a +&ü.bak", "b", "sub/c", "sub/deep/d", "subway")) {
             put("some/" + name, name);
         }
@@ -141,7 +141,7 @@ class FolderTest {
     }
 
     @Test
-    void packsAFolderThatOthersUnpackWhole() throws IOException {
+    void zipsFolderIntoValidArchive() throws IOException {
         Map<String, byte[]> files = new LinkedHashMap<>();
         byte[] large = new byte[20 << 20];
         new Random(1).nextBytes(large);
@@ -174,7 +174,7 @@ class FolderTest {
     }
 
     @Test
-    void namesWhatItMayNotPack() throws IOException {
+    void listsUnreadableObjectsInTheArchive() throws IOException {
         put("mixed/open", "open");
         put("mixed/secret", "secret");
         Map<String, String> json = Map.of("Content-Type", "application/json");

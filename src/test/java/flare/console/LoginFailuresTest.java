@@ -28,7 +28,7 @@ class LoginFailuresTest {
     }
 
     @Test
-    void hasOneWaitLongerEachTime() {
+    void increasesLockoutAfterEachFailure() {
         Duration first = waitAfter(LoginFailures.FREE);
         Duration second = waitAfter(1);
         Duration third = waitAfter(1);
@@ -39,7 +39,7 @@ class LoginFailuresTest {
     }
 
     @Test
-    void tellsKeysAndAddressesApart() throws UnknownHostException {
+    void countsKeysAndAddressesSeparately() throws UnknownHostException {
         waitAfter(LoginFailures.FREE);
 
         assertThat(failures.attempt("bert", HERE)).isEmpty();
@@ -49,7 +49,7 @@ class LoginFailuresTest {
     }
 
     @Test
-    void forgetsAfterSuccessAndAfterAWhile() {
+    void resetsAfterSuccessOrTimeout() {
         waitAfter(LoginFailures.FREE);
         failures.succeeded("anna", HERE);
         assertThat(failures.attempt("anna", HERE)).isEmpty();
@@ -73,7 +73,7 @@ class LoginFailuresTest {
     }
 
     @Test
-    void keepsABoundedNumber() throws UnknownHostException {
+    void boundsTheNumberOfEntries() throws UnknownHostException {
         waitAfter(LoginFailures.FREE);
         for (int i = 0; i < 2 * LoginFailures.MAX_KNOWN; i++) {
             failures.attempt("key", address(i));

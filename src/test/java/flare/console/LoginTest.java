@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may use the console of a server with credentials, and from which pages. */
+/** Tests which users and pages can use the console of a server with credentials. */
 class LoginTest {
 
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
@@ -53,7 +53,7 @@ class LoginTest {
         return page;
     }
 
-    /** A user with a key pair, and the policy if one is named. */
+    /** Creates a user with an access key and, if one is given, a policy. */
     private void user(String name, String policy) throws IOException {
         Page root = new Browser().page(flare.admin(), ROOT_KEY);
         root.login(ROOT_KEY, ROOT_SECRET);
@@ -68,7 +68,7 @@ class LoginTest {
     }
 
     @Test
-    void tellsNothingBeforeTheLogin() throws IOException {
+    void revealsNothingBeforeLogin() throws IOException {
         for (String path : new String[] {"me", "s3/", "s3/bucket/key", "admin/status"}) {
             Answer answer = page.get("/console/" + path);
             assertThat(answer.status()).as(path).isEqualTo(401);
@@ -79,7 +79,7 @@ class LoginTest {
     }
 
     @Test
-    void keepsALoginInACookieThatNoPageReads() throws IOException {
+    void storesLoginInHttpOnlyCookie() throws IOException {
         Answer login = page.login(ROOT_KEY, ROOT_SECRET);
 
         assertThat(login.status()).isEqualTo(204);
@@ -125,7 +125,7 @@ class LoginTest {
     }
 
     @Test
-    void endsALoginWhenAsked() throws IOException {
+    void logsOut() throws IOException {
         rootPage();
 
         assertThat(page.send("DELETE", "/console/login", Map.of(), "").status()).isEqualTo(204);
@@ -135,7 +135,7 @@ class LoginTest {
     }
 
     @Test
-    void refusesAWrongPairAndThenHasOneWait() throws IOException {
+    void rejectsWrongCredentialsAndThenLocksOut() throws IOException {
         user("patient", "");
         for (int i = 0; i < LoginFailures.FREE; i++) {
             Answer refused = page.login("patient-key", "another secret");
@@ -165,7 +165,7 @@ class LoginTest {
 
     /** Each label value is a time series that stays in memory. */
     @Test
-    void makesNoMetricLabelsFromUnauthenticatedInput() throws IOException {
+    void createsNoMetricLabelsFromUnauthenticatedInput() throws IOException {
         String word = "made-up";
         Page s3 = browser.page(flare.objects(), "").at(word + ".example");
         for (String target : new String[] {
@@ -183,7 +183,7 @@ class LoginTest {
     }
 
     @Test
-    void refusesWhatIsNoLogin() throws IOException {
+    void rejectsMalformedLogin() throws IOException {
         assertThat(page.send("POST", "/console/login", JSON, "{").status()).isEqualTo(400);
         assertThat(page.send("POST", "/console/login", JSON, "{}").status()).isEqualTo(400);
         assertThat(page.get("/console/login").status()).isEqualTo(405);
@@ -191,9 +191,9 @@ class LoginTest {
                 .isEqualTo(400);
     }
 
-    /** Such a page is of the same site, for sites know no ports: the browser sends the cookie along. */
+    /** A page on another port counts as the same site, so the browser sends the cookie. */
     @Test
-    void servesNoPageOfAnotherPort() throws IOException {
+    void rejectsPagesFromAnotherPort() throws IOException {
         rootPage();
         page.send("PUT", "/console/s3/mine", Map.of(), "");
         Page other = page.from("same-site");
@@ -217,7 +217,7 @@ class LoginTest {
     }
 
     @Test
-    void knowsItsOwnPageByOriginWhereABrowserSaysNothingElse() throws IOException {
+    void fallsBackToOriginHeader() throws IOException {
         rootPage();
         Page old = page.from("");
         String own = "http://" + flare.admin().getRawAuthority();
@@ -238,7 +238,7 @@ class LoginTest {
     }
 
     @Test
-    void wantsToKnowForWhomAPageWasOpenedThatChangesSomething() throws IOException {
+    void requiresConsoleHeaderForChanges() throws IOException {
         user("other", "readwrite");
         rootPage();
         Answer unsaid =
@@ -256,7 +256,7 @@ class LoginTest {
     }
 
     @Test
-    void isNotUsedInTheClearBeyondThisMachine() throws IOException {
+    void rejectsRemotePlainHttp() throws IOException {
         rootPage();
         Answer far = page.at("flare.example.com:8001").get("/console/me");
 
@@ -270,7 +270,7 @@ class LoginTest {
     }
 
     @Test
-    void isUsedBehindAProxyThatSaysThatItsClientUsedHttps() throws IOException {
+    void acceptsHttpsReportedByTrustedProxy() throws IOException {
         Page far = page.at("flare.example.com");
         String body = "{\"accessKey\": \"" + ROOT_KEY + "\", \"secretKey\": \"" + ROOT_SECRET + "\"}";
         Map<String, String> https = Map.of("X-Forwarded-For", "192.0.2.1", "X-Forwarded-Proto", "https");
@@ -286,7 +286,7 @@ class LoginTest {
     }
 
     @Test
-    void putsOutWhoseKeyIsRemovedOrDisabledOrHasAnotherSecret() throws IOException {
+    void endsLoginWhenKeyIsDeletedDisabledOrChanged() throws IOException {
         user("leaver", "readwrite");
         Page leaver = new Browser().page(flare.admin(), "leaver-key");
         assertThat(leaver.login("leaver-key", "leaver secret key").status()).isEqualTo(204);
@@ -310,7 +310,7 @@ class LoginTest {
     }
 
     @Test
-    void givesUsersTheirRightsOnTheObjectPortAndNoOthers() throws IOException {
+    void appliesTheUsersS3Permissions() throws IOException {
         user("reader", "readonly");
         rootPage();
         page.send("PUT", "/console/s3/shared", Map.of(), "");
@@ -329,7 +329,7 @@ class LoginTest {
     }
 
     @Test
-    void letsAdministrateWhoIsGivenThatRightByName() throws IOException {
+    void requiresExplicitAdministerPermission() throws IOException {
         user("almighty", "readwrite");
         user("keeper", "admin");
         Page almighty = new Browser().page(flare.admin(), "almighty-key");

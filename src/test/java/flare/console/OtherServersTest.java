@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Servers that one browser knows by the same name. */
+/** Tests several servers that one browser reaches under the same host name. */
 class OtherServersTest {
 
     @TempDir
@@ -20,7 +20,7 @@ class OtherServersTest {
     private final Browser browser = new Browser();
 
     @Test
-    void keepTheirLoginsApart() throws IOException {
+    void keepsLoginsOfDifferentServersApart() throws IOException {
         try (Flare one = ConsoleServer.withKeys(directory.resolve("one"), "");
                 Flare other = ConsoleServer.withKeys(directory.resolve("other"), "")) {
             Page first = browser.page(one.admin(), ROOT_KEY);
@@ -37,7 +37,7 @@ class OtherServersTest {
     }
 
     @Test
-    void takeNoLoginFromBeforeRootHadAnotherSecret() throws IOException {
+    void rejectsLoginAfterRootSecretChanges() throws IOException {
         try (Flare flare = ConsoleServer.withKeys(directory, "")) {
             Page page = browser.page(flare.admin(), ROOT_KEY);
             page.login(ROOT_KEY, ROOT_SECRET);
@@ -54,7 +54,7 @@ class OtherServersTest {
     }
 
     @Test
-    void haveNoConsoleWhereItIsSwitchedOff() throws IOException {
+    void servesNoConsoleWhenDisabled() throws IOException {
         try (Flare flare = ConsoleServer.withKeys(directory, "flare.console.enabled = false")) {
             Page page = browser.page(flare.admin(), ROOT_KEY);
             for (String path : new String[] {"/console/", "/console", "/console/me", "/console/s3/"}) {

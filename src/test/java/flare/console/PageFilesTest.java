@@ -34,7 +34,7 @@ class PageFilesTest {
     }
 
     @Test
-    void allowNoScriptInThePageButItsImportMap() throws IOException {
+    void allowsNoInlineScriptExceptImportMap() throws IOException {
         Files.writeString(folder.resolve("index.html"), PAGE);
 
         HttpResponse page =
@@ -50,7 +50,7 @@ class PageFilesTest {
     }
 
     @Test
-    void showWhatWasChangedInTheFolder() throws IOException {
+    void servesChangedFilesFromDirectory() throws IOException {
         PageFiles files = new PageFiles(Optional.of(folder));
         Files.writeString(folder.resolve("app.js"), "one");
         String tag = header(files.answer("app.js", Optional.empty()).orElseThrow(), "ETag");
@@ -79,7 +79,7 @@ class PageFilesTest {
                 "screens//a.js",
                 "..%2Fsecret.js"
             })
-    void leadToNothingElse(String path) throws IOException {
+    void preventsPathTraversal(String path) throws IOException {
         Path inside = folder.resolve("console");
         Files.createDirectories(inside.resolve("screens"));
         for (String name :
@@ -93,13 +93,13 @@ class PageFilesTest {
     }
 
     @Test
-    void rejectAPathOfThousandsOfSegments() {
+    void rejectsPathWithThousandsOfSegments() {
         assertThat(new PageFiles(Optional.empty()).answer("a/".repeat(4_000) + "a.js", Optional.empty()))
                 .isEmpty();
     }
 
     @Test
-    void areResolvedNextToTheIndexPageOfAJar() throws IOException {
+    void resolvesFilesRelativeToIndexPageInJar() throws IOException {
         Path jar = folder.resolve("with space.jar");
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(jar))) {
             for (String name : new String[] {"console/index.html", "console/lib/@lit/a.js"}) {
@@ -113,12 +113,12 @@ class PageFilesTest {
         assertThat(files.answer("missing.js", Optional.empty())).isEmpty();
         assertThat(text(files.answer("lib/@lit/a.js", Optional.empty()).orElseThrow()))
                 .isEqualTo("console/lib/@lit/a.js");
-        // The class loader has this file, and must not be asked.
+        // The class loader could find this file, but must not be used.
         assertThat(files.answer("app.js", Optional.empty())).isEmpty();
     }
 
     @Test
-    void areThoseOfThisBuildElse() {
+    void servesBundledFilesByDefault() {
         assertThat(new PageFiles(Optional.empty()).answer("", Optional.empty())).isPresent();
     }
 }

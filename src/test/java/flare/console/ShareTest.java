@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Links to objects for those who have no login. */
+/** Tests share links, which work without a login. */
 class ShareTest {
 
     @TempDir
@@ -66,7 +66,7 @@ class ShareTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a.txt", "folder/ü & +%2F?.txt", "a/../b", "./x", "//"})
-    void openWithoutALogin(String key) throws Exception {
+    void linkWorksWithoutLogin(String key) throws Exception {
         String encoded = java.net.URLEncoder.encode(key, java.nio.charset.StandardCharsets.UTF_8)
                 .replace("+", "%20");
         assertThat(page.send("PUT", "/console/s3/mine/" + encoded, Map.of(), "bytes of " + key)
@@ -85,7 +85,7 @@ class ShareTest {
     }
 
     @Test
-    void openTheVersionThatWasShared() throws Exception {
+    void linkOpensTheSharedVersion() throws Exception {
         String first =
                 page.send("PUT", "/console/s3/mine/report", Map.of(), "first").header("x-amz-version-id");
         page.send("PUT", "/console/s3/mine/report", Map.of(), "second");
@@ -104,7 +104,7 @@ class ShareTest {
     }
 
     @Test
-    void areRefusedWhereTheyCouldNotBeGood() throws IOException {
+    void rejectsInvalidLinkRequests() throws IOException {
         assertThat(share("bucket", "mine", "key", "a", "seconds", 0).status()).isEqualTo(400);
         assertThat(share("bucket", "mine", "key", "a", "seconds", 7 * 86_400 + 1)
                         .status())
@@ -125,13 +125,13 @@ class ShareTest {
 
     /** Ignoring the field would share the current version instead of the requested one. */
     @Test
-    void rejectAMisspeltField() throws Exception {
+    void rejectsMisspelledField() throws Exception {
         String body = "{\"bucket\": \"mine\", \"key\": \"a\", \"versionId\": \"null\", \"seconds\": 60}";
         assertThat(page.send("POST", "/console/share", Map.of(), body).status()).isEqualTo(400);
     }
 
     @Test
-    void giveNoMoreRightsThanWhoMadeThem() throws Exception {
+    void linkHasNoMorePermissionsThanItsCreator() throws Exception {
         page.send(
                 "PUT",
                 "/console/admin/users/stranger",

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What somebody stored must never act as a part of the console. The server has no credentials: everybody may store. */
+/** Stored content must never run as part of the console. The test server has no credentials, so anyone can upload. */
 class StoredBytesTest {
 
     private static final String SCRIPT = "<script>fetch('/console/admin/users')</script>";
@@ -63,7 +63,7 @@ class StoredBytesTest {
         "video/mp4, video/mp4",
         "no type at all, application/octet-stream"
     })
-    void comeWithATypeThatNoBrowserRuns(String stored, String answered) throws IOException {
+    void servesObjectsWithHarmlessContentType(String stored, String answered) throws IOException {
         Map<String, String> headers =
                 Map.of("Content-Type", stored, "Content-Disposition", "inline", "Cache-Control", "public, max-age=99");
         assertThat(page.send("PUT", "/console/s3/bucket/x.pdf", headers, SCRIPT).status())
@@ -81,7 +81,7 @@ class StoredBytesTest {
     }
 
     @Test
-    void areSavedUnderTheLastPartOfTheirKey() throws IOException {
+    void usesLastKeySegmentAsFileName() throws IOException {
         page.send("PUT", "/console/s3/bucket/a%2Fb%20%22%C3%BC%22%0D%0A.txt", Map.of(), "x");
 
         Answer answer = page.get("/console/s3/bucket/a%2Fb%20%22%C3%BC%22%0D%0A.txt");
@@ -91,7 +91,7 @@ class StoredBytesTest {
     }
 
     @Test
-    void areNotAskedForWithHeadersOfTheirReader() throws IOException {
+    void rejectsResponseHeaderOverrides() throws IOException {
         page.send("PUT", "/console/s3/bucket/page", Map.of(), SCRIPT);
 
         for (String parameter : new String[] {"response-content-type=text/html", "response%2Dcache-control=public"}) {
@@ -102,7 +102,7 @@ class StoredBytesTest {
     }
 
     @Test
-    void leaveRefusalsAsHarmless() throws IOException {
+    void errorResponsesAreHarmlessToo() throws IOException {
         Answer missing = page.get("/console/s3/bucket/%3Cimg%20src%3Dx%20onerror%3Dalert(1)%3E");
 
         assertThat(missing.status()).isEqualTo(404);
@@ -114,9 +114,9 @@ class StoredBytesTest {
         assertSealed(page.from("cross-site").get("/console/s3/bucket"));
     }
 
-    /** The page that asks may be one that a bucket's rules are for. */
+    /** The requesting page may be one that the bucket's CORS rules allow. */
     @Test
-    void areNotSharedWithPagesThatTheBucketsRulesName() throws IOException {
+    void ignoresBucketCorsRules() throws IOException {
         String origin = "http://" + flare.objects().getRawAuthority();
         String rules = "<CORSConfiguration><CORSRule><AllowedOrigin>" + origin + "</AllowedOrigin>"
                 + "<AllowedMethod>GET</AllowedMethod></CORSRule></CORSConfiguration>";
@@ -142,18 +142,18 @@ class StoredBytesTest {
         assertSealed(before);
     }
 
-    /** A bucket is never taken from the name that the server is asked by. */
+    /** The bucket is never derived from the host name. */
     @Test
-    void areFoundByPathWhateverTheHost() throws IOException {
+    void usesPathStyleForAnyHost() throws IOException {
         page.send("PUT", "/console/s3/bucket/by-path", Map.of(), "x");
 
         assertThat(page.at("localhost").get("/console/s3/bucket/by-path").text())
                 .isEqualTo("x");
     }
 
-    /** Its owner has the name lead here, and the browser takes both for the same origin. */
+    /** In a DNS rebinding attack, the attacker's host name resolves to this server, so the browser sees one origin. */
     @Test
-    void areKeptFromPagesWhoseHostWasMadeToLeadHere() throws IOException {
+    void rejectsDnsRebinding() throws IOException {
         Page rebound = page.at("rebound.example:" + flare.admin().getPort());
 
         assertThat(rebound.get("/console/s3/").status()).isEqualTo(403);

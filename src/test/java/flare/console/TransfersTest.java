@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A stop lets an upload and a download end, and nothing new begin. */
+/** Shutdown lets uploads and downloads in flight finish, and rejects new ones. */
 class TransfersTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -38,7 +38,7 @@ class TransfersTest {
     }
 
     @Test
-    void waitForTheAnswerAndForItsLastByte() throws Exception {
+    void waitsForLastByteOfResponse() throws Exception {
         CompletableFuture<HttpResponse> answer = new CompletableFuture<>();
         CompletableFuture<ByteString> last = new CompletableFuture<>();
         CompletableFuture<HttpResponse> upload = transfers.run(() -> answer).toCompletableFuture();
@@ -68,7 +68,7 @@ class TransfersTest {
     }
 
     @Test
-    void doNotWaitForAnAnswerThatNobodyTakes() throws Exception {
+    void doesNotWaitForUnconsumedResponse() throws Exception {
         transfers
                 .run(() -> CompletableFuture.completedStage(HttpResponse.create()
                         .withEntity(HttpEntities.create(

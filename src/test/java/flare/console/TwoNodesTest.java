@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of two API nodes: a load balancer may lead each request to another one. */
+/** Tests a cluster with two API nodes, where a load balancer may send each request to either node. */
 class TwoNodesTest {
 
     @TempDir
@@ -68,7 +68,7 @@ class TwoNodesTest {
     }
 
     @Test
-    void takeEachOthersLogins() throws IOException {
+    void acceptsLoginFromOtherNode() throws IOException {
         Browser browser = new Browser();
         browser.page(nodes.get(0).admin(), ROOT_KEY).login(ROOT_KEY, ROOT_SECRET);
 
@@ -81,7 +81,7 @@ class TwoNodesTest {
     }
 
     @Test
-    void tellTheSameOfTheClustersWork() throws IOException {
+    void reportsSameBackgroundWorkOnBothNodes() throws IOException {
         Browser browser = new Browser();
         browser.page(nodes.get(0).admin(), ROOT_KEY).login(ROOT_KEY, ROOT_SECRET);
         int leading = 0;
@@ -104,7 +104,7 @@ class TwoNodesTest {
     }
 
     @Test
-    void tellTheirFiguresTogether() throws IOException {
+    void reportsCombinedMetrics() throws IOException {
         Browser browser = new Browser();
         browser.page(nodes.get(0).admin(), ROOT_KEY).login(ROOT_KEY, ROOT_SECRET);
         Page first = browser.page(nodes.get(0).admin(), ROOT_KEY);
@@ -120,7 +120,7 @@ class TwoNodesTest {
                         .isGreaterThan(own + 1));
     }
 
-    /** All that were a second, in the points there are. */
+    /** Sums the request rates of all data points. */
     private static double requests(JsonNode figures) {
         double sum = 0;
         for (JsonNode point : figures.path("figures").path("requestsPerSecond")) {

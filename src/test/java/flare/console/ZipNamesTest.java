@@ -25,12 +25,12 @@ class ZipNamesTest {
                 "'' | C:\\boot.ini | C__boot.ini",
                 "'' | ' ' | _"
             })
-    void leadNowhereElse(String prefix, String key, String name) {
+    void preventsPathTraversal(String prefix, String key, String name) {
         assertThat(new ZipNames(prefix).of(key)).isEqualTo(name);
     }
 
     @Test
-    void areNeverTheSame() {
+    void makesNamesUnique() {
         ZipNames names = new ZipNames("");
 
         assertThat(names.of("a/Report.txt")).isEqualTo("a/Report.txt");
@@ -41,7 +41,7 @@ class ZipNamesTest {
     }
 
     @Test
-    void stayInTheirFolderWhateverTheKeyIs() {
+    void keepsAnyKeyInsideTheFolder() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         String characters = "./\\a: \u0000";

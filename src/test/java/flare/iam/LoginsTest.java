@@ -32,7 +32,7 @@ class LoginsTest {
     }
 
     @Test
-    void knowsALoginAgainOnEachNode() {
+    void acceptsTokenOnEveryNode() {
         String token = logins.token(begun());
 
         Logins otherNode = new Logins(root(SECRET), clock);
@@ -42,14 +42,14 @@ class LoginsTest {
     }
 
     @Test
-    void endsAllLoginsWithTheirSecret() {
+    void invalidatesLoginsWhenSecretChanges() {
         String token = logins.token(begun());
 
         assertThat(read(new Logins(root("another secret"), clock), token)).isEmpty();
     }
 
     @Test
-    void endsAnUnusedLoginAfterAnHour() {
+    void expiresIdleLoginAfterAnHour() {
         String token = logins.token(begun());
 
         clock.set(SetClock.START.plus(Logins.IDLE).minusSeconds(1));
@@ -59,7 +59,7 @@ class LoginsTest {
     }
 
     @Test
-    void renewsAUsedLoginUntilItsLongestTimeIsOver() {
+    void renewsActiveLoginUpToMaxLifetime() {
         Login login = begun();
         assertThat(logins.renewed(login)).isEmpty();
         Duration used = Duration.ZERO;
@@ -73,7 +73,7 @@ class LoginsTest {
     }
 
     @Test
-    void takesNoTokenThatWasChanged() {
+    void rejectsModifiedToken() {
         String token = logins.token(begun());
         String[] parts = token.split("\\.", -1);
         String later =
@@ -87,7 +87,7 @@ class LoginsTest {
     }
 
     @Test
-    void takesOnlyTheWholePair() {
+    void requiresCorrectAccessKeyAndSecretKey() {
         assertThat(logins.begin("root@example.com", "the root secre")
                         .toCompletableFuture()
                         .join())

@@ -20,7 +20,7 @@ class AwsChunkedParserTest {
     private static final String SIGNATURE = "0".repeat(64);
 
     @Test
-    void tellsWhatABodyConsistsOf() {
+    void emitsAnEventForEachElement() {
         String body = "A\r\n0123456789\r\n06\r\nabcdef\r\n0\r\nX-Amz-Checksum-CRC32: AAAA \r\n\r\n";
         for (int pieceBytes : List.of(1, 2, 3, 4096)) {
             AwsChunkedParser parser = unsigned();
@@ -31,10 +31,10 @@ class AwsChunkedParserTest {
         }
     }
 
-    /** As minio-go ends its trailers, signed and unsigned. */
+    /** minio-go ends both signed and unsigned trailers this way. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4096})
-    void forgivesATrailerThatEndsWithABareLineFeed(int pieceBytes) {
+    void acceptsTrailerEndingInBareLineFeed(int pieceBytes) {
         String sixteen = "10\r\n0123456789abcdef\r\n0\r\n";
         assertThat(transcript(unsigned(), sixteen + "a:1\n\r\n\r\n", pieceBytes))
                 .isEqualTo("<16>0123456789abcdef</><0></>a=1.");
@@ -63,14 +63,14 @@ class AwsChunkedParserTest {
         "'10 ', 0",
         "\u0661, 0"
     })
-    void refusesWhatIsNoSize(String size, int ignored) {
+    void rejectsWhatIsNoSize(String size, int ignored) {
         SignatureRefusedException refusal = refusal(unsigned(), size + "\r\n");
         assertThat(refusal.fault()).isEqualTo(SignatureFault.MALFORMED_CHUNK);
         assertThat(refusal).hasMessageContaining("at byte " + (size.length() + 1));
     }
 
     @Test
-    void refusesALineThatHasNoEndWithoutKeepingIt() {
+    void rejectsEndlessLineWithoutBufferingIt() {
         AwsChunkedParser parser = unsigned();
         SignatureRefusedException refusal = refusal(parser, "10;" + "x".repeat(1 << 20));
         assertThat(refusal.fault()).isEqualTo(SignatureFault.MALFORMED_CHUNK);
@@ -91,7 +91,7 @@ class AwsChunkedParserTest {
         "'f\r\n0123456789abcde\r\n0\r\n', INCOMPLETE_CHUNKS",
         "'FFFFFFFFFFFFF\r\n', INCOMPLETE_CHUNKS"
     })
-    void refusesBrokenFraming(String body, SignatureFault fault) {
+    void rejectsBrokenFraming(String body, SignatureFault fault) {
         assertThat(refusal(unsigned(), body).fault()).isEqualTo(fault);
     }
 
@@ -110,13 +110,13 @@ class AwsChunkedParserTest {
                 "a:b\rc:d",
                 "x-amz-trailer-signature:a\r\nb:c"
             })
-    void refusesMalformedTrailers(String line) {
+    void rejectsMalformedTrailers(String line) {
         String body = "10\r\n0123456789abcdef\r\n0\r\n" + line + "\r\n";
         assertThat(refusal(unsigned(), body).fault()).isEqualTo(SignatureFault.MALFORMED_TRAILER);
     }
 
     @Test
-    void refusesTooManyTrailersAndAnyWhereTheModeHasNone() {
+    void rejectsTooManyOrUnexpectedTrailers() {
         StringBuilder many = new StringBuilder("10\r\n0123456789abcdef\r\n0\r\n");
         for (int i = 0; i <= ChunkedFraming.MAX_TRAILERS; i++) {
             many.append("t").append(i).append(":x\r\n");
@@ -129,7 +129,7 @@ class AwsChunkedParserTest {
     }
 
     @Test
-    void refusesBytesBehindTheEndAndAnEndTooEarly() {
+    void rejectsTrailingBytesAndTruncation() {
         String body = "10\r\n0123456789abcdef\r\n0\r\n\r\n";
         AwsChunkedParser parser = unsigned();
         parser.parse(ByteBuffer.wrap(body.getBytes(StandardCharsets.US_ASCII)), event -> {});
@@ -144,7 +144,7 @@ class AwsChunkedParserTest {
     }
 
     @Test
-    void saysTheSameInPiecesOfAnySizeWhateverComes() {
+    void resultIsIndependentOfInputSplitting() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         String[] bodies = {
@@ -177,7 +177,7 @@ class AwsChunkedParserTest {
         SignatureRefusedException refusal = catchThrowableOfType(
                 SignatureRefusedException.class,
                 () -> parser.parse(ByteBuffer.wrap(body.getBytes(StandardCharsets.ISO_8859_1)), event -> {}));
-        assertThat(refusal).as("the refusal of %s", body).isNotNull();
+        assertThat(refusal).as("expected exception for %s", body).isNotNull();
         return refusal;
     }
 

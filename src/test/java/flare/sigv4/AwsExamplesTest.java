@@ -67,7 +67,7 @@ class AwsExamplesTest {
                         "98ad721746da40c64f1a55b78f14c238d841ea1380cd77a1b5971af0ece108bd")));
     }
 
-    /** The key as clients may write it as well, signed as the specification writes it. */
+    /** The client sends the key unescaped, but signs the encoding that the specification prescribes. */
     @Test
     void putObjectWithoutTheEscape() {
         String payload = Payload.of("Welcome to Amazon S3.".getBytes(StandardCharsets.UTF_8))

@@ -32,7 +32,7 @@ class CanonicalRequestTest {
         "/b/100%, /b/100%25",
         "/b/a%zz%4, /b/a%25zz%254"
     })
-    void encodesAPathOnceAndDoesNotNormaliseIt(String raw, String canonical) {
+    void encodesPathOnceWithoutNormalizing(String raw, String canonical) {
         assertThat(PercentCode.canonicalizePath(raw)).isEqualTo(canonical);
     }
 
@@ -63,7 +63,7 @@ class CanonicalRequestTest {
     }
 
     @Test
-    void triesTheTargetAsSentFirstAndOnlyOnceWhereBothFormsAreOne() {
+    void triesTargetAsSentFirstAndSkipsDuplicates() {
         WireRequest plain = Examples.request("GET", "/a?b=c", "host", "h");
         WireRequest odd = Examples.request("GET", "/a(?b=c/", "host", "h");
         assertThat(candidates(plain)).hasSize(1);
@@ -73,7 +73,7 @@ class CanonicalRequestTest {
     }
 
     @Test
-    void agreesWithANaiveTwin() {
+    void matchesReferenceImplementation() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 5_000; i++) {
@@ -93,7 +93,7 @@ class CanonicalRequestTest {
                 "hash");
     }
 
-    /** The specification word for word, with whatever is at hand. */
+    /** A literal, unoptimized implementation of the specification. */
     private static String naive(WireRequest request) {
         String path = naiveEncoded(naiveDecoded(request.rawPath(), false)).replace("%2F", "/");
         List<String[]> pairs = new ArrayList<>();

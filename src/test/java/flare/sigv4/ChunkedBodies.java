@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A client's side of aws-chunked: a signed request and its body, in one piece. For the tests of other packages, too. */
+/** Builds signed requests with aws-chunked bodies, as a client would. Tests in other packages use it too. */
 public final class ChunkedBodies {
 
     private static final AccessKeyId ACCESS_KEY = new AccessKeyId("AKIAIOSFODNN7EXAMPLE");
@@ -20,7 +20,7 @@ public final class ChunkedBodies {
     private static final Verifier VERIFIER =
             new Verifier(new Verifier.Rules("s3", "us-east-1", Duration.ofMinutes(15), true));
 
-    /** The last of each body's lines, in the three modes: what a test may leave out or change. */
+    /** A verified request and its complete encoded body. */
     public record Upload(VerifiedRequest request, byte[] body) {
 
         public ChunkedBody decoder() {
@@ -34,7 +34,7 @@ public final class ChunkedBodies {
 
     private ChunkedBodies() {}
 
-    /** @param trailers announced and sent; only for payloads that have some */
+    /** @param trailers the trailers to declare and send, if the payload mode has trailers */
     public static Upload upload(Payload payload, byte[] object, int chunkBytes, Map<String, String> trailers) {
         VerifiedRequest request = verified(payload, object.length, trailers);
         ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -43,10 +43,10 @@ public final class ChunkedBodies {
     }
 
     /**
-     * The body of a request that is signed already, in pieces that tests may change, swap or leave out: each chunk with its
-     * line, the last one's line, each trailer, the trailer's signature where there is one, and the line that ends it.
+     * Returns the body for a signed request as pieces that tests can change, swap or omit: each chunk with its size
+     * line, the final chunk's line, each trailer, the trailer signature if any, and the terminating line.
      *
-     * @param now within the skew of the request's time
+     * @param now must be within the allowed clock skew of the request time
      */
     public static List<byte[]> pieces(
             WireRequest signed,

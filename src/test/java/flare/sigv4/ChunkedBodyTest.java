@@ -51,7 +51,7 @@ class ChunkedBodyTest {
     }
 
     @Test
-    void tellsTheTrailersOnceAllHeld() {
+    void returnsTrailersAfterVerification() {
         ChunkedBodies.Upload upload = upload(Payload.UNSIGNED_CHUNKS_WITH_TRAILER, OBJECT);
         ChunkedBody decoder = upload.decoder();
         decoder.decode(ByteBuffer.wrap(upload.body()));
@@ -59,9 +59,9 @@ class ChunkedBodyTest {
         assertThat(decoder.decodedBytes()).isEqualTo(OBJECT.length);
     }
 
-    /** The signature is no protection against bits that mean the same: the case of a chunk's size, and of a trailer's name. */
+    /** The exceptions are changes that keep the meaning: the letter case of a chunk size or of a trailer name. */
     @Test
-    void refusesASignedBodyWithAnyBitChanged() {
+    void rejectsASignedBodyWithAnyBitChanged() {
         for (Payload mode : List.of(Payload.SIGNED_CHUNKS, Payload.SIGNED_CHUNKS_WITH_TRAILER)) {
             ChunkedBodies.Upload upload = upload(mode, OBJECT);
             String original = new String(upload.body(), StandardCharsets.ISO_8859_1);
@@ -83,7 +83,7 @@ class ChunkedBodyTest {
     }
 
     @Test
-    void refusesChunksSwappedRepeatedAndLeftOut() {
+    void rejectsSwappedRepeatedAndMissingChunks() {
         ChunkedBodies.Upload upload = ChunkedBodies.upload(Payload.SIGNED_CHUNKS, new byte[48], 16, Map.of());
         String body = new String(upload.body(), StandardCharsets.ISO_8859_1);
         int chunk = body.indexOf("10;chunk-signature", 1);
@@ -99,7 +99,7 @@ class ChunkedBodyTest {
     }
 
     @Test
-    void refusesChunksOfAnotherRequest() {
+    void rejectsChunksOfAnotherRequest() {
         ChunkedBodies.Upload one = ChunkedBodies.upload(Payload.SIGNED_CHUNKS, OBJECT, 16, Map.of());
         ChunkedBodies.Upload other =
                 ChunkedBodies.upload(Payload.SIGNED_CHUNKS, new byte[OBJECT.length + 1], 16, Map.of());
@@ -108,7 +108,7 @@ class ChunkedBodyTest {
     }
 
     @Test
-    void refusesASignedBodyCutAtAnyByte() {
+    void rejectsASignedBodyCutAtAnyByte() {
         ChunkedBodies.Upload upload = upload(Payload.SIGNED_CHUNKS_WITH_TRAILER, OBJECT);
         for (int length = 0; length < upload.body().length; length++) {
             String cut = new String(upload.body(), 0, length, StandardCharsets.ISO_8859_1);
@@ -117,7 +117,7 @@ class ChunkedBodyTest {
     }
 
     @Test
-    void refusesATrailerWithoutItsSignatureAndAChunkWithoutOne() {
+    void rejectsUnsignedTrailerAndUnsignedChunk() {
         ChunkedBodies.Upload upload = upload(Payload.SIGNED_CHUNKS_WITH_TRAILER, OBJECT);
         String body = new String(upload.body(), StandardCharsets.ISO_8859_1);
         assertThat(faultOf(upload, body.replaceAll("x-amz-trailer-signature:[0-9a-f]*\r\n", "")))
@@ -127,7 +127,7 @@ class ChunkedBodyTest {
     }
 
     @Test
-    void refusesTrailersNotAnnouncedNotSentAndSentTwice() {
+    void rejectsUndeclaredMissingAndDuplicateTrailers() {
         ChunkedBodies.Upload upload = upload(Payload.UNSIGNED_CHUNKS_WITH_TRAILER, OBJECT);
         String body = new String(upload.body(), StandardCharsets.ISO_8859_1);
         String line = "x-amz-checksum-crc32:AAAAAA==\r\n";
@@ -138,7 +138,7 @@ class ChunkedBodyTest {
     }
 
     @Test
-    void readsTheSignaturesOfARequestThatNobodyHadToSignWithoutCheckingThem() {
+    void skipsSignatureChecksForUnauthenticatedRequests() {
         ChunkedBodies.Upload upload = upload(Payload.SIGNED_CHUNKS, OBJECT);
         byte[] forged = new String(upload.body(), StandardCharsets.ISO_8859_1)
                 .replaceAll("chunk-signature=.", "chunk-signature=x")
@@ -149,7 +149,7 @@ class ChunkedBodyTest {
     }
 
     @Test
-    void readsWhatIsAnnounced() {
+    void parsesFramingHeaders() {
         WireRequest request = Examples.request(
                 "PUT",
                 "/k",
@@ -167,7 +167,7 @@ class ChunkedBodyTest {
     }
 
     @Test
-    void refusesWhatIsAnnouncedBadlyByItsName() {
+    void rejectsInvalidFramingHeadersWithSpecificFaults() {
         assertThat(framingFault("x-amz-other", "1")).isEqualTo(SignatureFault.NO_DECODED_LENGTH);
         for (String length : List.of("", "-1", "+1", "1.5", "abc", "9".repeat(19), "\u0661")) {
             assertThat(framingFault("x-amz-decoded-content-length", length))

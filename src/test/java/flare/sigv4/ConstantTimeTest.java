@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** S-16 of the incidents: a verdict takes as long whatever is wrong, and no secret can be compared otherwise. */
+/**
+ * Checks that rejection time does not depend on the cause, and that secrets can only be compared in constant time
+ * (incident S-16).
+ */
 class ConstantTimeTest {
 
     private static final int VERDICTS = 1_500;
@@ -21,10 +24,12 @@ class ConstantTimeTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Signature.class, SecretKey.class, ClusterSecret.class, SigningKey.class})
-    void offersNoComparisonThatEndsEarlyAndNoText(Class<?> secret) {
+    void secretTypesHaveNoEqualsOrToString(Class<?> secret) {
         assertThat(Arrays.stream(secret.getDeclaredMethods()).map(Method::getName))
                 .doesNotContain("equals", "hashCode", "toString", "compareTo");
-        assertThat(secret.isRecord()).as("a record has all of them").isFalse();
+        assertThat(secret.isRecord())
+                .as("a record would generate equals and toString")
+                .isFalse();
     }
 
     @Test
@@ -35,7 +40,7 @@ class ConstantTimeTest {
         Verifier verifier = Examples.verifier();
         SignatureClaim claim = verifier.claim(request).orElseThrow();
         double ratio = Double.MAX_VALUE;
-        // The best of some rounds: a neighbour on the machine can disturb one, and a difference would show in all.
+        // Take the best of several rounds: other processes can disturb one round, but a real difference shows in all.
         for (int round = 0; round < ROUNDS && !(ratio > 1 / 1.25 && ratio < 1.25); round++) {
             long[] unknown = new long[VERDICTS];
             long[] forged = new long[VERDICTS];
@@ -48,7 +53,7 @@ class ConstantTimeTest {
         Results.of("Time of an unknown access key")
                 .with("of a wrong secret", ratio)
                 .record();
-        assertThat(ratio).as("time of an unknown key to that of a wrong secret").isBetween(1 / 1.25, 1.25);
+        assertThat(ratio).as("time ratio of unknown key to wrong secret").isBetween(1 / 1.25, 1.25);
     }
 
     private static long nanos(Runnable verdict) {
@@ -58,7 +63,7 @@ class ConstantTimeTest {
         } catch (SignatureRefusedException refused) {
             return THREADS.getCurrentThreadCpuTime() - start;
         }
-        throw new AssertionError("a forged request was taken");
+        throw new AssertionError("A forged request was accepted");
     }
 
     private static long median(long[] values) {

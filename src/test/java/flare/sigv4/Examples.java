@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** The key pair, region and time of AWS's documentation, and requests in few words. */
+/** The credentials, region and time from the AWS documentation, and builders for test requests. */
 final class Examples {
 
     static final AccessKeyId ACCESS_KEY = new AccessKeyId("AKIAIOSFODNN7EXAMPLE");
@@ -31,7 +31,7 @@ final class Examples {
         return new Verifier(new Verifier.Rules("s3", REGION, SKEW, true));
     }
 
-    /** @param headers name, value, name, value, …; a name again adds a value */
+    /** @param headers alternating names and values; a repeated name adds a value */
     static WireRequest request(String method, String target, String... headers) {
         int mark = target.indexOf('?');
         Map<String, List<String>> map = new LinkedHashMap<>();
@@ -64,7 +64,7 @@ final class Examples {
 
     static SignatureRefusedException refusalOf(ThrowingCallable refused) {
         SignatureRefusedException refusal = catchThrowableOfType(SignatureRefusedException.class, refused);
-        assertThat(refusal).as("the refusal").isNotNull();
+        assertThat(refusal).as("expected exception").isNotNull();
         return refusal;
     }
 

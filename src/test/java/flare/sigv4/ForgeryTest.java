@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * F7 of the catalogue: everything that was signed is taken, our own signer's requests that no client would think of and what
- * clients in the field signed; and nothing of it with a byte changed.
+ * Checks that every correctly signed request is accepted, and is rejected once a byte changes (test catalog F7). Covers
+ * unusual requests from Flare's own signer and requests recorded from real clients.
  */
 class ForgeryTest {
 
@@ -24,13 +24,13 @@ class ForgeryTest {
     private record Signed(WireRequest request, Instant time) {}
 
     @Test
-    void acceptsWhatWasSignedAndNothingWithAByteChanged() {
+    void acceptsSignedRequestsAndRejectsSingleByteChanges() {
         require(20_000);
     }
 
     @Test
-    @Tag("full") // The measure of the catalogue.
-    void acceptsWhatWasSignedAndNothingOfAHundredThousandChanges() {
+    @Tag("full") // The number of changes that the test catalog requires.
+    void acceptsSignedRequestsAndRejects100000Changes() {
         require(100_000);
     }
 
@@ -47,7 +47,7 @@ class ForgeryTest {
         for (int i = 0; i < OWN_REQUESTS; i++) {
             Signed own = new Signed(own(random), Examples.TIME);
             accepted(own, seed);
-            // Of each kind in turn, until there are enough of them.
+            // Spread the required number of changes evenly over the requests.
             for (long due = (long) mutations * (i + 1) / OWN_REQUESTS; refused < due; refused++) {
                 SignedRequests.Signed other = recorded.get(refused % recorded.size());
                 refused(refused % 2 == 0 ? own : new Signed(other.request(), other.time()), random, seed);
@@ -69,7 +69,7 @@ class ForgeryTest {
 
     private static void accepted(Signed signed, long seed) {
         if (!Mutation.isAccepted(signed.request(), signed.time())) {
-            throw new AssertionError("seed " + seed + ": refused " + signed.request());
+            throw new AssertionError("seed " + seed + ": rejected " + signed.request());
         }
     }
 
@@ -89,7 +89,7 @@ class ForgeryTest {
     }
 
     @Test
-    void meetsTheSignersThatItClaimsTo() {
+    void coversAllListedSigners() {
         assertThat(SignedRequests.requests().stream()
                         .map(SignedRequests.Signed::signer)
                         .distinct())

@@ -21,23 +21,26 @@ class FormClaimTest {
     private static final String POLICY = Base64.getEncoder().encodeToString(TEXT.getBytes(StandardCharsets.UTF_8));
     private static final Map<String, String> FORM = Examples.SIGNER.signPolicy(POLICY, TIME);
     private static final String CREDENTIAL = "AKIAIOSFODNN7EXAMPLE/20130524/us-east-1/s3/aws4_request";
-    /** Signature by openssl: {@code printf %s "$POLICY" | openssl dgst -sha1 -hmac "$SECRET" -binary | base64}. */
+    /**
+     * The signature was computed with {@code printf %s "$POLICY" | openssl dgst -sha1 -hmac "$SECRET" -binary |
+     * base64}.
+     */
     private static final Map<String, String> OLD_FORM = Map.of(
             "awsaccesskeyid", "AKIAIOSFODNN7EXAMPLE", "policy", "e30=", "signature", "4QWH4O9CWtowYUW+X4P2gZ/6fNc=");
 
     @Test
-    void answersThePolicyOfASignedForm() {
+    void returnsPolicyOfSignedForm() {
         assertThat(verified(FORM)).isEqualTo(TEXT);
         assertThat(verified(OLD_FORM)).isEqualTo("{}");
     }
 
     @Test
-    void claimsNothingForAFormWithoutPolicy() {
+    void findsNoSignatureInFormWithoutPolicy() {
         assertThat(verifier().formClaim(Map.of("key", "x"))).isEmpty();
     }
 
     @Test
-    void refusesAnotherPolicySecretDayOrSignature() {
+    void rejectsAnotherPolicySecretDayOrSignature() {
         String other = Base64.getEncoder().encodeToString("{}".getBytes(StandardCharsets.UTF_8));
         List<Map<String, String>> forged = List.of(
                 with(FORM, "policy", other),
@@ -58,7 +61,7 @@ class FormClaimTest {
     }
 
     @Test
-    void refusesAnUnknownAccessKey() {
+    void rejectsAnUnknownAccessKey() {
         for (Map<String, String> form : List.of(FORM, OLD_FORM)) {
             FormClaim claim = verifier().formClaim(form).orElseThrow();
             assertThat(faultOf(() -> verifier().verifyForm(claim, null))).isEqualTo(SignatureFault.UNKNOWN_ACCESS_KEY);
@@ -66,7 +69,7 @@ class FormClaimTest {
     }
 
     @Test
-    void refusesMissingAndMalformedFields() {
+    void rejectsMissingAndMalformedFields() {
         for (String name : FORM.keySet()) {
             Map<String, String> less = new HashMap<>(FORM);
             less.remove(name);
@@ -89,7 +92,7 @@ class FormClaimTest {
     }
 
     @Test
-    void answersOrRefusesByNameWhateverComes() {
+    void handlesRandomInputWithoutUnexpectedExceptions() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 5_000; i++) {
@@ -110,7 +113,7 @@ class FormClaimTest {
         return verifier().verifyForm(claim, claim.accessKey().equals(Examples.ACCESS_KEY) ? SECRET : null);
     }
 
-    /** Of the date only the day is signed, unless the policy has a condition on it. */
+    /** Only the day of the date is signed, unless the policy has a condition on the date. */
     private static Map<String, String> meaning(Map<String, String> form) {
         String date = form.getOrDefault("x-amz-date", "");
         return AmzDate.parse(date).isPresent() ? with(form, "x-amz-date", date.substring(0, 8)) : form;

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** What clients in the field signed, byte for byte: all true, any change false. */
+/** Verifies requests recorded from real clients. Each must be accepted, and rejected after any change. */
 class IndependentSignersTest {
 
     private static final int MUTATIONS = 8;
@@ -45,7 +45,7 @@ class IndependentSignersTest {
     }
 
     @Test
-    void refusesEveryRequestWithOneByteChanged() {
+    void rejectsEveryRequestWithOneByteChanged() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (Signed signed : SignedRequests.requests()) {

@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Changes of one byte to what a signature covers, by a bit or to any other. Changes that leave the meaning are none. */
+/** Random single-byte changes to the signed parts of a request. Changes that keep the meaning are skipped. */
 final class Mutation {
 
     private static final Verifier VERIFIER = Examples.verifier();
 
     private Mutation() {}
 
-    /** Until one is found that can be sent and means something else. */
+    /** Retries until the changed request is valid HTTP and has a different meaning. */
     static WireRequest oneByte(WireRequest request, Random random) {
         return changed(request, random, 6);
     }
 
-    /** The same of the method, the path and the query only. */
+    /** Like {@link #oneByte}, but changes only the method, path or query. */
     static WireRequest ofTarget(WireRequest request, Random random) {
         return changed(request, random, 3);
     }
@@ -31,7 +31,7 @@ final class Mutation {
                     return changed;
                 }
             } catch (IllegalArgumentException notSent) {
-                // No HTTP parser would have passed it on.
+                // An HTTP parser would have rejected this request.
             }
         }
     }
@@ -79,7 +79,7 @@ final class Mutation {
         return new String(chars);
     }
 
-    /** Decoded: {@code %2f} and {@code %2F} are one, and so are the orders of a query, an empty pair in it, and spaces. */
+    /** Returns a normalized form that ignores the case of escapes, parameter order, empty parameters and spaces. */
     private static String meaning(WireRequest request) {
         StringBuilder headers = new StringBuilder();
         request.headers().keySet().stream()
@@ -89,7 +89,7 @@ final class Mutation {
                         .append(request.values(name).stream()
                                 .map(value -> value.strip().replaceAll("[ \t]+", " "))
                                 .toList()));
-        // White space between the parts of an authorization is no part of any.
+        // Whitespace between the fields of the Authorization header is not significant.
         String authorization = String.join("", request.values("authorization"));
         for (String part : authorization.split(",", -1)) {
             headers.append(part.strip()).append(',');

@@ -20,11 +20,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a URL that was signed beforehand allows, for how long, and what is none. */
+/** Tests the scope, lifetime and parsing of presigned URLs. */
 class PresignedQueryTest {
 
     @Test
-    void servesAPresignedUrlFromItsTimeToItsEndAndNotASecondLonger() {
+    void acceptsPresignedUrlOnlyDuringItsLifetime() {
         Instant end = TIME.plus(VALID_FOR);
         assertThat(verify(PRESIGNED, end)).isNotNull();
         assertThat(faultOf(() -> verify(PRESIGNED, end.plusSeconds(1)))).isEqualTo(SignatureFault.EXPIRED);
@@ -36,7 +36,7 @@ class PresignedQueryTest {
     }
 
     @Test
-    void refusesAPresignedUrlForAnotherMethodPathHostOrMoreParameters() {
+    void rejectsAPresignedUrlForAnotherMethodPathHostOrMoreParameters() {
         String path = PRESIGNED.rawPath();
         String query = PRESIGNED.rawQuery();
         for (WireRequest forged : List.of(
@@ -72,7 +72,7 @@ class PresignedQueryTest {
                 "X-Amz-Expires=|X-Amz-Expires=9&X-Amz-Expires=",
                 "X-Amz-Date=|X-Amz-Date=&x="
             })
-    void refusesMalformedParameters(String part, String instead) {
+    void rejectsMalformedParameters(String part, String instead) {
         assertThat(PRESIGNED.rawQuery()).contains(part);
         WireRequest malformed = withTarget(
                 PRESIGNED, "GET", PRESIGNED.rawPath(), PRESIGNED.rawQuery().replace(part, instead));
@@ -80,7 +80,7 @@ class PresignedQueryTest {
     }
 
     @Test
-    void takesAPresignedPayloadFromParameterOrSignedHeader() {
+    void readsPayloadHashFromParameterOrSignedHeader() {
         assertThat(verify(PRESIGNED, TIME).payload()).isEqualTo(Payload.UNSIGNED);
         WireRequest parameter = SIGNER.presign(
                 withTarget(PLAIN, "PUT", "/k", "X-Amz-Content-Sha256=UNSIGNED-PAYLOAD"), TIME, VALID_FOR);
@@ -89,10 +89,10 @@ class PresignedQueryTest {
         assertThat(claimFault(header)).isEqualTo(SignatureFault.QUERY_MALFORMED);
     }
 
-    /** What let anybody write in another store: named in the query, and a body mode that no code path checked. */
+    /** Another object store allowed anyone to write with a credential in the query and an unchecked payload mode. */
     @ParameterizedTest
     @ValueSource(strings = {"X-Amz-Credential", "X%2DAmz%2DCredential", "X-Amz-Algorithm"})
-    void refusesAQueryThatNamesACredentialAndSignsNothing(String name) {
+    void rejectsQueryWithCredentialButNoSignature(String name) {
         WireRequest forged = request(
                 "PUT",
                 "/bucket/key?" + name + "=AKIAIOSFODNN7EXAMPLE%2F20130524%2Fus-east-1%2Fs3%2Faws4_request",

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** Requests with all that is odd in targets and headers, and could still be sent. */
+/** Generates valid requests with unusual targets and headers. */
 final class RandomRequests {
 
     private static final String[] PIECES = {

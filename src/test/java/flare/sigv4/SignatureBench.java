@@ -7,7 +7,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Measures what a signature costs; a main, not a test. Figures are in docs/decisions/0013-what-a-signature-covers.md.
+ * Benchmark for signatures, run through {@code main}. The results are in
+ * docs/decisions/0013-what-a-signature-covers.md.
  */
 public final class SignatureBench {
 

@@ -18,14 +18,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.zip.GZIPInputStream;
 
-/** Requests and forms that clients in the field signed; src/test/signers says how they were had. */
+/** Requests and forms signed by real clients. See src/test/signers for how they were recorded. */
 public final class SignedRequests {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
-     * @param decoded the object within a body in chunks
-     * @param time at which it was signed
+     * @param decoded the object's bytes, for an aws-chunked body
+     * @param time the signing time
      */
     public record Signed(String signer, String name, WireRequest request, byte[] body, byte[] decoded, Instant time) {}
 

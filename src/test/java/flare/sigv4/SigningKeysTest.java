@@ -13,14 +13,14 @@ class SigningKeysTest {
     private final SigningKeys keys = new SigningKeys();
 
     @Test
-    void keepsAKeyForItsCredential() {
+    void cachesKeyPerCredential() {
         SigningKey first = keys.of(credential(1), SECRET);
         assertThat(keys.of(credential(1), SECRET)).isSameAs(first);
         assertThat(keys.of(credential(2), SECRET)).isNotSameAs(first);
     }
 
     @Test
-    void forgetsTheKeyOfASecretThatWasChanged() {
+    void discardsKeyWhenSecretChanges() {
         SigningKey old = keys.of(credential(1), SECRET);
         SigningKey now = keys.of(credential(1), SecretKey.of("the new secret"));
         assertThat(now).isNotSameAs(old);
@@ -30,7 +30,7 @@ class SigningKeysTest {
     }
 
     @Test
-    void keepsNoMoreThanItsLimit() {
+    void staysWithinItsSizeLimit() {
         for (int i = 0; i < 3 * SigningKeys.MAX_CACHED; i++) {
             keys.of(credential(i), SECRET);
             assertThat(keys.size()).isLessThanOrEqualTo(SigningKeys.MAX_CACHED);

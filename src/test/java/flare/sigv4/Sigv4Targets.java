@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What of signatures comes from strangers. */
+/** Fuzz targets for the parsers of signatures and aws-chunked bodies. */
 public final class Sigv4Targets {
 
     private static final Set<Class<? extends Exception>> REFUSALS = Set.of(SignatureRefusedException.class);
@@ -105,13 +105,19 @@ public final class Sigv4Targets {
                             QueryText.parse(query.sortedAsSent()).sortedAsSent().equals(query.sortedAsSent()),
                             "what is sorted stays so");
                     query.only("X-Amz-Signature");
-                    Target.require(!query.without("X-Amz-Signature").has("X-Amz-Signature"), "without is without");
+                    Target.require(
+                            !query.without("X-Amz-Signature").has("X-Amz-Signature"),
+                            "the removed parameter must be absent");
                     String path = PercentCode.canonicalizePath(text);
-                    Target.require(PercentCode.canonicalizePath(path).equals(path), "an encoded path stays so");
+                    Target.require(
+                            PercentCode.canonicalizePath(path).equals(path), "encoding a path must be idempotent");
                 });
     }
 
-    /** First byte: mode and size of the pieces. Second: announced length. The rest is the body, read whole and in pieces. */
+    /**
+     * The first byte selects the mode and piece size, and the second the declared length. The rest is the body, which
+     * is decoded both at once and in pieces.
+     */
     private static Target chunked() {
         List<byte[]> seeds = new ArrayList<>();
         byte[] object = "hello, world".getBytes(StandardCharsets.US_ASCII);
@@ -139,12 +145,12 @@ public final class Sigv4Targets {
             byte[] body = Arrays.copyOfRange(input, 2, input.length);
             String whole = decoded(framing, body, body.length + 1);
             String split = decoded(framing, body, 1 + (input[0] & 0xFF) / modes.size());
-            Target.require(whole.equals(split), "in pieces as in one: " + whole + " and " + split);
-            Target.require(decoded(framing, body, 1).equals(whole), "byte by byte as in one");
+            Target.require(whole.equals(split), "split input must give the same result: " + whole + " and " + split);
+            Target.require(decoded(framing, body, 1).equals(whole), "single bytes must give the same result");
         });
     }
 
-    /** What came out, and how it ended. */
+    /** Returns the decoded bytes and the outcome. */
     private static String decoded(ChunkedFraming framing, byte[] body, int pieceBytes) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         String end;
@@ -159,9 +165,9 @@ public final class Sigv4Targets {
                 }
             }
             end = "trailers " + decoder.finish();
-            Target.require(decoded == framing.decodedBytes(), "a body that ends well has its length");
+            Target.require(decoded == framing.decodedBytes(), "a valid body must have its declared length");
         } catch (SignatureRefusedException refused) {
-            // What came before a refusal depends on the pieces, and nothing of it is kept.
+            // The output before an error depends on the piece size and is discarded anyway.
             return "refused: " + refused.fault();
         }
         return out.toString(StandardCharsets.ISO_8859_1) + " " + end;

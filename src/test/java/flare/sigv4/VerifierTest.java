@@ -31,7 +31,7 @@ class VerifierTest {
     private static final WireRequest SIGNED = SIGNER.sign(PLAIN, Payload.UNSIGNED, TIME);
 
     @Test
-    void namesWhoSigned() {
+    void identifiesTheSigner() {
         VerifiedRequest verified = verify(SIGNED, TIME);
         assertThat(verified.accessKey()).isEqualTo(Examples.ACCESS_KEY);
         assertThat(verified.carrier()).isEqualTo(SignatureClaim.Carrier.HEADER);
@@ -46,13 +46,13 @@ class VerifierTest {
     }
 
     @Test
-    void claimsNothingForARequestWithoutASignature() {
+    void findsNoSignatureInUnsignedRequest() {
         assertThat(verifier().claim(PLAIN)).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", " "})
-    void refusesAnEmptyAuthorization(String value) {
+    void rejectsAnEmptyAuthorization(String value) {
         assertThat(claimFault(with(SIGNED, "authorization", value))).isEqualTo(SignatureFault.NOT_SIGNED);
     }
 
@@ -64,13 +64,13 @@ class VerifierTest {
                 "AWS4-ECDSA-P256-SHA256 Credential=x",
                 "AWS4-HMAC-SHA256"
             })
-    void refusesOtherSchemes(String value) {
+    void rejectsOtherSchemes(String value) {
         assertThat(claimFault(with(SIGNED, "authorization", value))).isEqualTo(SignatureFault.UNSUPPORTED_SCHEME);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Bearer token", "Basic eDp5", "\u0007"})
-    void refusesWhatIsNoSignatureAndRepeatsNoPassword(String value) {
+    void rejectsNonAwsSchemesWithoutEchoingPasswords(String value) {
         SignatureRefusedException refusal = refusalOf(() -> verifier().claim(with(SIGNED, "authorization", value)));
         assertThat(refusal.fault()).isEqualTo(SignatureFault.NO_SIGNATURE);
         assertThat(refusal.details())
@@ -103,7 +103,7 @@ class VerifierTest {
                 "host;x-amz-content-sha256|x-amz-content-sha256;host",
                 "host;|host;;"
             })
-    void refusesAMalformedAuthorization(String part, String instead) {
+    void rejectsAMalformedAuthorization(String part, String instead) {
         String right = SIGNED.values("authorization").get(0);
         assertThat(right).contains(part);
         SignatureFault fault = claimFault(with(SIGNED, "authorization", right.replace(part, instead)));
@@ -115,7 +115,7 @@ class VerifierTest {
     }
 
     @Test
-    void refusesTwoAuthorizationsAndOneTooLong() {
+    void rejectsDuplicateOrOversizedAuthorization() {
         String right = SIGNED.values("authorization").get(0);
         assertThat(claimFault(with(SIGNED, "authorization", right, right))).isEqualTo(SignatureFault.HEADER_MALFORMED);
         String padding = " ".repeat(AuthorizationHeader.MAX_LENGTH);
@@ -124,7 +124,7 @@ class VerifierTest {
     }
 
     @Test
-    void refusesMoreSignedHeadersThanThereCanBe() {
+    void rejectsTooManySignedHeaders() {
         String many = "host;"
                 + String.join(
                         ";",
@@ -136,14 +136,14 @@ class VerifierTest {
     }
 
     @Test
-    void refusesAnUnknownAccessKeyEvenWithARightSignature() {
+    void rejectsUnknownAccessKeyEvenWithCorrectSignature() {
         Verifier verifier = verifier();
         SignatureClaim claim = verifier.claim(SIGNED).orElseThrow();
         assertThat(faultOf(() -> verifier.verify(claim, null, TIME))).isEqualTo(SignatureFault.UNKNOWN_ACCESS_KEY);
     }
 
     @Test
-    void refusesAnotherSecret() {
+    void rejectsAnotherSecret() {
         Verifier verifier = verifier();
         SignatureClaim claim = verifier.claim(SIGNED).orElseThrow();
         assertThat(faultOf(() -> verifier.verify(claim, SecretKey.of("another secret"), TIME)))
@@ -151,7 +151,7 @@ class VerifierTest {
     }
 
     @Test
-    void refusesAnUpperCaseATruncatedAndALongerSignature() {
+    void rejectsAnUpperCaseATruncatedAndALongerSignature() {
         String right = SIGNED.values("authorization").get(0);
         int at = right.indexOf("Signature=") + "Signature=".length();
         String signature = right.substring(at);
@@ -163,14 +163,14 @@ class VerifierTest {
     }
 
     @Test
-    void refusesAScopeOfAnotherDay() {
+    void rejectsAScopeOfAnotherDay() {
         WireRequest forged = with(
                 SIGNED, "authorization", SIGNED.values("authorization").get(0).replace("20130524", "20130523"));
         assertThat(faultOf(() -> verify(forged, TIME))).isEqualTo(SignatureFault.SIGNATURE_MISMATCH);
     }
 
     @Test
-    void refusesAScopeOfAnotherDayThatIsSignedWithThatDaysKey() {
+    void rejectsAScopeOfAnotherDayThatIsSignedWithThatDaysKey() {
         CredentialScope yesterday = new CredentialScope(AmzDate.dayOf(TIME).minusDays(1), Examples.REGION, "s3");
         Version4Claim claim = (Version4Claim) verifier().claim(SIGNED).orElseThrow();
         String canonical = CanonicalRequest.candidates(
@@ -189,7 +189,7 @@ class VerifierTest {
     }
 
     @Test
-    void allowsAClockToBeOffByTheSkewAndNoMore() {
+    void allowsClockSkewUpToTheLimit() {
         Duration more = Examples.SKEW.plusSeconds(1);
         assertThat(verify(SIGNED, TIME.plus(Examples.SKEW))).isNotNull();
         assertThat(verify(SIGNED, TIME.minus(Examples.SKEW))).isNotNull();
@@ -210,12 +210,12 @@ class VerifierTest {
                 "-0130524T000000Z",
                 "Fri, 24 May 2013 00:00:00 GMT"
             })
-    void refusesWhatIsNoDate(String date) {
+    void rejectsInvalidDate(String date) {
         assertThat(claimFault(with(SIGNED, "x-amz-date", date))).isEqualTo(SignatureFault.NO_DATE);
     }
 
     @Test
-    void refusesNoDateAndTwo() {
+    void rejectsMissingOrDuplicateDate() {
         assertThat(claimFault(with(SIGNED, "x-amz-date"))).isEqualTo(SignatureFault.NO_DATE);
         assertThat(claimFault(with(SIGNED, "x-amz-date", "20130524T000000Z", "20130524T000000Z")))
                 .isEqualTo(SignatureFault.NO_DATE);
@@ -223,7 +223,7 @@ class VerifierTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Fri, 24 May 2013 00:00:00 GMT", "Fri, 24 May 2013 00:00:00 -0000", "20130524T000000Z"})
-    void takesTheTimeFromDateWhereThereIsNoOther(String date) {
+    void fallsBackToDateHeader(String date) {
         WireRequest dated =
                 with(request("GET", "/k", "host", "h", "x-amz-content-sha256", "UNSIGNED-PAYLOAD"), "date", date);
         List<String> names = List.of("date", "host", "x-amz-content-sha256");
@@ -241,7 +241,7 @@ class VerifierTest {
     }
 
     @Test
-    void refusesAnUnsignedHostAndUnsignedAmzHeaders() {
+    void rejectsAnUnsignedHostAndUnsignedAmzHeaders() {
         String authorization = SIGNED.values("authorization").get(0);
         assertThat(claimFault(with(SIGNED, "authorization", authorization.replace("=host;", "="))))
                 .isEqualTo(SignatureFault.HEADERS_NOT_SIGNED);
@@ -251,19 +251,19 @@ class VerifierTest {
     }
 
     @Test
-    void letsHeadersBeThatNobodySignsAndNobodyObeys() {
+    void allowsUnsignedHeadersThatHaveNoEffect() {
         WireRequest passedOn = with(with(SIGNED, "x-forwarded-for", "1.2.3.4"), "x-amzn-trace-id", "Root=1");
         assertThat(verify(passedOn, TIME).accessKey()).isEqualTo(Examples.ACCESS_KEY);
     }
 
     @Test
-    void refusesASignedHeaderThatIsGone() {
+    void rejectsMissingSignedHeader() {
         WireRequest signed = SIGNER.sign(with(PLAIN, "range", "bytes=0-1"), Payload.UNSIGNED, TIME);
         assertThat(claimFault(with(signed, "range"))).isEqualTo(SignatureFault.SIGNATURE_MISMATCH);
     }
 
     @Test
-    void refusesNoPayloadHashTwoAndUnknownOnes() {
+    void rejectsMissingDuplicateOrUnknownPayloadHash() {
         assertThat(claimFault(with(SIGNED, "x-amz-content-sha256"))).isEqualTo(SignatureFault.NO_PAYLOAD_HASH);
         for (String word : List.of(
                 "", "x", "STREAMING-AWS4-ECDSA-P256-SHA256-PAYLOAD", "a".repeat(63), "g".repeat(64), "UNSIGNED")) {
@@ -275,7 +275,7 @@ class VerifierTest {
     }
 
     @Test
-    void refusesAnotherPayloadModeThanWasSigned() {
+    void rejectsChangedPayloadMode() {
         for (Payload payload :
                 List.of(Payload.SIGNED_CHUNKS, Payload.UNSIGNED_CHUNKS_WITH_TRAILER, Payload.of(new byte[0]))) {
             WireRequest forged = with(SIGNED, "x-amz-content-sha256", payload.text());
@@ -284,7 +284,7 @@ class VerifierTest {
     }
 
     @Test
-    void refusesTwoSignatures() {
+    void rejectsTwoSignatures() {
         WireRequest both =
                 with(PRESIGNED, "authorization", SIGNED.values("authorization").get(0));
         assertThat(claimFault(both)).isEqualTo(SignatureFault.SEVERAL_CARRIERS);
@@ -301,7 +301,7 @@ class VerifierTest {
     }
 
     @Test
-    void tellsNeitherSecretNorRightSignature() {
+    void revealsNeitherSecretNorExpectedSignature() {
         String right = SIGNED.values("authorization").get(0);
         String signature = right.substring(right.indexOf("Signature=") + "Signature=".length());
         WireRequest forged = with(SIGNED, "authorization", right.replace(signature, "0".repeat(64)));
@@ -316,7 +316,7 @@ class VerifierTest {
     }
 
     @Test
-    void refusesRulesAndKeysThatCanNotBe() {
+    void rejectsInvalidRulesAndKeys() {
         assertThatThrownBy(() -> new Verifier.Rules("s3", "", Examples.SKEW, true))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new AccessKeyId("a/b")).isInstanceOf(IllegalArgumentException.class);
@@ -330,7 +330,7 @@ class VerifierTest {
     }
 
     @Test
-    void answersOrRefusesByNameWhateverComes() {
+    void handlesRandomInputWithoutUnexpectedExceptions() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         String authorization = SIGNED.values("authorization").get(0);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** URLs that boto3 1.44.5 presigned without being told a version, and what may not be made of them. */
+/** Tests URLs that boto3 1.44.5 presigned with its default settings, and attempts to alter them. */
 class Version2UrlTest {
 
     private static final Instant EXPIRES = Instant.ofEpochSecond(1_369_353_600);
@@ -63,7 +63,7 @@ class Version2UrlTest {
         "/a%20b/%C3%BC%2Bc?, %2BoY8Klm9j6fxRAz7bI1heYGb8ys%3D",
         "/?uploads&, czbAIHXqAKZ%2FCgYlMgupiXQx8tc%3D",
     })
-    void acceptsWhatBoto3SignsForABucketInTheHostAndForNoOther(String target, String signature) {
+    void acceptsVirtualHostUrlOnlyForItsBucket(String target, String signature) {
         WireRequest path = asked("GET", target + BY + signature + END);
         assertThat(Examples.verify(inHost("b12", path), EXPIRES)).isNotNull();
         for (WireRequest other : List.of(path, inHost("b13", path), inHost("b1", path))) {
@@ -74,13 +74,13 @@ class Version2UrlTest {
     }
 
     @Test
-    void opensNoOtherBucketWhoseHostItIsSentTo() {
+    void rejectsUrlSentToAnotherBucketsHost() {
         assertThat(faultOf(() -> Examples.verify(inHost("payroll", GET), EXPIRES)))
                 .isEqualTo(SignatureFault.SIGNATURE_MISMATCH);
     }
 
     @Test
-    void takesTheSameInHeaders() {
+    void acceptsSignedValuesInHeaders() {
         String query = BY + "Gd3wSG5evRahfXuj8YLPwxKqNsc%3D" + END;
         WireRequest inHeaders = asked(
                 "PUT", KEY + query, "content-type", "text/plain", "x-amz-acl", "public-read", "x-amz-meta-a", "b c");
@@ -89,7 +89,7 @@ class Version2UrlTest {
 
     @ParameterizedTest
     @FieldSource("SIGNED_BY_BOTO3")
-    void refusesAnyOtherTarget(WireRequest request) {
+    void rejectsAnyOtherTarget(WireRequest request) {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 300; i++) {
@@ -101,7 +101,7 @@ class Version2UrlTest {
     }
 
     @Test
-    void refusesOtherHeaders() {
+    void rejectsOtherHeaders() {
         for (String name : Set.of("x-amz-acl", "x-amz-copy-source", "content-type", "content-md5")) {
             assertThat(faultOf(() -> Examples.verify(with(GET, name, "other"), EXPIRES)))
                     .as(name)
@@ -114,7 +114,7 @@ class Version2UrlTest {
     }
 
     @Test
-    void refusesAfterTheExpiryAndOtherSecrets() {
+    void rejectsExpiredUrlAndWrongSecret() {
         assertThat(faultOf(() -> Examples.verify(GET, EXPIRES.plusSeconds(1)))).isEqualTo(SignatureFault.EXPIRED);
         Verifier verifier = Examples.verifier();
         SignatureClaim claim = verifier.claim(GET).orElseThrow();
@@ -125,7 +125,7 @@ class Version2UrlTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"list-type=2", "prefix=p", "attributes", "retention", "X-Unknown=1", "x-id=GetObject"})
-    void takesNoParameterThatTheSignatureDoesNotCover(String parameter) {
+    void rejectsUnsignedParameters(String parameter) {
         WireRequest more = asked("GET", GET.rawPath() + "?" + GET.rawQuery() + "&" + parameter);
         assertThat(faultOf(() -> Examples.verifier().claim(more))).isEqualTo(SignatureFault.QUERY_MALFORMED);
     }
@@ -145,31 +145,31 @@ class Version2UrlTest {
         "AWSAccessKeyId=k&Signature=s&Expires=1&x-amz-meta-a=b%0Ax-amz-acl:private",
         "AWSAccessKeyId=k&Signature=s&Expires=1&versionId=a&versionId=b"
     })
-    void refusesWhatIsHalfOrTwice(String query) {
+    void rejectsMissingOrDuplicateParameters(String query) {
         assertThat(faultOf(() -> Examples.verifier().claim(asked("GET", "/b/k?" + query.replace(' ', '+')))))
                 .isEqualTo(SignatureFault.QUERY_MALFORMED);
     }
 
     @Test
-    void refusesOneValueInTwoSpellings() {
+    void rejectsParameterInTwoSpellings() {
         WireRequest twice = asked("GET", "/b/k?" + BY + "s&Expires=1369353600&x-amz-acl=a&X-Amz-Acl=b");
         assertThat(faultOf(() -> Examples.verifier().claim(twice))).isEqualTo(SignatureFault.QUERY_MALFORMED);
     }
 
     @Test
-    void refusesABodyOfSignedChunks() {
+    void rejectsABodyOfSignedChunks() {
         WireRequest chunked = with(GET, "x-amz-content-sha256", Payload.SIGNED_CHUNKS.text());
         assertThat(faultOf(() -> Examples.verifier().claim(chunked))).isEqualTo(SignatureFault.QUERY_MALFORMED);
     }
 
     @Test
-    void refusesAnotherSignatureBesides() {
+    void rejectsAdditionalSignature() {
         WireRequest both = asked("GET", GET.rawPath() + "?" + GET.rawQuery() + "&X-Amz-Signature=s");
         assertThat(faultOf(() -> Examples.verifier().claim(both))).isEqualTo(SignatureFault.SEVERAL_CARRIERS);
     }
 
     @Test
-    void refusesAllOfThemWhereTheSettingSaysSo() {
+    void rejectsVersion2UrlsWhenDisabled() {
         Verifier strict = new Verifier(new Verifier.Rules("s3", Examples.REGION, Examples.SKEW, false));
         assertThat(faultOf(() -> strict.claim(GET))).isEqualTo(SignatureFault.UNSUPPORTED_SCHEME);
     }

@@ -47,7 +47,7 @@ class PostPolicyTest {
     }
 
     @Test
-    void refusesAFormFromTheMomentThePolicyExpires() {
+    void rejectsAFormFromTheMomentThePolicyExpires() {
         assertThat(faultOf(POLICY, FORM, END.plusMillis(1))).isEqualTo(Fault.ACCESS_DENIED);
     }
 
@@ -65,29 +65,29 @@ class PostPolicyTest {
         "x-amz-meta-other, x",
         "tagging, x"
     })
-    void refusesAFormWithAnotherOrAFurtherField(String name, String value) {
+    void rejectsFormWithChangedOrExtraField(String name, String value) {
         assertThat(faultOf(POLICY, with(name, value), END)).isEqualTo(Fault.ACCESS_DENIED);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"key", "acl", "x-amz-meta-uuid", "content-type"})
-    void refusesAFormThatLacksAField(String name) {
+    void rejectsAFormThatLacksAField(String name) {
         Map<String, String> less = new HashMap<>(FORM);
         less.remove(name);
         assertThat(faultOf(POLICY, less, END)).isEqualTo(Fault.ACCESS_DENIED);
     }
 
     @Test
-    void refusesAnotherBucketAndAPolicyThatNamesNone() {
+    void rejectsWrongBucketAndPolicyWithoutBucket() {
         assertThat(faultOf(POLICY.replace("examplebucket", "otherbucket"), FORM, END))
                 .isEqualTo(Fault.ACCESS_DENIED);
         assertThat(faultOf(POLICY.replace("{\"bucket\": \"examplebucket\"},", ""), FORM, END))
                 .isEqualTo(Fault.ACCESS_DENIED);
     }
 
-    /** A dollar in a value is one: nothing is replaced there. */
+    /** A dollar sign in a value is not substituted. */
     @Test
-    void takesValuesLiterally() {
+    void treatsValuesLiterally() {
         String policy = "{\"expiration\": \"2015-12-30T12:00:00Z\", \"conditions\": [{\"bucket\": \"examplebucket\"},"
                 + "[\"starts-with\", \"$key\", \"\\\\$foo\"]]}";
         assertThat(check(policy, Map.of("key", "\\$foo.txt"), END)).isEqualTo(PostPolicy.AllowedLength.ANY);
@@ -95,7 +95,7 @@ class PostPolicyTest {
     }
 
     @Test
-    void boundsTheFile() {
+    void limitsFileSize() {
         PostPolicy.AllowedLength length = check(POLICY, FORM, END);
         length.require(2);
         length.require(10);
@@ -125,7 +125,7 @@ class PostPolicyTest {
                 "{'expiration': 1, 'conditions': []}",
                 "{'expiration': '2015-12-30T12:00:00Z', 'conditions': {}}"
             })
-    void refusesWhatIsNoPolicy(String json) {
+    void rejectsMalformedPolicy(String json) {
         assertThat(fault(() -> PostPolicyParser.parse(json.replace('\'', '"')))).isEqualTo(Fault.MALFORMED_POLICY);
     }
 
@@ -159,13 +159,13 @@ class PostPolicyTest {
                 "['content-length-range', 0, [1]]",
                 "[[[['x']]]]"
             })
-    void refusesWhatIsNoCondition(String condition) {
+    void rejectsMalformedCondition(String condition) {
         String json = "{'expiration': '2015-12-30T12:00:00Z', 'conditions': [" + condition + "]}";
         assertThat(fault(() -> PostPolicyParser.parse(json.replace('\'', '"')))).isEqualTo(Fault.MALFORMED_POLICY);
     }
 
     @Test
-    void refusesALongAndADeepPolicyAtOnce() {
+    void rejectsOversizedAndDeeplyNestedPoliciesQuickly() {
         String deep = "[".repeat(PostPolicyParser.MAX_LENGTH / 2);
         assertThat(fault(() -> PostPolicyParser.parse(deep))).isEqualTo(Fault.MALFORMED_POLICY);
         String padded = POLICY + " ".repeat(PostPolicyParser.MAX_LENGTH);
@@ -173,7 +173,7 @@ class PostPolicyTest {
     }
 
     @Test
-    void answersOrRefusesByNameWhateverComes() {
+    void handlesRandomInputWithoutUnexpectedExceptions() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 20_000; i++) {
@@ -206,7 +206,7 @@ class PostPolicyTest {
 
     private static Fault fault(org.assertj.core.api.ThrowableAssert.ThrowingCallable refused) {
         FlareException refusal = catchThrowableOfType(FlareException.class, refused);
-        assertThat(refusal).as("the refusal").isNotNull();
+        assertThat(refusal).as("expected exception").isNotNull();
         return refusal.fault();
     }
 

@@ -14,7 +14,7 @@ class BucketRightsTest {
 
     @ParameterizedTest
     @MethodSource("flare.s3.route.RouterTest#routes")
-    void everyActionOfTheRouteTableIsOneThatPoliciesKnow(S3Route route) {
+    void everyRouteActionIsAKnownPolicyAction(S3Route route) {
         isKnown(route.rule().action());
         if (route instanceof ObjectRoute && route.rule().parameters().contains("versionId")) {
             isKnown(BucketRights.action(route, true));
