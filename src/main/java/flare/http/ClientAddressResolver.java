@@ -14,10 +14,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells where requests came from. Who connects can write any header, so proxies are believed only if the settings name
- * them. Each appends to the list it got the address that connected to it, and the list is read from its end: the first
- * address that is no trusted proxy's is the client. What stands before it is hearsay, and so is the header that our
- * proxies don't write. Where a proxy names no address the client is unknown: it is not the proxy, which policies may trust.
+ * Determines the client address of a request. Any client can forge headers, so they are accepted only from the trusted
+ * proxies in the settings. Each proxy appends the address of its peer, so the list is read from the end, and the first
+ * address that is not a trusted proxy is the client. Earlier entries are ignored, as is the header type that the
+ * proxies do not write. If a proxy reports no address, the client is unknown. The proxy's own address is not used in
+ * that case, because policies may trust it.
  */
 public final class ClientAddressResolver {
 
@@ -39,15 +40,15 @@ public final class ClientAddressResolver {
     }
 
     /**
-     * A hop as a proxy recorded it.
+     * One hop as recorded by a proxy.
      *
-     * @param address null for a name that is no address, such as {@code unknown}
-     * @param proto null where nothing is said, which counts as not encrypted
+     * @param address null if the value is not an IP address, such as {@code unknown}
+     * @param proto null if the protocol is not given, which is treated as unencrypted
      */
     private record Hop(
             @Nullable InetAddress address, @Nullable String proto) {}
 
-    /** @param peer who connected, encrypted or not; its word on the client is taken if it is a trusted proxy */
+    /** @param peer the direct peer of the connection; its headers are used only if it is a trusted proxy */
     public Origin of(Origin peer, Headers headers) {
         if (peer.address() == null || !isTrusted(peer.address())) {
             return peer;
@@ -70,7 +71,7 @@ public final class ClientAddressResolver {
         return trusted.stream().anyMatch(block -> block.contains(address));
     }
 
-    /** X-Forwarded-Proto is no list that grows with the other: its last word, the nearest proxy's, counts for all. */
+    /** Proxies do not append to X-Forwarded-Proto for each hop, so its last value applies to all hops. */
     private static List<Hop> forwardedFor(List<String> addresses, List<String> protos) {
         List<String> words = atCommas(protos);
         String proto =
@@ -80,7 +81,7 @@ public final class ClientAddressResolver {
                 .toList();
     }
 
-    /** RFC 7239 section 4: elements {@code for=192.0.2.60;proto=https;by=…}, values perhaps quoted. */
+    /** Parses elements such as {@code for=192.0.2.60;proto=https}, whose values may be quoted (RFC 7239 section 4). */
     private static List<Hop> forwarded(List<String> lines) {
         List<Hop> hops = new ArrayList<>();
         for (String element :
@@ -108,15 +109,12 @@ public final class ClientAddressResolver {
                 : value;
     }
 
-    /** These headers know no quotes: one is a client's, to hide the comma behind which the proxy wrote. Empty elements count. */
+    /** Splits at every comma and keeps empty elements. Quotes are ignored, or a client could hide the proxy's entry. */
     private static List<String> atCommas(List<String> lines) {
         return lines.stream().flatMap(line -> Stream.of(line.split(",", -1))).toList();
     }
 
-    /**
-     * Not inside quotes. Read from the end, where a proxy's well-formed element is: a quote that a client left open then ends
-     * before it.
-     */
+    /** Splits outside quotes. Scans from the end, so that a client's unclosed quote cannot hide the proxy's entry. */
     private static List<String> split(String line, char separator) {
         List<String> parts = new ArrayList<>();
         boolean quoted = false;
@@ -143,7 +141,9 @@ public final class ClientAddressResolver {
         return (at - start) % 2 == 1;
     }
 
-    /** {@code 192.0.2.1}, {@code 192.0.2.1:4711}, {@code 2001:db8::1}, {@code [2001:db8::1]}, {@code [2001:db8::1]:4711}. */
+    /**
+     * Parses an IPv4 or IPv6 address with an optional port, such as {@code 192.0.2.1} or {@code [2001:db8::1]:4711}.
+     */
     private static Optional<InetAddress> address(String text) {
         if (text.startsWith("[")) {
             int end = text.indexOf(']');

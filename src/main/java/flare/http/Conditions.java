@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The precondition headers of a request, decided in the order of RFC 9110 section 13.2.2. */
+/** The precondition headers of a request, evaluated in the order of RFC 9110 section 13.2.2. */
 public final class Conditions {
 
-    /** Under which refusals name the header. */
+    /** The error detail that names the header whose condition failed. */
     public static final String CONDITION = "Condition";
 
     private final @Nullable EntityTags ifMatch;
@@ -33,33 +33,36 @@ public final class Conditions {
     }
 
     /**
-     * Throws {@link FlareException} with INVALID_ARGUMENT for entity tags that can't be read. A date that can't be is no
-     * condition of a read (RFC 9110 section 13.1.3).
+     * Parses the headers. Invalid entity tags cause a {@link FlareException} with INVALID_ARGUMENT, but invalid dates
+     * are ignored (RFC 9110 section 13.1.3).
      */
     public static Conditions of(Headers headers) {
         return new Conditions(headers);
     }
 
     /**
-     * Where something is written if they hold: a date that can't be read is INVALID_ARGUMENT, too.
+     * Like {@link #of}, but also rejects invalid dates. Use this if the conditions guard a write.
      *
-     * @param prefix what the headers are called beside the condition's name
+     * @param prefix the prefix of the header names, for error messages
      */
     public static Conditions exact(Headers headers, String prefix) {
         for (String name : List.of("if-modified-since", "if-unmodified-since")) {
             Optional<String> date = headers.first(name);
             if (date.isPresent() && HttpDate.parse(date.get()).isEmpty()) {
                 throw FlareException.ofArgument(
-                        prefix + name, date.get(), prefix + name + " = '" + date.get() + "' is no date of HTTP");
+                        prefix + name,
+                        date.get(),
+                        "Invalid " + prefix + name + " header: '" + date.get() + "' is not an HTTP date");
             }
         }
         return new Conditions(headers);
     }
 
     /**
-     * For GET and HEAD: throws {@link FlareException} with PRECONDITION_FAILED or NOT_MODIFIED. An If-Modified-Since that is
-     * later than {@code now} is no condition, as S3 has it: else a client whose clock is ahead would not see what is written
-     * until then. The time of the object itself always is one, though another server's clock may have told it.
+     * Evaluates the conditions for GET and HEAD, and throws {@link FlareException} with PRECONDITION_FAILED or
+     * NOT_MODIFIED. As in S3, an If-Modified-Since in the future is ignored, because a client whose clock is ahead
+     * would otherwise miss updates. A date equal to the object's own always applies, because another server's clock may
+     * have set it.
      */
     public void checkRead(String etag, Instant lastModified, Instant now) {
         Instant modified = lastModified.truncatedTo(ChronoUnit.SECONDS);
@@ -80,13 +83,13 @@ public final class Conditions {
     }
 
     /**
-     * For writes, decided in the log. If-Modified-Since means nothing there (RFC 9110 section 13.1.3);
-     * If-Unmodified-Since would, and is refused rather than ignored.
+     * Returns the conditions for a write, which the state machine evaluates. If-Modified-Since does not apply to writes
+     * (RFC 9110 section 13.1.3). If-Unmodified-Since is unsupported, and is rejected rather than ignored.
      */
     public WriteCondition forWrite() {
         if (hasIfUnmodifiedSince) {
             throw new FlareException(
-                            Fault.NOT_IMPLEMENTED, "If-Unmodified-Since on a write is not implemented: use If-Match")
+                            Fault.NOT_IMPLEMENTED, "If-Unmodified-Since is not supported for writes; use If-Match")
                     .with("Header", "If-Unmodified-Since");
         }
         return new WriteCondition(
@@ -95,8 +98,8 @@ public final class Conditions {
     }
 
     /**
-     * Whether a Range header counts (RFC 9110 section 13.1.5): without If-Range, or when it names just this version. A
-     * date never does: another one may have been written within its second (section 8.8.2.2).
+     * Returns true if the Range header applies, because If-Range is absent or matches the ETag (RFC 9110 section
+     * 13.1.5). A date never matches, because two versions may be written within one second (section 8.8.2.2).
      */
     public static boolean allowsRange(Optional<String> ifRange, String etag) {
         if (ifRange.isEmpty()) {
@@ -108,12 +111,12 @@ public final class Conditions {
 
     private static void failUnless(boolean holds, String header) {
         if (!holds) {
-            throw new FlareException(Fault.PRECONDITION_FAILED, "the condition of " + header + " does not hold")
+            throw new FlareException(Fault.PRECONDITION_FAILED, "The " + header + " precondition failed")
                     .with(CONDITION, header);
         }
     }
 
     private static FlareException notModified(String header) {
-        return new FlareException(Fault.NOT_MODIFIED, "the object is as the client knows it").with(CONDITION, header);
+        return new FlareException(Fault.NOT_MODIFIED, "The object has not been modified").with(CONDITION, header);
     }
 }

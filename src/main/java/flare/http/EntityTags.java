@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The value of an {@code If-Match} or {@code If-None-Match} header (RFC 9110 section 13.1): tags without their quotes, or
- * {@code *} for any. Unquoted tags are taken too, as S3 does.
+ * The value of an {@code If-Match} or {@code If-None-Match} header (RFC 9110 section 13.1): a list of tags without
+ * their quotes, or the wildcard {@code *}. Unquoted tags are accepted, as in S3.
  */
 record EntityTags(List<Tag> tags) {
 
@@ -19,7 +19,10 @@ record EntityTags(List<Tag> tags) {
         tags = List.copyOf(tags);
     }
 
-    /** Throws {@link FlareException} with INVALID_ARGUMENT: a condition that can't be read must not be ignored. */
+    /**
+     * Throws {@link FlareException} with INVALID_ARGUMENT for an invalid value, because a condition must not be
+     * ignored.
+     */
     static EntityTags parse(String header) {
         List<Tag> tags = new ArrayList<>();
         int at = 0;
@@ -34,7 +37,7 @@ record EntityTags(List<Tag> tags) {
             boolean quoted = header.charAt(start) == '"';
             int end = header.indexOf(quoted ? '"' : ',', start + 1);
             if (quoted && end < 0) {
-                throw new FlareException(Fault.INVALID_ARGUMENT, "'" + header + "' is no list of entity tags");
+                throw new FlareException(Fault.INVALID_ARGUMENT, "Invalid list of entity tags: '" + header + "'");
             }
             end = end < 0 ? header.length() : end;
             tags.add(new Tag(
@@ -45,18 +48,18 @@ record EntityTags(List<Tag> tags) {
             at = quoted ? end + 1 : end;
         }
         if (tags.isEmpty()) {
-            throw new FlareException(Fault.INVALID_ARGUMENT, "an entity tag is missing");
+            throw new FlareException(Fault.INVALID_ARGUMENT, "The precondition header contains no entity tag");
         }
         return new EntityTags(tags);
     }
 
-    /** A quoted asterisk is a tag like others, and keeps its quotes to be none that means any. */
+    /** Removes the quotes, except from a quoted asterisk, which is an ordinary tag and not the wildcard. */
     private static String quoted(String header, int start, int end) {
         String tag = header.substring(start + 1, end);
         return tag.equals(ANY) ? header.substring(start, end + 1) : tag;
     }
 
-    /** Strong comparison: a weak tag matches nothing. */
+    /** Compares strongly, so a weak tag never matches. */
     boolean matchesStrongly(String etag) {
         return tags.stream()
                 .anyMatch(tag ->
@@ -68,7 +71,7 @@ record EntityTags(List<Tag> tags) {
                 .anyMatch(tag -> tag.value().equals(etag) || tag.value().equals(ANY));
     }
 
-    /** For a strong comparison: weak tags keep their mark, so that they equal no ETag. */
+    /** Returns the values for a strong comparison. Weak tags keep their prefix, so that they match no ETag. */
     List<String> strongValues() {
         return tags.stream()
                 .map(tag -> tag.weak() ? "W/" + tag.value() : tag.value())

@@ -2,34 +2,39 @@ package flare.http;
 
 import java.util.Set;
 
-/** Headers in which a port tells its handlers what it found in a request's head, since Pekko does not pass it on. */
+/** Internal headers through which the request guard passes handlers the information that Pekko's parser discards. */
 public final class GuardHeaders {
 
-    /** Header of a request that was refused at the port; its value is the sentence. */
+    /** Marks a malformed request that must be rejected. The value is the error message. */
     public static final String VIOLATION = "flare-violation";
 
-    /** Beside {@link #VIOLATION} where it is none of HTTP, but asks for what is not implemented (RFC 9112 section 6.1). */
+    /** Accompanies {@link #VIOLATION} if the request is valid but uses an unsupported coding (RFC 9112 section 6.1). */
     public static final String UNIMPLEMENTED = "flare-unimplemented";
 
-    /** Header of a request that came on a connection too many; its value is the sentence. */
+    /** Marks a request on a connection that exceeds the limit. The value is the error message. */
     public static final String OVERLOAD = "flare-overload";
 
-    /** Header of a request with neither Content-Length nor Transfer-Encoding: to Pekko the same as an empty body. */
+    /** Marks a request with neither Content-Length nor Transfer-Encoding, which Pekko treats as an empty body. */
     public static final String NO_LENGTH = "flare-no-length";
 
-    /** Header with Content-Type as sent: Pekko passes on what it understood of it. */
+    /** The original Content-Type, which Pekko would normalize. */
     public static final String CONTENT_TYPE = "flare-content-type";
 
-    /** The Host as it was sent, for signatures: Pekko writes it anew. */
+    /** The original Host, which signatures cover and Pekko would normalize. */
     public static final String HOST = "flare-host";
 
-    /** The Content-Encoding as it was sent, for the same reason. */
+    /** The original Content-Encoding, which Pekko would normalize. */
     public static final String CONTENT_ENCODING = "flare-content-encoding";
 
-    /** The header in which Pekko passes the target as it was sent: a client's own would stand beside it. */
+    /**
+     * The header in which Pekko passes the raw request target. Pekko would not remove a client's header of this name.
+     */
     public static final String RAW_TARGET = "raw-request-uri";
 
-    /** Names under which the process believes what it reads: a client's own headers of these names are dropped. */
+    /**
+     * The headers that handlers trust. The guard removes them from incoming requests, so that clients cannot forge
+     * them.
+     */
     public static final Set<String> OWN_HEADERS =
             Set.of(VIOLATION, UNIMPLEMENTED, OVERLOAD, NO_LENGTH, CONTENT_TYPE, HOST, CONTENT_ENCODING, RAW_TARGET);
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 
-/** A request's header fields by lower-case name, values in the order sent. */
+/** The headers of a request by lowercase name, with the values in the order received. */
 public final class Headers {
 
     private final Map<String, List<String>> values;
@@ -33,31 +33,31 @@ public final class Headers {
         return new Headers(values);
     }
 
-    /** @param name in lower case */
+    /** Returns the first value of a header. The name must be in lowercase. */
     public Optional<String> first(String name) {
         List<String> all = values.get(name);
         return all == null ? Optional.empty() : Optional.of(all.get(0));
     }
 
-    /** All values as one list (RFC 9110 section 5.3). */
+    /** Returns all values of a header, joined by commas (RFC 9110 section 5.3). */
     public Optional<String> joined(String name) {
         List<String> all = values.get(name);
         return all == null ? Optional.empty() : Optional.of(String.join(",", all));
     }
 
-    /** Every value, in the order sent; empty if there is none. */
+    /** Returns all values of a header in the order received. */
     public List<String> all(String name) {
         return values.getOrDefault(name, List.of());
     }
 
-    /** With one more. */
+    /** Returns a copy in which the given header is set. */
     public Headers with(String name, String value) {
         Map<String, List<String>> more = new LinkedHashMap<>(values);
         more.put(name, List.of(value));
         return new Headers(more);
     }
 
-    /** Those with such names. */
+    /** Returns a copy with only the headers whose names match. */
     public Headers only(Predicate<String> names) {
         Map<String, List<String>> some = new LinkedHashMap<>(values);
         some.keySet().removeIf(names.negate());

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Dates of HTTP headers (RFC 9110 section 5.6.7): all three formats are read, IMF-fixdate is written. */
+/** HTTP dates (RFC 9110 section 5.6.7). Parses all three formats and writes IMF-fixdate. */
 public final class HttpDate {
 
     private static final DateTimeFormatter IMF =
             DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.US);
-    // Two digits name a year from 1970 to 2069: a fixed window rather than one that moves with the clock.
+    // Two-digit years mean 1970 to 2069. The window is fixed so that parsing does not depend on the clock.
     private static final DateTimeFormatter RFC_850 = new DateTimeFormatterBuilder()
             .appendPattern("EEEE, dd-MMM-")
             .appendValueReduced(ChronoField.YEAR, 2, 2, LocalDate.EPOCH)
@@ -33,7 +33,7 @@ public final class HttpDate {
         return IMF.format(instant.atOffset(ZoneOffset.UTC));
     }
 
-    /** Empty for what is no date in any of the formats: RFC 9110 has recipients ignore such a header. */
+    /** Returns empty for an invalid date, because RFC 9110 requires recipients to ignore such a header. */
     public static Optional<Instant> parse(String text) {
         return READ.stream()
                 .flatMap(format -> parse(text.strip(), format).stream())

@@ -8,11 +8,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One range of a {@code Range} header (RFC 9110 section 14.1.2). Numbers past a long count as the largest long: they only
- * ever mean "beyond the end".
+ * A single range of a {@code Range} header (RFC 9110 section 14.1.2). Numbers that overflow a long are clamped, because
+ * they can only mean "beyond the end".
  *
- * @param first first byte wanted; -1 for a suffix range
- * @param last last byte wanted, inclusive, or the length of the suffix
+ * @param first the first byte, or -1 for a suffix range
+ * @param last the last byte (inclusive), or the length of the suffix
  */
 public record RangeHeader(long first, long last) {
 
@@ -21,11 +21,13 @@ public record RangeHeader(long first, long last) {
 
     public RangeHeader {
         if (first < SUFFIX || last < 0 || (first > last && first != SUFFIX)) {
-            throw new IllegalArgumentException("no range: " + first + "-" + last);
+            throw new IllegalArgumentException("Invalid range: " + first + "-" + last);
         }
     }
 
-    /** Empty for what RFC 9110 lets a server ignore: other units, malformed ranges, and several of them. */
+    /**
+     * Returns empty for headers that RFC 9110 lets a server ignore: other units, malformed ranges and multiple ranges.
+     */
     public static Optional<RangeHeader> parse(String value) {
         Matcher single = SINGLE.matcher(value);
         if (!single.matches()) {
@@ -42,8 +44,8 @@ public record RangeHeader(long first, long last) {
     }
 
     /**
-     * The bytes of an object of {@code size} bytes; empty for the whole of an empty object. Throws {@link FlareException}
-     * with RANGE_NOT_SATISFIABLE if none of them is in it.
+     * Resolves the range against an object's size. Returns empty for a suffix range of an empty object, and throws
+     * {@link FlareException} with RANGE_NOT_SATISFIABLE if the range lies outside the object.
      */
     public Optional<ByteRange> within(long size) {
         if (first == SUFFIX) {
@@ -62,7 +64,8 @@ public record RangeHeader(long first, long last) {
     private FlareException unsatisfiable(long size) {
         String range = first == SUFFIX ? "-" + last : first + "-" + last;
         return new FlareException(
-                Fault.RANGE_NOT_SATISFIABLE, "range " + range + " has no byte of an object of " + size + " bytes");
+                Fault.RANGE_NOT_SATISFIABLE,
+                "The requested range " + range + " is not satisfiable for an object of " + size + " bytes");
     }
 
     private static long saturated(String digits) {

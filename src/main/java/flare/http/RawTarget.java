@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A request target as the client sent it. Parsed URIs collapse {@code a/../b} and {@code a//b} and can't tell
- * {@code %2F} from {@code /}: keys and signatures are made from this instead.
+ * A request target exactly as the client sent it. Keys and signatures must use this, because parsed URIs collapse
+ * {@code a/../b} and {@code a//b} and do not distinguish {@code %2F} from {@code /}.
  *
- * @param rawPath begins with {@code /}, still encoded
- * @param rawQuery without its {@code ?}; empty where there is none
- * @param query in the order sent
+ * @param rawPath the encoded path, starting with {@code /}
+ * @param rawQuery the encoded query without the {@code ?}, or an empty string
+ * @param query the parameters in the order received
  */
 public record RawTarget(String rawPath, String rawQuery, List<Parameter> query) {
 
-    /** @param value empty also where the parameter had no {@code =} */
+    /** A query parameter. Its value is empty if the parameter has no {@code =}. */
     public record Parameter(String rawName, String rawValue, String name, String value) {}
 
     public RawTarget {
@@ -25,8 +25,8 @@ public record RawTarget(String rawPath, String rawQuery, List<Parameter> query) 
     }
 
     /**
-     * Parses origin-form and absolute-form (RFC 9112 section 3.2). Throws {@link FlareException} with INVALID_URI for what
-     * is neither, and for a query that does not decode; the path is decoded when its parts are asked for.
+     * Parses origin-form and absolute-form (RFC 9112 section 3.2). Throws {@link FlareException} with INVALID_URI for
+     * other forms and for a query that cannot be decoded. The path is not decoded here.
      */
     public static RawTarget parse(String raw) {
         String origin = originForm(raw);
@@ -36,7 +36,7 @@ public record RawTarget(String rawPath, String rawQuery, List<Parameter> query) 
         return new RawTarget(path, query, parameters(query));
     }
 
-    /** The first parameter of this name. */
+    /** Returns the value of the first parameter with this name. */
     public Optional<String> parameter(String name) {
         return query.stream()
                 .filter(parameter -> parameter.name().equals(name))
@@ -50,7 +50,7 @@ public record RawTarget(String rawPath, String rawQuery, List<Parameter> query) 
         }
         int authority = raw.indexOf("://");
         if (authority < 1) {
-            throw new FlareException(Fault.INVALID_URI, "the request target must begin with '/'");
+            throw new FlareException(Fault.INVALID_URI, "The request target must begin with '/'");
         }
         int slash = raw.indexOf('/', authority + 3);
         int mark = raw.indexOf('?', authority + 3);

@@ -7,12 +7,12 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 
-/** Waits for work for a while only. */
+/** Timeouts for asynchronous work. */
 public final class Timeouts {
 
     private Timeouts() {}
 
-    /** What the work came to, or {@code instead} if it has not ended within the time; it goes on then. */
+    /** Returns the result of the work, or the fallback value after the timeout. The work itself is not canceled. */
     public static <T> CompletionStage<T> within(
             Duration time, CompletionStage<T> work, Supplier<T> instead, ActorSystem system) {
         CompletableFuture<T> answer = new CompletableFuture<>();

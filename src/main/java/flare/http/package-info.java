@@ -1,4 +1,4 @@
-/** HTTP without a domain: raw target, ranges, conditions, dates. */
+/** General HTTP types that are independent of S3: raw request targets, ranges, preconditions and dates. */
 @NullMarked
 package flare.http;
 

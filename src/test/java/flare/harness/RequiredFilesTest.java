@@ -57,8 +57,8 @@ class RequiredFilesTest {
                     .satisfiesExactlyInAnyOrder(
                             found ->
                                     assertThat(found).startsWith("warn " + root).contains("another root secret"),
-                            found -> assertThat(found).startsWith("fail").contains(key + ": there is no such file"),
-                            found -> assertThat(found).startsWith("fail").contains(ca + ": it holds nothing in PEM"),
+                            found -> assertThat(found).startsWith("fail").contains(key + ": no such file"),
+                            found -> assertThat(found).startsWith("fail").contains(ca + ": no PEM data found"),
                             found -> assertThat(found).startsWith("fail").contains("Cannot read " + secret),
                             found -> assertThat(found)
                                     .startsWith("fail " + identity)

@@ -4,22 +4,22 @@ import flare.memory.MemoryBudget;
 import flare.memory.MemoryBudget.Reservation;
 import java.util.Optional;
 
-/** How many connections a port takes: as many as are allowed, and as the heap has room for beside the transfers. Thread-safe. */
+/** Admission control for a port's connections, based on the connection limit and the memory budget. Thread-safe. */
 final class Admission {
 
-    /** Of a connection between two requests: its stream, parser and renderer. */
+    /** The memory of an idle connection: its stream, parser and renderer. */
     static final long IDLE_BYTES = 24 * 1024;
 
-    /** More while it has a request, beside what an upload or download takes for itself. */
+    /** The additional memory during a request, not counting what an upload or download reserves itself. */
     static final long BUSY_BYTES = 24 * 1024;
 
-    /** More with TLS, idle and busy alike: the engine, and a record's buffers. */
+    /** The additional memory for the TLS engine, and again for record buffers during a request. */
     static final long TLS_BYTES = 16 * 1024;
 
-    /** New connections leave so much to the requests of those that are there. */
+    /** The memory that new connections must leave free for requests on existing connections. */
     static final long LEFT_FOR_REQUESTS = 16 * 1024 * 1024;
 
-    /** Connections beyond a bound that are told so at once; more wait to be accepted. */
+    /** The number of connections over the limit that are accepted only to get an error. Others wait in the backlog. */
     static final int REFUSED_AT_ONCE = 64;
 
     private final int maxConnections;
@@ -34,33 +34,33 @@ final class Admission {
         this.busyBytes = idleBytes + BUSY_BYTES + (tls ? TLS_BYTES : 0);
     }
 
-    /** Whether another is accepted, if only to be refused. */
+    /** Returns true if another connection may be accepted, even if only to reject its request. */
     boolean accepts(int open) {
         return open - REFUSED_AT_ONCE < maxConnections
                 && heap.available() > LEFT_FOR_REQUESTS - REFUSED_AT_ONCE * busyBytes;
     }
 
-    /** @param open with the one that has just come */
+    /** Returns the reason to reject a new connection's request, if any. The count includes the new connection. */
     Optional<String> refusal(int open) {
         if (open > maxConnections) {
-            return Optional.of("there are as many connections as are allowed: try again");
+            return Optional.of("The server has too many open connections. Please try again.");
         }
         return heap.available() < LEFT_FOR_REQUESTS
-                ? Optional.of("the server's heap has no room for more connections: try again")
+                ? Optional.of("The server does not have enough memory for more connections. Please try again.")
                 : Optional.empty();
     }
 
-    /** Of one that was accepted. */
+    /** Reserves the memory for an accepted connection. */
     Share another() {
         return new Share();
     }
 
-    /** What one connection has of the heap. */
+    /** The memory reservation of one connection. */
     final class Share {
 
         private final Reservation memory = heap.reserve(idleBytes);
 
-        /** Nothing once it has ended: an answer may come after its client has left. */
+        /** Resizes the reservation. Does nothing after release, because a response may follow a disconnect. */
         void busy(boolean busy) {
             memory.resize(busy ? busyBytes : idleBytes);
         }

@@ -3,17 +3,17 @@ package flare.http.server;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Follows chunked transfer coding (RFC 9112 section 7.1) to its end, and codes anew what it read. Strict: CR LF only, plain hex.
+ * A strict parser for the chunked transfer coding (RFC 9112 section 7.1) that re-encodes data as it arrives.
  *
- * <p>Pekko's parser passes a chunk on when all of it has come, and refuses one above 1 MiB: clients send larger ones, and
- * slowly. Extensions and trailers are left out, which a server may do and nobody here reads.
+ * <p>This is needed because Pekko's parser buffers each chunk completely and rejects chunks above 1 MiB, while clients
+ * send larger ones, sometimes slowly. Chunk extensions and trailers are dropped, which the RFC allows.
  */
 final class ChunkScanner {
 
     private static final ByteString LINE_END = ByteString.fromString("\r\n");
     private static final ByteString LAST = ByteString.fromString("0\r\n\r\n");
 
-    /** 2^52 and more in one chunk is no size anybody means. */
+    /** Limits chunk sizes to below 2^52 bytes, which prevents overflow. */
     private static final int MAX_SIZE_DIGITS = 13;
 
     private static final int MAX_LINE_BYTES = 8 * 1024;
@@ -47,7 +47,7 @@ final class ChunkScanner {
         return state == State.BAD;
     }
 
-    /** How many of these bytes belong to the body and are in order. */
+    /** Consumes the valid bytes that belong to the body, and returns their number. */
     int scan(ByteString bytes) {
         int at = 0;
         while (at < bytes.size() && state != State.DONE && state != State.BAD) {
@@ -65,11 +65,11 @@ final class ChunkScanner {
         return at;
     }
 
-    /** What was scanned since this was last called, in one chunk; at the end of the body the last chunk, too. */
+    /** Returns the data scanned since the last call as one chunk, followed by the final chunk if the body has ended. */
     ByteString takeRecoded() {
         ByteString recoded = ByteString.emptyByteString();
         if (!data.isEmpty()) {
-            // Compact, since many tiny chunks would be as many pieces to search through.
+            // Compact the data, because many tiny chunks would produce a fragmented ByteString that is slow to index.
             recoded = ByteString.fromString(Integer.toHexString(data.size()))
                     .concat(LINE_END)
                     .concat(data.compact())
@@ -90,7 +90,7 @@ final class ChunkScanner {
             case TRAILER -> b == '\r' ? State.TRAILER_LF : inLine(b, State.TRAILER);
             case TRAILER_LF -> b == '\n' ? State.TRAILER_START : State.BAD;
             case END_LF -> b == '\n' ? State.DONE : State.BAD;
-            case DATA, DONE, BAD -> throw new IllegalStateException("no byte is expected in " + state);
+            case DATA, DONE, BAD -> throw new IllegalStateException("Unexpected byte in state " + state);
         };
     }
 

@@ -4,14 +4,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells the connections of a port that it is about to close. No future: what waits for one is held for as long as the future
- * is, and connections come and go for years.
+ * Notifies a port's connections of a graceful shutdown. This is not a future, because a future would retain the
+ * callbacks of closed connections for the lifetime of the server.
  */
 final class Drain {
 
     interface Listener {
 
-        /** On any thread, once or twice. */
+        /** Called once or twice, on any thread. */
         void drainBegan();
     }
 
@@ -27,7 +27,7 @@ final class Drain {
         return begun;
     }
 
-    /** It is told when the drain begins, or at once if it has. */
+    /** Registers a listener, and notifies it immediately if the drain has already begun. */
     void add(Listener listener) {
         listeners.add(listener);
         if (begun) {

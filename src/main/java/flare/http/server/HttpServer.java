@@ -43,30 +43,30 @@ import org.apache.pekko.util.ByteString;
 import scala.jdk.javaapi.DurationConverters;
 
 /**
- * A listening port with a {@link RequestGuard} before Pekko's parser. Pekko's own binding has no place for one, so the
- * layers are put together here:
+ * An HTTP server built from Pekko HTTP's parser and renderer. It replaces Pekko's own binding, which cannot insert a
+ * {@link RequestGuard} before the parser (see decision 0009). Each connection has these layers:
  *
  * <pre>
  *   handler ◄─► Http.serverLayer ◄─► IdleTimeout ◄─► RequestGuard ◄─► (TlsStage) ◄─► kill switch ◄─► socket
  * </pre>
  *
- * What a port's correctness rests on is set here, whatever the configuration says: the raw request target is kept (keys
- * and signatures are made of it), no body is too long for the parser and no transfer takes too long for it (routes have
- * their own limits), and one request at a time is read from a connection. Speed is tuned in {@code flare-pekko.conf}.
+ * Settings that affect correctness override the configuration: the raw request target is kept for keys and
+ * signatures, Pekko's body size limit and request timeout are off because routes have their own, and each
+ * connection handles one request at a time. Performance is tuned in {@code flare-pekko.conf}.
  */
 public final class HttpServer {
 
-    /** Of each request: whether its client has left, so that no answer gets anywhere. */
+    /** A request attribute that returns true once the connection can no longer deliver a response. */
     public static final AttributeKey<BooleanSupplier> CLIENT_LEFT =
             AttributeKey.create("client-left", BooleanSupplier.class);
 
-    /** Of each request: whether it came over TLS. */
+    /** A request attribute that is true if the request arrived over TLS. */
     public static final AttributeKey<Boolean> SECURE = AttributeKey.create("secure", Boolean.class);
 
     /** The TLS version of a request that came over TLS, such as {@code 1.3}. */
     public static final AttributeKey<String> TLS_VERSION = AttributeKey.create("tls-version", String.class);
 
-    /** Longest request target: a key of 1,024 bytes takes three times that in percent-encoding, and a query follows. */
+    /** The maximum length of a request target. It fits a percent-encoded key of 1,024 bytes plus a query. */
     private static final int MAX_TARGET_LENGTH = 8 * 1024;
 
     /**
@@ -88,20 +88,20 @@ public final class HttpServer {
     }
 
     /**
-     * Bounds of one port.
+     * The limits of one port.
      *
-     * @param maxConnections past it a connection's first request is refused
+     * @param maxConnections beyond this number, a new connection's first request is rejected
      * @param idleTimeout a connection that moves no byte in either direction for this long is closed, even during a
      *     request; a client that has response bytes to read gets several times as long
-     * @param silence so long a connection may take to its first byte
-     * @param heap that the connections take from; where it has too little left, a first request is refused too
+     * @param silence the timeout for a connection's first byte
+     * @param heap the memory budget for connections; if it is low, a new connection's first request is rejected
      */
     public record Limits(int maxConnections, Duration idleTimeout, Duration silence, MemoryBudget heap) {
 
         public Limits {
             if (maxConnections < 1 || idleTimeout.isNegative() || idleTimeout.isZero()) {
-                throw new IllegalArgumentException(
-                        "no limits of a port: " + maxConnections + " connections, idle for " + idleTimeout);
+                throw new IllegalArgumentException("Invalid port limits: " + maxConnections
+                        + " connections, idle timeout " + idleTimeout.toMillis() + " ms");
             }
         }
 
@@ -109,7 +109,9 @@ public final class HttpServer {
             this(maxConnections, idleTimeout, silence, MemoryBudget.unbounded());
         }
 
-        /** For clients that may connect ahead of their first request, as browsers and Go's do. */
+        /**
+         * Creates limits for clients that may connect long before their first request, as browsers and Go clients do.
+         */
         public Limits(int maxConnections, Duration idleTimeout) {
             this(maxConnections, idleTimeout, idleTimeout);
         }
@@ -120,26 +122,26 @@ public final class HttpServer {
     }
 
     /**
-     * @param head longest time from a request head's first byte to its last, and from a TLS handshake's
-     * @param linger for a client that never closes to take a short answer, when the port stops
+     * @param head the time allowed for a request head or a TLS handshake, counted from its first byte
+     * @param linger the time that a shutdown waits for a client that stays connected to read a short response
      */
     record Patience(Duration head, Duration linger) {
         static final Patience DEFAULT = new Patience(Duration.ofSeconds(10), Duration.ofSeconds(10));
     }
 
     /**
-     * Where and how a port listens.
+     * The configuration of a port.
      *
-     * @param choices the caller's own, of parser and renderer
-     * @param tls with it the port speaks TLS and, unless that is optional, nothing else
+     * @param choices the caller's settings for Pekko's parser and renderer
+     * @param tls if present, the port accepts TLS, and only TLS unless it is optional
      */
     public record Listening(
             InetSocketAddress address, Limits limits, ServerSettings choices, Optional<? extends PortTls> tls) {}
 
     /**
-     * What the connections of one port share.
+     * The state that all connections of a port share.
      *
-     * @param http Pekko's parser and renderer: a plan, which costs more to make than all else of a connection
+     * @param http the blueprint of Pekko's parser and renderer, which is too expensive to build per connection
      */
     private record Port(
             ServerSettings settings,
@@ -153,10 +155,10 @@ public final class HttpServer {
             SharedKillSwitch cut) {}
 
     /**
-     * Listens. The handler reads or discards each request's entity, and refuses what {@link RequestGuard#VIOLATION} and
-     * {@link RequestGuard#OVERLOAD} tell of.
+     * Starts listening. The handler must read or discard each request's entity, and must reject requests that carry
+     * {@link GuardHeaders#VIOLATION} or {@link GuardHeaders#OVERLOAD}.
      *
-     * @param port 0: any free port
+     * @param port the port, or 0 for any free port
      */
     public static CompletionStage<HttpServer> bind(
             ActorSystem<?> system,
@@ -168,7 +170,7 @@ public final class HttpServer {
         return bind(system, new Listening(address, limits, configured(system), Optional.empty()), handler);
     }
 
-    /** The same with all there is to choose. */
+    /** Starts listening with a full configuration. */
     public static CompletionStage<HttpServer> bind(
             ActorSystem<?> system, Listening listening, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         return bind(system, listening, Patience.DEFAULT, handler);
@@ -230,7 +232,7 @@ public final class HttpServer {
                         .withMaxUriLength(MAX_TARGET_LENGTH));
     }
 
-    /** Counted in the order in which they come; made into a stream beside the port's thread, which all connections wait for. */
+    /** Admits connections in arrival order, but materializes their streams off the selector thread to keep it free. */
     private static void accept(
             ActorSystem<?> system,
             Materializer materializer,
@@ -255,7 +257,7 @@ public final class HttpServer {
         });
     }
 
-    /** What it runs to completes when the client has ended its side. */
+    /** Builds the stream of one connection. Its materialized value completes when the client closes its side. */
     private static RunnableGraph<CompletionStage<Done>> served(
             Port port,
             RequestGuard guard,
@@ -297,8 +299,7 @@ public final class HttpServer {
         Flow<ByteString, ByteString, NotUsed> inbound = Flow.of(ByteString.class)
                 .via(port.cut().flow())
                 .initialTimeout(port.limits().silence());
-        // Both ways: a client that has ended its side is cut where it is written to, one that was answered where it is
-        // read.
+        // The kill switch is in both directions, because either direction may already have completed.
         Flow<ByteString, ByteString, NotUsed> outbound =
                 opened.outbound().via(port.cut().flow());
         return port.tls().isPresent()
@@ -308,7 +309,7 @@ public final class HttpServer {
                 : BidiFlow.fromFlows(outbound, inbound.via(guard));
     }
 
-    /** @param inUse set to the connection's engine, and cleared if the client turns out to speak plain HTTP */
+    /** @param inUse set to the connection's engine, and cleared if the client turns out to use plain HTTP */
     private static TlsStage tls(
             PortTls tls, Port port, InetSocketAddress from, AtomicReference<Optional<SSLEngine>> inUse) {
         SSLEngine engine = tls.engine();
@@ -329,26 +330,28 @@ public final class HttpServer {
                 Flow.of(ByteString.class), Flow.of(ByteString.class).via(guard));
     }
 
-    /** Pekko's types of this layer and of the one above differ by a subtype, which Java's generics don't bridge. */
+    /**
+     * The cast is needed because the types of two Pekko layers differ by a subtype, and Java generics are invariant.
+     */
     @SuppressWarnings("unchecked")
     private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> withoutTls() {
         BidiFlow<?, ?, ?, ?, ?> placebo = TLSPlacebo.getInstance();
         return (BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed>) placebo;
     }
 
-    /** The port that is bound, also where any free one was asked for. */
+    /** Returns the bound port, which is useful if port 0 was requested. */
     public int port() {
         return listener.port();
     }
 
-    /** Those that count towards the bound. */
+    /** Returns the number of connections that count toward the limit. */
     public int openConnections() {
         return port.open().count();
     }
 
     /**
-     * Accepts nothing more, ends each connection behind the answer under way, and cuts those left after {@code limit}.
-     * Completes when all are closed.
+     * Stops accepting connections, closes each one after its current response, and aborts those that remain after
+     * {@code limit}. Completes when all connections are closed.
      */
     public CompletionStage<Done> stop(Duration limit) {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
@@ -361,7 +364,7 @@ public final class HttpServer {
                     });
                 })
                 .thenCompose(settled -> {
-                    port.cut().abort(new IllegalStateException("the server stopped"));
+                    port.cut().abort(new IllegalStateException("The server has stopped"));
                     return await(port.open()::areNone);
                 });
     }

@@ -39,7 +39,7 @@ final class IdleTimeout extends GraphStage<BidiShape<ByteString, ByteString, Byt
     private final SocketConnection socket;
     private final BooleanSupplier responseUnfinished;
 
-    /** @param responseUnfinished if true at the timeout, the connection is reset, so that the response can't pass as complete */
+    /** @param responseUnfinished if true at the timeout, the connection is reset so that the client sees a failure */
     IdleTimeout(Duration timeout, SocketConnection socket, BooleanSupplier responseUnfinished) {
         this.timeout = timeout;
         this.socket = socket;
@@ -81,7 +81,7 @@ final class IdleTimeout extends GraphStage<BidiShape<ByteString, ByteString, Byt
             if (!responseUnfinished.getAsBoolean()) {
                 socket.close();
             }
-            failStage(new TimeoutException("the connection was idle for " + timeout.toMillis() + " ms"));
+            failStage(new TimeoutException("The connection was idle for " + timeout.toMillis() + " ms"));
         }
 
         /** Passes one direction through. Each direction ends on its own, and a failure ends both. */

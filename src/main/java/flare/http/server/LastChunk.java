@@ -10,8 +10,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Has a body in chunks fail unless its last chunk came (RFC 9112 section 8). A connection that breaks while nobody asks for more of
- * the body has Pekko end it as if it were whole, and what a client had sent by then would be stored as its object.
+ * Fails a chunked request body that lacks its final chunk (RFC 9112 section 8). If the connection breaks while there is
+ * no demand, Pekko completes the body normally, and the partial upload would be stored as an object.
  */
 final class LastChunk {
 
@@ -28,13 +28,13 @@ final class LastChunk {
                     return chunk.data();
                 })
                 .filter(data -> !data.isEmpty())
-                // Lazily: else it is asked before the first chunk.
+                // Concatenate lazily, or the check would run before the first chunk arrives.
                 .concatLazy(Source.lazySource(() -> came.get() ? Source.empty() : Source.failed(cutOff())));
         return request.withEntity(HttpEntities.createChunked(entity.getContentType(), bytes));
     }
 
-    /** As Pekko says it where somebody asks. */
+    /** Returns the same exception that Pekko raises if the connection breaks while there is demand. */
     private static EntityStreamException cutOff() {
-        return new EntityStreamException(new ErrorInfo("Entity stream truncation", "the last chunk did not come"));
+        return new EntityStreamException(new ErrorInfo("Entity stream truncation", "the final chunk was not received"));
     }
 }

@@ -12,23 +12,25 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The connections of a port, for a server that wants to end without breaking an answer off. That an answer was handed to the
- * socket does not mean that the client has it: megabytes may wait in buffers, and are lost if the process resets the
- * connection. Where the system tells what its clients have not acknowledged, that is waited for. Elsewhere the client's own end
- * of the connection is the proof, unless it ended its side before it had the answer; without that a client is given time from
- * the answer's last byte on: for one that fits any receive window a set time, else as long as the server has for its stop.
+ * Tracks a port's connections so that a graceful shutdown does not truncate responses. Megabytes of a written response
+ * may still be in kernel buffers, and are lost if the connection is reset.
+ *
+ * <p>If the operating system reports unacknowledged bytes, the shutdown waits for those. Otherwise a response is
+ * considered delivered when the client closes the connection, unless it closed its side before the response was
+ * complete. Failing that, the shutdown waits after the last byte: for the linger time if the response fits into any
+ * receive window, or else for the whole shutdown timeout.
  */
 final class OpenConnections {
 
-    /** A live client's system takes as much unasked, whatever the client does. */
+    /** The amount that a client's kernel accepts even if the application is not reading. */
     private static final long WINDOW_BYTES = 64 * 1024;
 
-    /** What was handed to the socket's stream is in the system's hands by then, or its queue is full. */
+    /** The time after which bytes passed to the socket stream have reached the kernel, unless its buffer is full. */
     private static final Duration HAND_OVER = Duration.ofMillis(200);
 
     private final Duration linger;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
-    /** When the last byte of a long answer went to a client that had ended its side: nothing tells when it has it. */
+    /** The last send time of a long response to a half-closed client, whose delivery cannot be confirmed. */
     private final AtomicLong unprovenNanos;
 
     OpenConnections(Duration linger) {
@@ -55,9 +57,9 @@ final class OpenConnections {
     }
 
     /**
-     * Whether no client is left to whom something is still to be said, or may still be on its way.
+     * Returns true if no response is still being written or delivered.
      *
-     * @param patience for long answers to be taken, from their last byte on
+     * @param patience the time allowed for the delivery of a long response, counted from its last byte
      */
     boolean areSettled(int localPort, long nowNanos, Duration patience) {
         if (!connections.stream().allMatch(connection -> connection.isHandedOver(nowNanos))) {
@@ -77,7 +79,7 @@ final class OpenConnections {
 
         private final Admission.Share share;
         private volatile long lastSentNanos = longAgo();
-        /** Of the latest answer: its announced length, and what was sent since, its head included. */
+        /** The declared length of the latest response body. */
         private volatile long answerBytes;
 
         private volatile long sentBytes;
@@ -89,24 +91,24 @@ final class OpenConnections {
             this.share = share;
         }
 
-        /** An answer is owed. */
+        /** Records that a request has arrived. */
         void asked() {
             share.busy(true);
             sentBytes = 0;
             answerBytes = Long.MAX_VALUE;
         }
 
-        /** It is about to be sent. */
+        /** Records that a response is about to be sent. */
         void answers(HttpRequest request, HttpResponse response) {
-            // One that ends with this answer may hold what came of a body that was refused.
+            // A connection that closes after this response may still be buffering a rejected request body.
             share.busy(response.getHeader("connection").isPresent());
             boolean bodiless = request.method().equals(HttpMethods.HEAD);
             answerBytes =
                     bodiless ? 0 : response.entity().getContentLengthOption().orElse(0);
         }
 
-        /** What goes out to the socket passes here. */
-        @SuppressWarnings("NonAtomicVolatileUpdate") // one answer at a time, written by its stream alone
+        /** Returns a flow that records the bytes sent to the socket. */
+        @SuppressWarnings("NonAtomicVolatileUpdate") // only the connection's own stream writes these fields
         Flow<ByteString, ByteString, NotUsed> outbound() {
             return Flow.of(ByteString.class)
                     .map(bytes -> {
@@ -120,7 +122,7 @@ final class OpenConnections {
                     });
         }
 
-        /** Whether nothing can be sent any more. */
+        /** Returns true if the output has ended, so that nothing more can be sent. */
         boolean isWritten() {
             return written;
         }
@@ -131,14 +133,14 @@ final class OpenConnections {
             forgetIfOver();
         }
 
-        /** @param orderly the client ended its side; else the connection broke, or was cut */
+        /** @param orderly true if the client closed its side, false if the connection failed or was aborted */
         void readToItsEnd(boolean orderly) {
             endedEarly = orderly && !written && sentBytes < answerBytes;
             read = true;
             forgetIfOver();
         }
 
-        /** No stream was made of it. */
+        /** Removes a connection whose stream could not be started. */
         void neverBegan() {
             forget();
         }

@@ -4,7 +4,7 @@ import flare.http.tls.PortTls;
 import flare.http.tls.ServedCertificate;
 import javax.net.ssl.SSLEngine;
 
-/** TLS for clients that want it, on a port that speaks plain HTTP as well. */
+/** TLS for a port that also accepts plain HTTP. */
 public record OptionalTls(ServedCertificate certificate) implements PortTls {
 
     @Override

@@ -18,21 +18,21 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Reads along, in front of Pekko's parser, what that parser forgives or forgets: bare line feeds, two equal
- * Content-Lengths, folded headers, and whether a length was announced at all.
+ * Validates request framing before Pekko's parser, which accepts bare line feeds, duplicate Content-Length headers
+ * and folded headers, and does not report whether a length was declared (see decision 0009).
  *
  * <pre>
- *   socket ──bytes──► RequestGuard ──heads annotated, bodies in chunks chunked anew──► Pekko's parser
- *                       HEAD → BODY(n) → HEAD …      CHUNKS → HEAD …      refused: IGNORING
+ *   socket ──bytes──► RequestGuard ──annotated heads, re-encoded chunked bodies──► Pekko's parser
+ *                       HEAD → BODY(n) → HEAD …      CHUNKS → HEAD …      rejected: IGNORING
  * </pre>
  *
- * A stage of its own, since it must keep its place in a byte stream. A head in order passes with annotations, and
- * without a client's own headers of those names. A bad head is replaced by a request that says why
- * ({@link GuardHeaders#VIOLATION}) and asks for the connection's end; nothing behind it is passed on, so that no second
- * request can hide there;
- * nor behind a PUT or POST that does not say how long it is. Bad framing inside a chunked body ends the input there. So does
- * a server that shuts down, behind the request under way; the socket is read on all the same, since its end tells that the
- * client has taken the answer. A head must come whole within a set time from its first byte.
+ * This is a custom stage because it tracks its position in the byte stream. A valid head passes with the
+ * {@link GuardHeaders} added and forged ones removed. An invalid or late head is replaced by a request that
+ * carries {@link GuardHeaders#VIOLATION} and closes the connection.
+ *
+ * <p>To prevent request smuggling, nothing is passed on after an invalid head, invalid chunk framing, or a PUT or
+ * POST without a length. During shutdown the input ends after the current request, but the socket is still read,
+ * because its closing confirms that the client has received the response.
  */
 public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
 
@@ -48,9 +48,9 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
     private final Optional<String> overload;
 
     /**
-     * @param drain once begun, the input ends behind the request under way
-     * @param headLimit longest time from a head's first byte to its last
-     * @param overload why the first request is to be refused, if it is
+     * @param drain once it begins, the input ends after the current request
+     * @param headLimit the time allowed from the first to the last byte of a request head
+     * @param overload if present, the reason for rejecting the first request
      */
     RequestGuard(Drain drain, Duration headLimit, Optional<String> overload) {
         this.drain = drain;
@@ -132,11 +132,11 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
             if (key.equals(LINGER)) {
                 completeStage();
             } else if (hasBeenPulled(in)) {
-                refuse("the head did not come within " + headLimit.toMillis() + " ms");
+                refuse("The request headers were not received within " + headLimit.toMillis() + " ms");
                 unread = ByteString.emptyByteString();
                 giveOrAsk();
             } else {
-                // The request before it is still being answered: it was not the client who kept us waiting.
+                // The previous request is still being handled, so the delay is not the client's fault.
                 scheduleOnce(HEAD_LIMIT, headLimit);
             }
         }
@@ -155,7 +155,7 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
 
         private boolean readHead() {
             if (!hadEmptyLine && beginsWithEmptyLine()) {
-                // Old clients send one behind a body (RFC 9112 section 2.2).
+                // Old clients send an empty line after a body (RFC 9112 section 2.2).
                 hadEmptyLine = true;
                 unread = unread.drop(2);
                 return true;
@@ -163,10 +163,10 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
             int end = RequestHead.end(unread, headScanned);
             if (end == RequestHead.UNFINISHED) {
                 headScanned = Math.max(0, unread.size() - 3);
-                return unread.size() > RequestHead.MAX_BYTES && refuse("the head is longer than allowed");
+                return unread.size() > RequestHead.MAX_BYTES && refuse("The request headers are too large");
             }
             if (end == RequestHead.BAD_LINE_END) {
-                return refuse("a line of the head does not end with CR LF");
+                return refuse("A request or header line does not end with CR LF");
             }
             RequestHead head = RequestHead.parse(unread.slice(0, end).decodeString(StandardCharsets.ISO_8859_1));
             if (head.violation().isPresent()) {
@@ -233,7 +233,7 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
             checked = checked.concat(ByteString.fromString(head, StandardCharsets.ISO_8859_1));
         }
 
-        /** Gives what is checked, or asks for more; ends the input behind a body whose framing broke. */
+        /** Pushes the validated bytes or pulls more. Ends the input after a body with invalid framing. */
         private void giveOrAsk() {
             if (!checked.isEmpty() && isAvailable(out)) {
                 push(out, checked);
@@ -260,7 +260,7 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
         private final class FromSocket extends AbstractInHandler {
             @Override
             public void onPush() {
-                // In one piece, since a head is scanned byte by byte; only of a head is there something left.
+                // Only a partial head can be left over. Compact it, because heads are scanned byte by byte.
                 unread = unread.isEmpty() ? grab(in) : unread.concat(grab(in)).compact();
                 read();
                 giveOrAsk();

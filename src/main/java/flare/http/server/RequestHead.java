@@ -12,13 +12,13 @@ import java.util.regex.Pattern;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The head of a request as its framing goes (RFC 9112 sections 2 to 6), read strictly: what two readers could understand
- * differently is a violation. Everything else is the parser's business.
+ * The framing information of a request head (RFC 9112 sections 2 to 6). Anything that two parsers could interpret
+ * differently is a violation. All other validation is left to Pekko's parser.
  *
- * @param unimplemented whether the violation is none of the protocol, but of what is implemented of it
- * @param length of a body without chunks; 0 for none
- * @param last whether nothing behind it may be taken for a request: a body was meant, and where it ends is not said
- * @param annotated the head as it is passed on: without headers that a client gave the names of ours
+ * @param unimplemented true if the request is valid HTTP but uses an unsupported transfer coding
+ * @param length the Content-Length, or 0 if there is none
+ * @param last true if the body has no declared length, so that later bytes must not be parsed as a request
+ * @param annotated the head to pass on, with the guard headers added and forged ones removed
  */
 record RequestHead(
         Optional<String> violation,
@@ -28,7 +28,7 @@ record RequestHead(
         boolean last,
         String annotated) {
 
-    /** Longer than any head the parser takes. */
+    /** The maximum size of a head, which exceeds the limits of Pekko's parser. */
     static final int MAX_BYTES = 64 * 1024;
 
     static final int UNFINISHED = -1;
@@ -38,14 +38,14 @@ record RequestHead(
     private static final int MAX_LENGTH_DIGITS = 18;
 
     /**
-     * Codings that there are beside chunked, in an order that is allowed (RFC 9112 section 7). The repeated group is possessive: a
-     * greedy one recurses for each element, and a long list overflows the stack.
+     * Matches valid lists of compression codings followed by chunked (RFC 9112 section 7). The repeated group is
+     * possessive, because a greedy one recurses for each element and a long list would overflow the stack.
      */
     private static final Pattern COMPRESSED = Pattern.compile(
             "((x-)?(gzip|compress)|deflate)(\\s*,\\s*((x-)?(gzip|compress)|deflate))*+\\s*,\\s*chunked",
             Pattern.CASE_INSENSITIVE);
 
-    /** Index behind the empty line that ends the head, or {@link #UNFINISHED}, or {@link #BAD_LINE_END}. */
+    /** Returns the index after the empty line that ends the head, {@link #UNFINISHED} or {@link #BAD_LINE_END}. */
     static int end(ByteString bytes, int from) {
         byte last = from > 0 ? bytes.apply(from - 1) : 0;
         byte lastButOne = from > 1 ? bytes.apply(from - 2) : 0;
@@ -63,13 +63,13 @@ record RequestHead(
         return UNFINISHED;
     }
 
-    /** @param head ends with its empty line; all line ends are CR LF */
+    /** @param head the head including its final empty line, with CR LF line endings only */
     static RequestHead parse(String head) {
         int firstLineEnd = head.indexOf("\r\n");
         Fields fields = new Fields();
         StringBuilder others = new StringBuilder(head.length());
         int start = firstLineEnd + 2;
-        // Up to the empty line; no regular expression: this runs for every request.
+        // This runs for every request, so it avoids regular expressions.
         for (int end = head.indexOf("\r\n", start); end > start; end = head.indexOf("\r\n", start)) {
             String line = inUtf8(head.substring(start, end));
             Optional<String> violation = fields.read(line);
@@ -84,7 +84,7 @@ record RequestHead(
         boolean old = head.startsWith(" HTTP/1.0", firstLineEnd - 9);
         if (fields.chunked && (fields.length != null || old)) {
             return new RequestHead(
-                    Optional.of("Transfer-Encoding can't go with Content-Length or HTTP/1.0"),
+                    Optional.of("Transfer-Encoding cannot be combined with Content-Length or HTTP/1.0"),
                     false,
                     0,
                     false,
@@ -99,10 +99,11 @@ record RequestHead(
     }
 
     /**
-     * Text that is not in UTF-8 is in Latin-1, as Python's http.client sends it. Pekko's parser takes such a byte for the first of
-     * several and skips the others, even where they end the line: the next one, be it Content-Length, would be lost.
+     * Converts a header line from Latin-1, which Python's http.client sends, unless it is valid UTF-8. Pekko's parser
+     * would read a Latin-1 byte as the start of a multibyte sequence and could skip the line ending, losing the next
+     * header.
      *
-     * @param line a character for each byte
+     * @param line the line, with one character per byte
      */
     private static String inUtf8(String line) {
         for (int i = 0; i < line.length(); i++) {
@@ -129,16 +130,16 @@ record RequestHead(
         private @org.jspecify.annotations.Nullable String contentEncoding;
         private boolean chunked;
         private boolean otherCoding;
-        /** Whether the line read last has a name that only this process may use. */
+        /** True if the last line read is one of the internal guard headers. */
         private boolean isOurs;
 
         Optional<String> read(String line) {
             if (line.charAt(0) == ' ' || line.charAt(0) == '\t') {
-                return Optional.of("a header is folded over lines");
+                return Optional.of("Folded header lines are not allowed");
             }
             int colon = line.indexOf(':');
             if (!isToken(line, colon)) {
-                return Optional.of("a header line has no proper name");
+                return Optional.of("A header has an invalid name");
             }
             String value = line.substring(colon + 1).strip();
             String name = line.substring(0, colon).toLowerCase(Locale.ROOT);
@@ -158,7 +159,10 @@ record RequestHead(
                     && value.length() <= MAX_LENGTH_DIGITS
                     && value.chars().allMatch(c -> c >= '0' && c <= '9');
             if (!number || length != null) {
-                return Optional.of(number ? "there is more than one Content-Length" : "Content-Length is no length");
+                return Optional.of(
+                        number
+                                ? "The request has more than one Content-Length header"
+                                : "The Content-Length header is not a valid length");
             }
             length = value;
             return Optional.empty();
@@ -167,7 +171,7 @@ record RequestHead(
         private Optional<String> transferEncoding(String value) {
             otherCoding = COMPRESSED.matcher(value).matches();
             if (chunked || !value.equalsIgnoreCase("chunked")) {
-                return Optional.of("only 'Transfer-Encoding: chunked', once, is understood");
+                return Optional.of("Only a single 'Transfer-Encoding: chunked' header is supported");
             }
             chunked = true;
             return Optional.empty();
@@ -183,7 +187,7 @@ record RequestHead(
             return Optional.empty();
         }
 
-        /** Several lines are one list. */
+        /** Joins repeated headers into one list. */
         private Optional<String> contentEncoding(String value) {
             contentEncoding = contentEncoding == null ? value : contentEncoding + "," + value;
             return Optional.empty();

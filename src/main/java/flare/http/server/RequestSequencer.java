@@ -16,15 +16,17 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Has a connection's requests handled one after the other, and none behind the last answer (RFC 9112 section 9.6). Pekko passes on
- * the next one, of a client that did not wait, once it has the head of the answer before: what is opened for it would wait as long as
- * the client takes for that answer's body.
+ * Handles a connection's requests strictly one at a time, and none after its final response (RFC 9112 section 9.6).
+ * Pekko delivers a pipelined request as soon as it has the head of the previous response, so resources opened for that
+ * request would be held until the client has read the previous body.
  */
 final class RequestSequencer {
 
     private volatile CompletionStage<Done> over = CompletableFuture.completedStage(Done.getInstance());
 
-    /** Asks the handler when all of the answer before has been sent, or was broken off; never, where the connection ends with that. */
+    /**
+     * Calls the handler once the previous response has been sent or aborted, unless that response was the final one.
+     */
     CompletionStage<HttpResponse> next(HttpRequest request, Supplier<CompletionStage<HttpResponse>> handler) {
         return over.thenCompose(done -> handler.get()).thenApply(response -> {
             CompletableFuture<Done> sent = new CompletableFuture<>();
@@ -40,7 +42,7 @@ final class RequestSequencer {
         });
     }
 
-    /** Returns true from the start of a streamed response until its last byte was passed on, and after the last response. */
+    /** Returns true while a streamed response is being sent, and after the final response. */
     boolean isSending() {
         return !over.toCompletableFuture().isDone();
     }
@@ -60,7 +62,7 @@ final class RequestSequencer {
         Flow<ByteString, ByteString, NotUsed> watching =
                 Flow.fromGraph(new ResponseCompletion(bytes -> sent.complete(Done.getInstance())));
         ResponseEntity entity = response.entity();
-        // Of a known length it stays so.
+        // Preserve the Content-Length, which transformEntityDataBytes would drop.
         return entity.getContentLengthOption().isPresent()
                 ? response.withEntity(HttpEntities.create(
                         entity.getContentType(),

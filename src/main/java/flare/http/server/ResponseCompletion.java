@@ -12,13 +12,13 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Passes an answer's body on, and tells how many bytes that were once it has ended, however it ends. A stage because {@code
- * watchTermination} wakes a thread of the JVM's common pool to tell it.
+ * Passes a response body through and reports its byte count when it terminates for any reason. This is a custom stage
+ * because {@code watchTermination} would wake a thread of the JVM's common pool for each response.
  */
 public final class ResponseCompletion extends GraphStage<FlowShape<ByteString, ByteString>> {
 
-    private final Inlet<ByteString> in = Inlet.create("AnswerEnd.in");
-    private final Outlet<ByteString> out = Outlet.create("AnswerEnd.out");
+    private final Inlet<ByteString> in = Inlet.create("ResponseCompletion.in");
+    private final Outlet<ByteString> out = Outlet.create("ResponseCompletion.out");
     private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
     private final LongConsumer ended;
 

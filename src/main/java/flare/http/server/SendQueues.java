@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What the system still has to deliver of what was written to sockets: Java has no call for it, Linux has a file. */
+/** Reads the kernel's TCP send queues from {@code /proc} on Linux, because Java has no API for them. */
 final class SendQueues {
 
     private static final List<Path> TABLES = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
@@ -15,7 +15,7 @@ final class SendQueues {
 
     private SendQueues() {}
 
-    /** Whether a client of this port has not acknowledged all that was sent to it; empty where nothing tells. */
+    /** Returns true if a client of this port has unacknowledged bytes, or empty if that cannot be determined. */
     static Optional<Boolean> holdBytesOf(int localPort) {
         String port = String.format(":%04X", localPort);
         boolean told = false;
@@ -32,7 +32,7 @@ final class SendQueues {
         return told ? Optional.of(false) : Optional.empty();
     }
 
-    /** Of a row: number, local address, remote address, state, bytes to be sent:bytes received, all in hex. */
+    /** The columns are: number, local address, remote address, state, and send:receive queue sizes, all in hex. */
     private static boolean isUnacknowledged(String[] row, String port) {
         return row.length > 4 && row[1].endsWith(port) && !row[3].equals(LISTENING) && !row[4].startsWith("00000000:");
     }

@@ -1,4 +1,4 @@
-/** A port: its connections, the guard of requests, how answers are sent and how it closes. */
+/** The HTTP server behind every port: connection limits, request validation, timeouts and graceful shutdown. */
 @NullMarked
 package flare.http.server;
 

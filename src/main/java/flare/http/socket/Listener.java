@@ -22,17 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A listening port, and the one thread that waits for all its sockets. That thread ends when the port is unbound and the last
- * connection has closed.
+ * A listening socket and the selector thread for all its connections. The thread ends when the port is unbound and the
+ * last connection has closed.
  */
 public final class Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
-    /** After an accept that failed, as for want of descriptors, or while no more are wanted: the port would be ready again at once. */
+    /** The pause in accepting after a failure or at the connection limit, which prevents a busy loop. */
     private static final Duration REST = Duration.ofMillis(100);
 
-    /** Those that are open get their turn in between. */
+    /** The number of connections to accept before serving the open ones again. */
     private static final int ACCEPTED_AT_ONCE = 16;
 
     private final ServerSocketChannel channel;
@@ -51,8 +51,8 @@ public final class Listener {
     private long restUntilNanos;
 
     /**
-     * @param backlog connections that wait to be accepted
-     * @param accepts whether another is wanted beside so many that are open
+     * @param backlog the length of the kernel's accept queue
+     * @param accepts given the number of open connections, returns true if another may be accepted
      * @param writeTimeout a connection is reset when its client accepts none of the pending bytes for this long
      */
     public record Rules(int backlog, IntPredicate accepts, Duration writeTimeout, Iterable<SocketOption> options) {}
@@ -67,17 +67,17 @@ public final class Listener {
         this.accepted = accepted;
     }
 
-    /** @param accepted gets each connection, on the port's thread: it must not wait, and has the socket run or aborted */
+    /** @param accepted runs or aborts each new connection; called on the selector thread, so it must not block */
     public static Listener bind(InetSocketAddress address, Rules rules, Consumer<SocketConnection> accepted)
             throws IOException {
         if (address.isUnresolved()) {
-            throw new UnknownHostException("no address is known of " + address.getHostString());
+            throw new UnknownHostException("Cannot resolve host " + address.getHostString());
         }
         Selector selector = Selector.open();
         ServerSocketChannel channel = null;
         try {
             channel = ServerSocketChannel.open();
-            // What closed connections left behind is no obstacle to a restart.
+            // Allow a restart while old connections are in TIME_WAIT.
             channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             for (SocketOption option : rules.options) {
                 option.beforeServerSocketBind(channel.socket());
@@ -98,19 +98,19 @@ public final class Listener {
         }
     }
 
-    /** The one that is bound, also where any free one was asked for. */
+    /** Returns the bound port, which is useful if port 0 was requested. */
     public int port() {
         return port;
     }
 
-    /** Completes when the port is free, and the last connection that it accepted was handed on. Those go on. */
+    /** Stops accepting, and completes once the port is released. Open connections are not affected. */
     public CompletionStage<Done> unbind() {
         unbinding = true;
         selector.wakeup();
         return unbound.minimalCompletionStage();
     }
 
-    /** Unbinds, and resets all connections. */
+    /** Unbinds the port and resets all connections. */
     public void close() {
         closing = true;
         selector.wakeup();
@@ -122,7 +122,7 @@ public final class Listener {
             while (!closing && !(unbound.isDone() && open.isEmpty())) {
                 if (unbinding && channel.isOpen()) {
                     channel.close();
-                    // The system keeps the port until the selector has let go of it.
+                    // The port is released only when the selector deregisters the channel.
                     selector.selectNow(this::ready);
                     unbound.complete(Done.getInstance());
                 } else {
@@ -135,7 +135,7 @@ public final class Listener {
                 }
             }
         } catch (IOException e) {
-            LOG.error("port {} takes no more connections", port, e);
+            LOG.error("Port {} has failed and no longer accepts connections", port, e);
         } finally {
             open.forEach(socket -> socket.broke(new IOException("the port was closed")));
             unbound.complete(Done.getInstance());
@@ -147,10 +147,10 @@ public final class Listener {
             try {
                 socket.ready(ready.readyOps());
             } catch (CancelledKeyException e) {
-                LOG.trace("its stream has just closed {}", socket.remoteAddress());
+                LOG.trace("The connection from {} was closed concurrently", socket.remoteAddress());
             } catch (RuntimeException | OutOfMemoryError e) {
-                // The end of one connection, and not of the thread that all depend on.
-                LOG.warn("the connection of {} is reset", socket.remoteAddress(), e);
+                // Fail only this connection, because all others depend on this thread.
+                LOG.warn("Resetting the connection from {}", socket.remoteAddress(), e);
                 socket.broke(new IOException(e));
             }
         } else {
@@ -170,7 +170,7 @@ public final class Listener {
             }
         } catch (IOException e) {
             if (!failing) {
-                LOG.warn("port {} accepts no connection for now: {}", port, e.getMessage());
+                LOG.warn("Cannot accept connections on port {}; will retry: {}", port, e.getMessage());
             }
             failing = true;
             restUntilNanos = System.nanoTime() + REST.toNanos();
@@ -185,7 +185,7 @@ public final class Listener {
             socket = new SocketConnection(
                     connection, connection.register(selector, 0), rules.writeTimeout, sizes.another(), this::closed);
         } catch (IOException | RuntimeException e) {
-            LOG.debug("a connection to port {} ended before it was taken", port, e);
+            LOG.debug("A connection to port {} closed while it was being accepted", port, e);
             connection.close();
             return;
         }
@@ -193,12 +193,12 @@ public final class Listener {
         try {
             accepted.accept(socket);
         } catch (RuntimeException e) {
-            LOG.warn("the connection of {} is not served", socket.remoteAddress(), e);
+            LOG.warn("Cannot serve the connection from {}", socket.remoteAddress(), e);
             socket.abort();
         }
     }
 
-    /** The descriptor is given back, and the client told, when the selector has let go of it. */
+    /** Wakes the selector, because the socket is only really closed once the selector deregisters it. */
     private void closed(SocketConnection socket) {
         open.remove(socket);
         selector.wakeup();

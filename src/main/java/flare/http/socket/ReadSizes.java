@@ -5,12 +5,13 @@ import flare.memory.MemoryBudget.Reservation;
 import flare.model.ByteSize;
 
 /**
- * How much the sockets of one port read at a time. A connection holds a few pieces before anybody has decided whether to take its
- * request, so with large pieces a thousand uploads would fill the heap. While too many bytes wait in pieces, new pieces are small.
+ * Adapts the read size of a port's sockets to the available memory. A connection buffers a few reads before its request
+ * is admitted, so a thousand uploads with large reads would fill the heap. Reads are therefore small while too many
+ * bytes are buffered.
  */
 final class ReadSizes {
 
-    /** A small object that comes with its head in one piece is stored without a stream. */
+    /** Large enough for a small object and its request head, so that the object can be stored without a stream. */
     static final int LARGE_BYTES = (256 + 16) * 1024;
 
     static final int SMALL_BYTES = 8 * 1024;
@@ -23,12 +24,12 @@ final class ReadSizes {
         this(Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
     }
 
-    /** @param room for the last pieces of all sockets */
+    /** @param room the memory budget for the latest reads of all sockets, in bytes */
     ReadSizes(long room) {
         this.budget = new MemoryBudget(new ByteSize(room));
     }
 
-    /** One socket's part in it. Thread-safe. */
+    /** One socket's share of the budget. Thread-safe. */
     final class OfSocket {
 
         private final Reservation lastRead = budget.reserve(0);
@@ -37,7 +38,7 @@ final class ReadSizes {
             return (int) Math.max(SMALL_BYTES, Math.min(LARGE_BYTES, budget.available()));
         }
 
-        /** @param bytes of its last piece; none once its stream waits for more, or has ended */
+        /** @param bytes the size of the socket's latest read, or 0 once its stream asks for more or has ended */
         void holds(int bytes) {
             lastRead.resize(bytes);
         }

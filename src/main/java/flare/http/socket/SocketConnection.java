@@ -18,16 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An accepted connection, between its stream and the port's thread. Nothing here waits, and nothing is read before the stage asks.
+ * An accepted socket, shared by its stream and the selector thread. No method blocks, and nothing is read without
+ * demand.
  *
- * <p>The stream reads and writes as long as the socket lets it. What it has to wait for is read by the port's thread, which can so
- * go on watching the socket: a request and its answer then take no system call but the read and the write.
+ * <p>The stream reads and writes directly until the socket would block. If the stream is waiting for input, the
+ * selector thread does the read and keeps the socket registered. A request and its response then need only one read and
+ * one write system call.
  */
 public final class SocketConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(SocketConnection.class);
 
-    /** Used for one call at a time, so that a connection that waits has none. */
+    /** One buffer per thread, so that idle connections hold no direct memory. */
     private static final ThreadLocal<ByteBuffer> BUFFER =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(ReadSizes.LARGE_BYTES));
 
@@ -39,12 +41,12 @@ public final class SocketConnection {
     private final Consumer<SocketConnection> closed;
 
     private volatile @Nullable Consumer<Event> stream;
-    /** Whether the port's thread is to read next, and the stream waits for that. */
+    /** True if the stream is waiting for the selector thread to do the next read. */
     private boolean awaited;
 
     private volatile boolean writeBlocked;
 
-    /** What a socket tells its stream. */
+    /** An event that the socket delivers to its stream. */
     sealed interface Event {}
 
     record Came(ByteString bytes) implements Event {}
@@ -52,7 +54,7 @@ public final class SocketConnection {
     record Broke(IOException cause) implements Event {}
 
     enum Signal implements Event {
-        /** The client sends no more. */
+        /** The client has closed its side of the connection. */
         ENDED,
         WRITABLE
     }
@@ -78,19 +80,19 @@ public final class SocketConnection {
     }
 
     /**
-     * Takes what is to be sent and gives what comes; to be run once. It reads one piece ahead, which is how it notices a client that
-     * leaves while its request is worked on.
+     * Returns the socket as a flow, which may be run only once. It reads one element ahead in order to detect a client
+     * that disconnects while its request is being handled.
      */
     public Flow<ByteString, ByteString, NotUsed> flow() {
         return Flow.fromGraph(new SocketStage(this, writeTimeout)).detach();
     }
 
-    /** @param events is told on the port's thread */
+    /** Registers the stream's callback, which is called on the selector thread. */
     void tell(Consumer<Event> events) {
         stream = events;
     }
 
-    /** What has come; null if that is told later. Not to be asked again before. */
+    /** Returns the next input event, or null if the callback will deliver it. Do not call this again before then. */
     @Nullable
     Event next() {
         sizes.holds(0);
@@ -110,7 +112,7 @@ public final class SocketConnection {
         }
     }
 
-    /** Answers what is left of the bytes. If anything is, it is told when there is room again. */
+    /** Writes without blocking and returns the unwritten bytes. If any remain, a WRITABLE event follows. */
     ByteString write(ByteString bytes) throws IOException {
         ByteBuffer buffer = BUFFER.get();
         ByteString left = bytes;
@@ -129,12 +131,12 @@ public final class SocketConnection {
         return left;
     }
 
-    /** Returns true while bytes wait for the client to read what was sent before them. */
+    /** Returns true while a write is waiting for the client to read earlier data. */
     public boolean isWriteBlocked() {
         return writeBlocked;
     }
 
-    /** On the port's thread. */
+    /** Handles readiness. Called on the selector thread. */
     void ready(int operations) {
         if ((operations & SelectionKey.OP_WRITE) != 0) {
             key.interestOpsAnd(~SelectionKey.OP_WRITE);
@@ -152,7 +154,7 @@ public final class SocketConnection {
         }
     }
 
-    /** Where more comes than the stream has asked for, it reads by itself from then on, until it has caught up. */
+    /** Returns true if the stream is waiting for input. Otherwise leaves reading to the stream until it catches up. */
     private synchronized boolean takeTurnToRead() {
         if (!awaited) {
             key.interestOpsAnd(~SelectionKey.OP_READ);
@@ -180,7 +182,7 @@ public final class SocketConnection {
 
     private void hold(int bytes) {
         sizes.holds(bytes);
-        // Its stream may have closed it while the port's thread read.
+        // The stream may have closed the socket while the selector thread was reading.
         if (!channel.isOpen()) {
             sizes.holds(0);
         }
@@ -194,7 +196,7 @@ public final class SocketConnection {
         }
     }
 
-    /** Null unless the socket is closed. */
+    /** Registers interest in an operation. Returns a failure event if the socket is closed, and otherwise null. */
     private @Nullable Broke watch(int operation) {
         try {
             key.interestOpsOr(operation);
@@ -212,35 +214,35 @@ public final class SocketConnection {
         }
     }
 
-    /** Resets the connection, and tells its stream. */
+    /** Resets the connection and notifies its stream. */
     void broke(IOException cause) {
         abort();
         told(new Broke(cause));
     }
 
-    /** The client reads an end behind what was written, and may go on sending. */
+    /** Half-closes the connection. The client may continue to send. */
     void endOutput() throws IOException {
         channel.shutdownOutput();
     }
 
-    /** Resets the connection, so that the client does not take what it got for all. Nothing if it is closed. */
+    /** Resets the connection, so that the client does not mistake a partial response for a complete one. */
     public void abort() {
         try {
             if (channel.isOpen()) {
                 channel.setOption(StandardSocketOptions.SO_LINGER, 0);
             }
         } catch (IOException e) {
-            LOG.debug("the connection of {} is closed in place of being reset", remoteAddress, e);
+            LOG.debug("Cannot reset the connection from {}; closing it instead", remoteAddress, e);
         }
         close();
     }
 
-    /** What was written is still sent. */
+    /** Closes the connection normally. Data that was already written is still delivered. */
     public void close() {
         try {
             channel.close();
         } catch (IOException e) {
-            LOG.debug("the connection of {} was not closed well", remoteAddress, e);
+            LOG.debug("Cannot close the connection from {}", remoteAddress, e);
         }
         sizes.holds(0);
         closed.accept(this);

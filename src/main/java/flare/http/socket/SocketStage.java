@@ -19,14 +19,14 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A socket in a stream. A stage of its own because Pekko's has an actor read and write for it, and another thread change what is
- * waited for, with each piece.
+ * Connects a socket to a stream. It replaces Pekko's TCP stage, which passes each element through an actor and wakes
+ * the selector thread for it. That overhead was a quarter of the CPU time of a small GET (see decision 0037).
  *
  * <pre>
  *   in ──► write ──► socket ──► read ──► out
  * </pre>
  *
- * Each way ends by itself, and the socket is closed when both have. A failure of either, or of the socket, resets the connection.
+ * The directions end independently, and the socket closes when both have ended. Any failure resets the connection.
  *
  * <p>A blocked write is also retried on a timer. Linux reports a full socket as writable only when a third of its send buffer is
  * free, which takes a slow client many minutes. It accepts bytes as soon as any space is free, and that shows the client's progress.
@@ -62,7 +62,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
         private final AsyncCallback<Event> events = createAsyncCallback(this::on);
         private ByteString unwritten = ByteString.emptyByteString();
-        /** Whether the socket was asked for what comes next, and has not answered. */
+        /** True while a read is outstanding. */
         private boolean asked;
 
         /** When the pending bytes arrived, or the socket last accepted some of them. */
@@ -107,7 +107,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
         @Override
         public void preStart() {
-            // The last bytes may have to wait for room when both ways have ended.
+            // Keep the stage alive after both directions have ended, because a final write may still be pending.
             setKeepGoing(true);
             socket.tell(events::invoke);
             pull(in);
@@ -117,8 +117,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             if (event instanceof SocketConnection.Came came) {
                 asked = false;
                 if (isClosed(out)) {
-                    // Nobody wants it. To read on shows when the connection breaks, and lets the client come to its
-                    // answer.
+                    // Discard the data but keep reading, which detects a broken connection and unblocks the client.
                     read();
                 } else {
                     push(out, came.bytes());
@@ -144,7 +143,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             asked = true;
             Event next = socket.next();
             if (next != null && isClosed(out)) {
-                // By the mailbox: a client that sends for ever must not keep the thread.
+                // Go through the mailbox, so that a client that never stops sending cannot monopolize the thread.
                 events.invoke(next);
             } else if (next != null) {
                 on(next);
@@ -198,7 +197,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
         @Override
         public void postStop() {
-            // This stage stays in memory while a timer of its stream waits, which in a crowd may be long.
+            // Release the data now, because a pending timer can keep a finished stage in memory for a long time.
             unwritten = ByteString.emptyByteString();
             if (!closed) {
                 socket.abort();

@@ -1,4 +1,4 @@
-/** A port's sockets as streams of bytes, without an actor between a stream and its socket. */
+/** Server sockets as byte streams. Replaces Pekko's TCP server, which puts an actor between stream and socket. */
 @NullMarked
 package flare.http.socket;
 

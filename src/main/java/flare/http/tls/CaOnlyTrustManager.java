@@ -9,15 +9,15 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Trusts whoever the authority signed, at whatever address: addresses of nodes change, and who a node is they prove above TLS
- * (docs/decisions/0022).
+ * Trusts any certificate signed by the certificate authority, without checking the host name. Node addresses change,
+ * and nodes prove their identity above TLS (see decision 0022).
  */
 final class CaOnlyTrustManager extends X509ExtendedTrustManager {
 
     private final Supplier<X509ExtendedTrustManager> current;
     private final Consumer<String> refused;
 
-    /** @param refused told why a certificate is not trusted */
+    /** @param refused receives the reason when a certificate is rejected */
     CaOnlyTrustManager(Supplier<X509ExtendedTrustManager> current, Consumer<String> refused) {
         this.current = current;
         this.refused = refused;
@@ -48,7 +48,7 @@ final class CaOnlyTrustManager extends X509ExtendedTrustManager {
                 + why.getMessage();
     }
 
-    // The other forms would compare the host, where the connection asks for it.
+    // These overloads ignore the connection, because the default ones would verify its host name.
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)

@@ -3,7 +3,7 @@ package flare.http.tls;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** A certificate or key can't be served; the message names the file and what is wrong with it. */
+/** Thrown if a certificate or key cannot be used. The message names the file and the problem. */
 public final class CertificateRefusedException extends RuntimeException {
 
     CertificateRefusedException(Path file, String reason, @Nullable Throwable cause) {

@@ -10,8 +10,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key that is good now, for a library that takes a key manager once. A client shows it whatever {@code issuers} the server
- * names: such a library names those of its start, and whom it trusts now may be others.
+ * A key manager that delegates to the most recently loaded key, for libraries that are configured only once. As a
+ * client it ignores the {@code issuers} that the server requests, because such a server still lists those from its
+ * startup.
  */
 final class CurrentKey extends X509ExtendedKeyManager {
 

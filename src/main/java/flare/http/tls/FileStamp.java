@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What tells that a file was replaced or written to.
+ * The attributes of a file that change when it is modified or replaced.
  *
- * @param attributes empty where the file is not there, or can't be looked at
+ * @param attributes empty if the file is missing or inaccessible
  */
 public record FileStamp(List<Object> attributes) {
 

@@ -21,9 +21,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * A node's certificate with its key, and the authority whose certificates it accepts: as read at one moment.
+ * A snapshot of a node's certificate, its private key, and the certificate authorities that it trusts.
  *
- * @param notAfter when the first of its chain expires
+ * @param notAfter the earliest expiry time in the certificate chain
  */
 record NodeKeys(
         X509Certificate leaf,
@@ -33,19 +33,21 @@ record NodeKeys(
         SSLContext context) {
 
     private static final char[] NONE = {};
-    /** Those that netty's OpenSSL provider has an authentication method for, by which Ratis' ports speak TLS. */
+    /** The key algorithms supported by Netty's OpenSSL provider, which Ratis uses for TLS. */
     private static final Set<String> ALGORITHMS = Set.of("RSA", "EC");
 
-    /** What TLS 1.3 says of how a server's key is used: to sign. */
+    /** The authentication type that the JDK uses for TLS 1.3, in which the server's key only signs. */
     private static final String TLS_13 = "UNKNOWN";
 
     /**
-     * @param ca may hold several authorities, so that one can follow another
-     * @param chain this node's certificate, behind it those that issued it below the authority
+     * @param ca one or more certificate authorities, which allows rotating them
+     * @param chain the node's certificate, followed by any intermediate certificates
      */
     record Files(Path ca, Path chain, Path key) {}
 
-    /** Throws {@link CertificateRefusedException} for what other nodes would refuse, too. */
+    /**
+     * Loads the files. Throws {@link CertificateRefusedException} if they are invalid or other nodes would reject them.
+     */
     static NodeKeys load(Files files, Instant now) {
         List<X509Certificate> authorities = ServerCertificate.chain(PemFile.read(files.ca()));
         List<X509Certificate> chain = ServerCertificate.chain(PemFile.read(files.chain()));
@@ -55,7 +57,7 @@ record NodeKeys(
             if (authority.getBasicConstraints() < 0) {
                 throw new CertificateRefusedException(
                         files.ca(),
-                        "the certificate of " + authority.getSubjectX500Principal() + " in it is no authority's",
+                        "the certificate of " + authority.getSubjectX500Principal() + " is not a CA certificate",
                         null);
             }
         }
@@ -64,7 +66,7 @@ record NodeKeys(
         if (!ALGORITHMS.contains(algorithm)) {
             throw new CertificateRefusedException(
                     files.chain(),
-                    "its key is of " + algorithm + ": the metadata log takes RSA and EC keys only",
+                    "the key algorithm is " + algorithm + ", but the metadata log supports only RSA and EC keys",
                     null);
         }
         try {
@@ -76,7 +78,7 @@ record NodeKeys(
                     new KeyManager[] {keys}, new TrustManager[] {new CaOnlyTrustManager(() -> trust, why -> {})}, null);
             return new NodeKeys(chain.get(0), ServerCertificate.notAfter(chain), keys, trust, context);
         } catch (GeneralSecurityException | IOException e) {
-            throw new CertificateRefusedException(files.chain(), "it can't be used: " + e.getMessage(), e);
+            throw new CertificateRefusedException(files.chain(), "cannot use the certificate: " + e.getMessage(), e);
         }
     }
 
@@ -93,8 +95,8 @@ record NodeKeys(
             if (now.isBefore(from)) {
                 throw new CertificateRefusedException(
                         file,
-                        "the certificate of " + certificate.getSubjectX500Principal() + " is good only from " + from
-                                + " on, which this machine's clock has not reached",
+                        "the certificate of " + certificate.getSubjectX500Principal() + " is not valid until " + from
+                                + "; check this machine's clock",
                         null);
             }
         }
@@ -108,11 +110,11 @@ record NodeKeys(
         } catch (CertificateException e) {
             throw new CertificateRefusedException(
                     files.chain(),
-                    "other nodes would refuse the certificate of "
+                    "other nodes would reject the certificate of "
                             + chain.get(0).getSubjectX500Principal() + ", issued by "
                             + chain.get(0).getIssuerX500Principal() + ": " + files.ca()
-                            + " must hold its authority, and its key usages, if it names any, must be those of both"
-                            + " server and client: " + e.getMessage(),
+                            + " must contain its certificate authority, and any key usages must allow both server and"
+                            + " client authentication: " + e.getMessage(),
                     e);
         }
     }
@@ -141,7 +143,8 @@ record NodeKeys(
         } catch (KeyStoreException e) {
             throw new CertificateRefusedException(
                     files.chain(),
-                    "its certificates are no chain: the node's own must come first, each issued by the one after it",
+                    "invalid certificate chain: the node's certificate must come first, and each "
+                            + "certificate must be followed by its issuer",
                     e);
         }
     }

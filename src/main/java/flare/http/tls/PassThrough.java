@@ -6,7 +6,7 @@ import org.apache.pekko.stream.stage.AbstractInOutHandler;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
-/** One direction of a connection within a stage, as it is: its end is carried on, and the other direction goes on. */
+/** Stage handlers that forward one direction of a connection unchanged, independently of the other direction. */
 final class PassThrough extends AbstractInOutHandler {
 
     private final GraphStageLogic logic;
@@ -20,9 +20,9 @@ final class PassThrough extends AbstractInOutHandler {
     }
 
     /**
-     * Takes the place of what handled both before.
+     * Replaces the current handlers of the inlet and outlet.
      *
-     * @param taken from the inlet already
+     * @param taken bytes already read from the inlet
      */
     void begin(ByteString taken) {
         logic.setHandler(in, this);

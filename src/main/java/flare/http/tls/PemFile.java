@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The blocks of a PEM file (RFC 7468); what stands between them is commentary. */
+/** The blocks of a PEM file (RFC 7468). Text between the blocks is ignored. */
 record PemFile(Path path, List<Block> blocks) {
 
     private static final Pattern BLOCK =
@@ -23,15 +23,15 @@ record PemFile(Path path, List<Block> blocks) {
         blocks = List.copyOf(blocks);
     }
 
-    /** @param label such as {@code CERTIFICATE} */
+    /** @param label the block type, such as {@code CERTIFICATE} */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Block(String label, byte[] der) {}
 
-    /** Throws {@link CertificateRefusedException} for a file that can't be read or holds no block. */
+    /** Throws {@link CertificateRefusedException} if the file is unreadable or is not valid PEM. */
     static PemFile read(Path path) {
         String text = text(path);
         if (text.contains("Proc-Type: 4,ENCRYPTED")) {
-            throw new CertificateRefusedException(path, "an encrypted key must be decrypted", null);
+            throw new CertificateRefusedException(path, "the key is encrypted and must be decrypted first", null);
         }
         List<Block> blocks = new ArrayList<>();
         Matcher matcher = BLOCK.matcher(text);
@@ -41,16 +41,17 @@ record PemFile(Path path, List<Block> blocks) {
             } catch (IllegalArgumentException e) {
                 throw new CertificateRefusedException(
                         path,
-                        "its block '" + matcher.group(1) + "' is no Base64; an encrypted key must be decrypted",
+                        "the '" + matcher.group(1)
+                                + "' block is not valid Base64; an encrypted key must be decrypted first",
                         e);
             }
         }
         if (blocks.isEmpty()) {
             throw new CertificateRefusedException(
-                    path, "it holds nothing in PEM (-----BEGIN …-----); DER and PKCS#12 files must be converted", null);
+                    path, "no PEM data found (-----BEGIN …-----); convert DER and PKCS#12 files to PEM", null);
         }
         if (BEGIN.matcher(text).results().count() != blocks.size()) {
-            throw new CertificateRefusedException(path, "a block in it has no end (-----END …-----)", null);
+            throw new CertificateRefusedException(path, "a PEM block has no end line (-----END …-----)", null);
         }
         return new PemFile(path, blocks);
     }
@@ -59,9 +60,9 @@ record PemFile(Path path, List<Block> blocks) {
         try {
             return SecretFile.readLeniently(path);
         } catch (NoSuchFileException e) {
-            throw new CertificateRefusedException(path, "there is no such file", e);
+            throw new CertificateRefusedException(path, "no such file", e);
         } catch (IOException e) {
-            throw new CertificateRefusedException(path, "it can't be read: " + IoReason.of(e), e);
+            throw new CertificateRefusedException(path, "cannot read the file: " + IoReason.of(e), e);
         }
     }
 

@@ -3,21 +3,17 @@ package flare.http.tls;
 import java.net.InetSocketAddress;
 import javax.net.ssl.SSLEngine;
 
-/** How one port speaks TLS. */
+/** The TLS configuration of a port. */
 public interface PortTls {
 
-    /** For one new connection, of the server's side. */
+    /** Creates a server-side engine for a new connection. */
     SSLEngine engine();
 
-    /** Whether clients may also speak plain HTTP: their first byte tells. */
+    /** Returns true if clients may also use plain HTTP, which is detected from their first byte. */
     default boolean isOptional() {
         return false;
     }
 
-    /**
-     * Told of a connection that ended before its handshake was done: of each, or of none where strangers may connect.
-     *
-     * @param why a sentence
-     */
+    /** Called when a handshake fails. Public ports ignore this by default, because anyone may connect to them. */
     default void refused(InetSocketAddress from, String why) {}
 }

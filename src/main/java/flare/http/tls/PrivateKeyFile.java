@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads the private key of a certificate: PKCS#8, or the older forms for RSA (PKCS#1) and elliptic curves (SEC 1), which
- * Java does not read. Those lack only the name of the algorithm, which the certificate has: wrapped with it they are PKCS#8.
+ * Reads a certificate's private key in PKCS#8, PKCS#1 (RSA) or SEC 1 (EC) format. Java reads only PKCS#8, so the two
+ * older formats are converted by adding the algorithm identifier from the certificate.
  */
 final class PrivateKeyFile {
 
@@ -27,25 +27,24 @@ final class PrivateKeyFile {
 
     private PrivateKeyFile() {}
 
-    /** Throws {@link CertificateRefusedException} for what is no such key, or not the key of the certificate. */
+    /** Throws {@link CertificateRefusedException} if the key is invalid or does not match the certificate. */
     static PrivateKey read(PemFile file, PublicKey ofCertificate) {
         if (!file.all(ENCRYPTED).isEmpty()) {
             throw new CertificateRefusedException(
-                    file.path(), "the key is encrypted: 'openssl pkey -in FILE -out OTHER' decrypts it", null);
+                    file.path(), "the key is encrypted; decrypt it with 'openssl pkey -in FILE -out OTHER'", null);
         }
         try {
             byte[] encoded = pkcs8(file, ofCertificate);
             PrivateKey key =
                     KeyFactory.getInstance(algorithm(ofCertificate)).generatePrivate(new PKCS8EncodedKeySpec(encoded));
             if (!belong(key, ofCertificate)) {
-                throw new CertificateRefusedException(file.path(), "it is not the key of the certificate", null);
+                throw new CertificateRefusedException(file.path(), "the key does not match the certificate", null);
             }
             return key;
         } catch (GeneralSecurityException e) {
             throw new CertificateRefusedException(
                     file.path(),
-                    "it is not the key of the certificate, which is one of " + algorithm(ofCertificate)
-                            + ", or damaged",
+                    "the key is corrupt or does not match the certificate's " + algorithm(ofCertificate) + " key",
                     e);
         }
     }
@@ -67,7 +66,7 @@ final class PrivateKeyFile {
         }
         throw new CertificateRefusedException(
                 file.path(),
-                "it holds no private key (-----BEGIN PRIVATE KEY-----, or RSA PRIVATE KEY, or EC PRIVATE KEY)",
+                "no private key found (-----BEGIN PRIVATE KEY-----, RSA PRIVATE KEY or EC PRIVATE KEY)",
                 null);
     }
 
@@ -91,7 +90,7 @@ final class PrivateKeyFile {
         return signature.verify(signed);
     }
 
-    /** The first element of a SubjectPublicKeyInfo (RFC 5280 section 4.1): the algorithm and its curve. */
+    /** Returns the algorithm and curve, the first element of a SubjectPublicKeyInfo (RFC 5280 section 4.1). */
     private static byte[] algorithmIdentifier(byte[] publicKey) {
         int start = contentOf(publicKey, 0);
         int content = contentOf(publicKey, start);
@@ -122,7 +121,7 @@ final class PrivateKeyFile {
         }
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         all.write(tag);
-        // DER wants the shortest form; a key file is far below 16 MiB.
+        // DER requires the shortest length encoding. Three bytes are enough for any key.
         int size = content.size();
         int lengthBytes = size < 0x80 ? 0 : size < 0x100 ? 1 : size < 0x10000 ? 2 : 3;
         all.write(lengthBytes == 0 ? size : 0x80 | lengthBytes);

@@ -44,7 +44,9 @@ final class ServerCertificate {
                 .toArray(String[]::new);
     }
 
-    /** Throws {@link CertificateRefusedException}. Whether it is valid now is not asked: clients do. */
+    /**
+     * Loads the files, or throws {@link CertificateRefusedException}. Checking the validity period is left to clients.
+     */
     static ServerCertificate load(Path chainFile, Path keyFile) {
         List<X509Certificate> chain = chain(PemFile.read(chainFile));
         PrivateKey key = PrivateKeyFile.read(PemFile.read(keyFile), chain.get(0).getPublicKey());
@@ -59,12 +61,12 @@ final class ServerCertificate {
                         CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der)));
             } catch (CertificateException e) {
                 throw new CertificateRefusedException(
-                        file.path(), "certificate " + (chain.size() + 1) + " in it is damaged: " + e.getMessage(), e);
+                        file.path(), "certificate " + (chain.size() + 1) + " is corrupt: " + e.getMessage(), e);
             }
         }
         if (chain.isEmpty()) {
             throw new CertificateRefusedException(
-                    file.path(), "it holds no certificate (-----BEGIN CERTIFICATE-----)", null);
+                    file.path(), "no certificate found (-----BEGIN CERTIFICATE-----)", null);
         }
         return chain;
     }
@@ -83,20 +85,21 @@ final class ServerCertificate {
         } catch (KeyStoreException e) {
             throw new CertificateRefusedException(
                     chainFile,
-                    "its certificates are no chain: the server's own must come first, each issued by the one after it",
+                    "invalid certificate chain: the server's certificate must come first, and each "
+                            + "certificate must be followed by its issuer",
                     e);
         } catch (GeneralSecurityException | IOException e) {
-            throw new CertificateRefusedException(chainFile, "it can't be served: " + e.getMessage(), e);
+            throw new CertificateRefusedException(chainFile, "cannot use the certificate: " + e.getMessage(), e);
         }
     }
 
-    /** Those with forward secrecy and authenticated encryption. */
+    /** Returns true for cipher suites with forward secrecy and authenticated encryption. */
     private static boolean isModern(String suite) {
         boolean tls13 = suite.startsWith("TLS_AES_") || suite.startsWith("TLS_CHACHA20_");
         return tls13 || (suite.startsWith("TLS_ECDHE_") && (suite.contains("_GCM_") || suite.contains("_CHACHA20_")));
     }
 
-    /** For one connection. */
+    /** Creates a server-side engine for a new connection. */
     SSLEngine engine() {
         SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(false);
@@ -117,7 +120,7 @@ final class ServerCertificate {
         return notAfter;
     }
 
-    /** When the first of them expires: who goes by that one takes the others no more. */
+    /** Returns the earliest expiry time in the chain, after which clients reject the whole chain. */
     static Instant notAfter(List<X509Certificate> chain) {
         return chain.stream()
                 .map(certificate -> certificate.getNotAfter().toInstant())
@@ -125,7 +128,7 @@ final class ServerCertificate {
                 .orElseThrow();
     }
 
-    /** Its DNS names; without any its subject. */
+    /** Returns the certificate's DNS names, or its subject if it has none. */
     List<String> names() {
         try {
             Collection<List<?>> alternatives = leaf.getSubjectAlternativeNames();

@@ -7,7 +7,7 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.util.ByteString;
 
-/** One connection's engine, of the server's side, with what {@link TlsStage} asks of it beyond bytes for bytes. */
+/** Wraps a connection's server-side {@link SSLEngine} with the handshake and close handling for {@link TlsStage}. */
 final class TlsEngine {
 
     static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -41,23 +41,23 @@ final class TlsEngine {
         return engine.isOutboundDone();
     }
 
-    /** The longest record, encrypted. */
+    /** Returns the maximum size of an encrypted record. */
     int recordBytes() {
         return engine.getSession().getPacketBufferSize();
     }
 
-    /** A buffer for so many bytes, encrypted, and one record more. */
+    /** Allocates a buffer for the encrypted form of {@code length} bytes plus one more record. */
     ByteBuffer roomFor(int length) {
         int overhead = recordBytes() - RECORD_BYTES;
         return ByteBuffer.allocate(length + (length / RECORD_BYTES + 1) * overhead + recordBytes());
     }
 
-    /** The longest record, decrypted. */
+    /** Returns the maximum size of a decrypted record. */
     int plainBytes() {
         return engine.getSession().getApplicationBufferSize();
     }
 
-    /** Whether there was one. */
+    /** Runs a delegated task, and returns false if there was none. */
     boolean runTask() {
         Runnable task = engine.getDelegatedTask();
         if (task != null) {
@@ -77,14 +77,15 @@ final class TlsEngine {
     private SSLEngineResult watched(SSLEngineResult result) throws SSLException {
         boolean open = !engine.isInboundDone() && !engine.isOutboundDone();
         if (handshaken && open && !isTls13() && isHandshaking(result.getHandshakeStatus(), false)) {
+            // Renegotiation costs the server far more than the client, which allows denial of service.
             engine.closeOutbound();
-            throw new SSLException("a new handshake costs the server far more than the client, and is not needed");
+            throw new SSLException("TLS renegotiation is not allowed");
         }
         handshaken |= result.getHandshakeStatus() == HandshakeStatus.FINISHED;
         return result;
     }
 
-    /** Once one direction has ended, Java's engine asks without end that the other does: in TLS 1.3 it may go on. */
+    /** Ignores the engine's endless requests to close the other direction, because TLS 1.3 allows a half-close. */
     boolean isHandshaking(HandshakeStatus status, boolean outputEnded) {
         return switch (status) {
             case FINISHED, NOT_HANDSHAKING -> false;
@@ -94,7 +95,7 @@ final class TlsEngine {
         };
     }
 
-    /** The last word of this direction. */
+    /** Closes the outbound direction and returns the close_notify alert. */
     ByteString closeNotify() throws SSLException {
         engine.closeOutbound();
         ByteBuffer out = ByteBuffer.allocate(4 * recordBytes());
@@ -105,7 +106,7 @@ final class TlsEngine {
         return bytes(out);
     }
 
-    /** What the engine says of its failure, if anything. */
+    /** Returns the alert that the engine sends after a failure, if there is one. */
     ByteString alert() {
         try {
             ByteBuffer out = ByteBuffer.allocate(2 * recordBytes());
@@ -116,7 +117,7 @@ final class TlsEngine {
         }
     }
 
-    /** What was put into a buffer, which is not to be used any more. */
+    /** Wraps the written part of a buffer without copying. The buffer must not be reused. */
     static ByteString bytes(ByteBuffer out) {
         return ByteString.fromArrayUnsafe(out.array(), out.arrayOffset(), out.position());
     }

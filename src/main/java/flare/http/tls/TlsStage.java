@@ -21,26 +21,26 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The server's side of TLS.
+ * Server-side TLS as a stream stage.
  *
  * <pre>
  *   server ──plainIn──► wrap ──cipherOut──► socket
  *   server ◄─plainOut── unwrap ◄─cipherIn── socket
  * </pre>
  *
- * A stage of its own, since Pekko's ends both directions when a client ends one, holds some 90 KiB a connection, and has no
- * limit for the handshake: here it must be done within a set time from its first byte. The directions end one by one, as
- * those of a socket do. Who speaks HTTP without TLS is told so in HTTP, or served all the same where the port takes both.
+ * It replaces Pekko's TLS stage, which closes both directions when the client closes one, holds about 90 KiB per
+ * connection, and has no handshake timeout. Here the directions close independently, like those of a socket.
+ * A client that sends plain HTTP gets an HTTP error, or is served normally if TLS is optional on the port.
  */
 public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString, ByteString, ByteString>> {
 
-    /** The type of a record that begins a handshake (RFC 8446 section 5.1). */
+    /** The record type that starts a handshake (RFC 8446 section 5.1). */
     private static final byte HANDSHAKE_RECORD = 0x16;
 
-    /** What is encrypted, or decrypted, into one piece. */
+    /** The maximum number of bytes to encrypt or decrypt into one stream element. */
     private static final int PIECE_BYTES = 256 * 1024;
 
-    private static final String NOT_TLS = "this port speaks HTTPS only: use https:// instead of http://\n";
+    private static final String NOT_TLS = "This port accepts only HTTPS: use https:// instead of http://\n";
     private static final ByteString NOT_TLS_ANSWER = ByteString.fromString(
             "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\nContent-Length: "
                     + NOT_TLS.length() + "\r\n\r\n" + NOT_TLS,
@@ -62,9 +62,8 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
     private final Optional<Runnable> withoutTls;
 
     /**
-     * @param engine of one connection
-     * @param refused told why one that spoke got no connection
-     * @param withoutTls told that the client speaks no TLS, where it need not
+     * @param refused receives the reason when a handshake fails
+     * @param withoutTls if present, plain HTTP is allowed, and this is called when a client uses it
      */
     public TlsStage(
             SSLEngine engine, Duration handshakeLimit, Consumer<String> refused, Optional<Runnable> withoutTls) {
@@ -86,17 +85,17 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
 
     private final class Logic extends TimerGraphStageLogic {
         private final TlsEngine tls = new TlsEngine(engine);
-        /** Not encrypted yet, ready to be read. */
+        /** Outbound bytes that are waiting to be encrypted. */
         private ByteBuffer plain = TlsEngine.NOTHING;
-        /** Not decrypted yet, ready to be read. */
+        /** Inbound bytes that are waiting to be decrypted. */
         private ByteBuffer cipher = TlsEngine.NOTHING;
-        /** Waits to be taken. */
+        /** Decrypted bytes that are waiting for demand. */
         private ByteString decrypted = ByteString.emptyByteString();
 
         private boolean begun;
-        /** What there is of a record is not all of it. */
+        /** True if more input is needed to complete a record. */
         private boolean starved = true;
-        /** Nothing more is said, and what comes is not read. */
+        /** True once the session has ended. Nothing more is sent, and input is discarded. */
         private boolean over;
 
         Logic() {
@@ -118,7 +117,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             completeStage();
         }
 
-        /** Goes as far as there are bytes and demand. */
+        /** Makes as much progress as the available bytes and demand allow. */
         private void run() {
             if (over) {
                 readOn();
@@ -146,13 +145,13 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             }
         }
 
-        /** Or each idle connection would keep its last request and answer. */
+        /** Drops consumed buffers, so that idle connections do not retain their last request and response. */
         private void letGoOfWhatIsDone() {
             plain = plain.hasRemaining() ? plain : TlsEngine.NOTHING;
             cipher = cipher.hasRemaining() ? cipher : TlsEngine.NOTHING;
         }
 
-        /** Both directions, whether the first got on or not. */
+        /** Processes both directions, and returns true if either made progress. */
         private boolean transfer() throws SSLException {
             boolean read = decrypt();
             return encrypt() || read;
@@ -167,10 +166,10 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             };
         }
 
-        /** What the engine itself has to say; several records go as one piece. */
+        /** Sends the engine's own handshake records, several in one element. */
         private boolean wrap() throws SSLException {
             if (isClosed(cipherOut)) {
-                // Nothing can be said any more: what comes is read only for its end.
+                // The output is closed, so input is read only to detect its end.
                 cipher = TlsEngine.NOTHING;
                 starved = true;
             }
@@ -207,7 +206,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             return give(out);
         }
 
-        /** The answer is whole: says so, and ends this direction only. */
+        /** Sends close_notify after the last response, and ends only the outbound direction. */
         private boolean closeOutput() throws SSLException {
             ByteString lastWord = tls.closeNotify();
             if (!lastWord.isEmpty()) {
@@ -217,7 +216,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             return false;
         }
 
-        /** During a handshake: one record. */
+        /** Decrypts one record during a handshake. */
         private boolean unwrap() throws SSLException {
             if (starved || tls.isInboundDone()) {
                 return false;
@@ -259,11 +258,11 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             return result;
         }
 
-        /** After the client's last word, be it said or only the end of the socket's bytes. */
+        /** Ends the inbound direction after the client's close_notify or the end of the socket's input. */
         private void endInput() {
             boolean ended = tls.isInboundDone() || (isClosed(cipherIn) && starved);
             if (ended && !tls.isHandshaken()) {
-                // A hello may be refused before the socket has asked for anything: the alert waits for that.
+                // If the ClientHello was rejected before the socket signaled demand, wait so that the alert is sent.
                 if (tls.status() != HandshakeStatus.NEED_WRAP || isClosed(cipherOut)) {
                     end(ByteString.emptyByteString());
                 }
@@ -329,8 +328,8 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
         }
 
         /**
-         * The socket is read on for a while, or the client would get a reset instead of what was said last. A client that does
-         * not end the connection by then has it closed; what was written goes on its way all the same.
+         * Keeps reading for a while, because closing with unread input would reset the connection and lose the last
+         * bytes sent. After the timeout the connection is closed normally, so written data is still delivered.
          */
         private void linger() {
             over = true;
@@ -341,7 +340,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
 
         private void speaksNoTls(ByteString first) {
             if (withoutTls.isEmpty()) {
-                refused.accept("it does not speak TLS");
+                refused.accept("the client does not use TLS");
                 end(NOT_TLS_ANSWER);
                 return;
             }

@@ -1,4 +1,4 @@
-/** Certificates and keys as files, and TLS as a stage of a connection. */
+/** Loading and reloading of certificates and keys, and the TLS stage of a connection. */
 @NullMarked
 package flare.http.tls;
 

@@ -16,13 +16,12 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * What all processes of a cluster share: the secret that signs, and others that are accepted beside it while the cluster
- * goes from one to the next. It may be replaced while it is in use. Never shown: no equals, no toString, no way to read it
- * back.
+ * The secret that all processes of a cluster share. One secret signs, and others may be accepted during a rotation. The
+ * secrets can be replaced while in use. To prevent leaks, this class has no equals, toString or getter.
  */
 public final class ClusterSecret {
 
-    /** To go from one to another takes two. */
+    /** The maximum number of accepted secrets. A rotation needs two. */
     static final int MAX_SECRETS = 8;
 
     private static final String ALGORITHM = "HmacSHA256";
@@ -32,8 +31,8 @@ public final class ClusterSecret {
     private static final int FINGERPRINT_BYTES = 4;
 
     /**
-     * One secret. Older versions treat a byte order mark as part of the secret, and must understand this one during a rolling
-     * upgrade. So a secret signs as it was written, and is accepted both with and without a mark.
+     * One secret. Older versions treat a byte order mark as part of the secret, and must still verify signatures during
+     * a rolling upgrade. A secret therefore signs as it was written, and is accepted both with and without a mark.
      */
     private record Key(SecretKeySpec written, SecretKeySpec clean, List<SecretKeySpec> accepted) {
 
@@ -53,7 +52,7 @@ public final class ClusterSecret {
         }
     }
 
-    /** The first signs; never empty. */
+    /** The accepted secrets, of which the first one signs. Never empty. */
     private volatile List<Key> keys;
 
     private ClusterSecret(List<Key> keys) {
@@ -61,9 +60,8 @@ public final class ClusterSecret {
     }
 
     /**
-     * Throws {@link IllegalArgumentException} for a secret short enough to be guessed; the message does not hold it.
-     *
-     * @param text a secret on each line: the first signs, all are accepted
+     * Parses one secret per line. The first one signs, and all are accepted. Throws {@link IllegalArgumentException} if
+     * a secret is too short; the message does not include the secret.
      */
     public static ClusterSecret of(String text) {
         return new ClusterSecret(parse(text));
@@ -78,34 +76,31 @@ public final class ClusterSecret {
             byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
             if (bytes.length < NodeSettings.MIN_SECRET.bytes()) {
                 throw new IllegalArgumentException("the cluster secret has " + bytes.length + " bytes"
-                        + (keys.isEmpty() ? "" : " on line " + (keys.size() + 1)) + ": at least "
-                        + NodeSettings.MIN_SECRET.bytes() + " random ones are allowed");
+                        + (keys.isEmpty() ? "" : " on line " + (keys.size() + 1)) + ", but needs at least "
+                        + NodeSettings.MIN_SECRET.bytes() + " random bytes");
             }
             keys.add(Key.of(line));
         }
         if (keys.isEmpty() || keys.size() > MAX_SECRETS) {
             throw new IllegalArgumentException(
-                    "there are " + keys.size() + " cluster secrets, one a line: 1 to " + MAX_SECRETS + " are allowed");
+                    "found " + keys.size() + " cluster secrets; expected 1 to " + MAX_SECRETS + ", one per line");
         }
         return List.copyOf(keys);
     }
 
-    /** From now on other ones sign and are accepted; refuses as {@link #of} and then changes nothing. */
+    /** Replaces the secrets. If the text is invalid, throws like {@link #of} and keeps the current ones. */
     void replace(String text) {
         keys = parse(text);
     }
 
-    /** Text for a new secret, to be written to a file that only its owner reads. */
+    /** Generates a new secret. Store it in a file that only its owner can read. */
     public static String randomText(SecureRandom random) {
         byte[] bytes = new byte[RANDOM_BYTES];
         random.nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
     }
 
-    /**
-     * Of each secret in its order, what shows that two processes have the same and tells nothing else of it: the beginning of
-     * what it signs.
-     */
+    /** Returns a short hash of each secret, in order, so that operators can compare secrets without revealing them. */
     public List<String> fingerprints() {
         return keys.stream()
                 .map(key -> HexFormat.of().formatHex(sign(key.clean(), "flare-fingerprint-v1"), 0, FINGERPRINT_BYTES))
@@ -116,7 +111,7 @@ public final class ClusterSecret {
         return sign(keys.get(0).written(), message);
     }
 
-    /** What the message's signature may be: under each secret that is accepted. */
+    /** Returns the message's signature under each accepted secret. */
     List<byte[]> accepted(String message) {
         return acceptedKeys().map(key -> sign(key, message)).toList();
     }
@@ -125,18 +120,18 @@ public final class ClusterSecret {
         return keys.stream().flatMap(key -> key.accepted().stream());
     }
 
-    /** A key for another process of the cluster, by AES key wrap (RFC 3394). */
+    /** Encrypts a key for another process of the cluster with AES key wrap (RFC 3394). */
     public byte[] wrap(byte[] key) {
         try {
             Cipher cipher = Cipher.getInstance(WRAP);
             cipher.init(Cipher.WRAP_MODE, wrapping(keys.get(0).written()));
             return cipher.wrap(new SecretKeySpec(key, AES));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + WRAP, e);
+            throw new IllegalStateException("The JDK does not support " + WRAP, e);
         }
     }
 
-    /** Empty for what was wrapped under no secret that is accepted. */
+    /** Decrypts a wrapped key, or returns empty if none of the accepted secrets wrapped it. */
     public Optional<byte[]> unwrap(byte[] wrapped) {
         return acceptedKeys().flatMap(secret -> unwrapped(secret, wrapped)).findFirst();
     }
@@ -149,7 +144,7 @@ public final class ClusterSecret {
         } catch (InvalidKeyException other) {
             return Stream.empty();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + WRAP, e);
+            throw new IllegalStateException("The JDK does not support " + WRAP, e);
         }
     }
 
@@ -163,7 +158,7 @@ public final class ClusterSecret {
             mac.init(key);
             return mac.doFinal(message.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+            throw new IllegalStateException("The JDK does not support " + ALGORITHM, e);
         }
     }
 }

@@ -1,6 +1,6 @@
 package flare.http.token;
 
-/** A call between nodes whose token is missing, malformed, not made for it, or too old. */
+/** Thrown if a token is missing, malformed, expired or issued for a different call. */
 public final class NodeTokenException extends Exception {
 
     NodeTokenException(String message) {

@@ -7,9 +7,9 @@ import java.time.ZoneOffset;
 import java.util.function.LongSupplier;
 
 /**
- * The wall clock as it was when this was made, and from then on the time that really passed: nobody sets it. What two
- * processes tell each other of time goes by theirs, so that a wall clock that jumps refuses no call. It differs from the
- * wall clock by all corrections since, and stands still while the machine sleeps, as {@link System#nanoTime} does.
+ * A monotonic clock that starts at the current wall-clock time. Processes exchange times on this clock, so that a jump
+ * of the wall clock does not invalidate tokens. It ignores later corrections of the wall clock, and stops while the
+ * machine is suspended, like {@link System#nanoTime}.
  */
 public final class SteadyClock extends Clock {
 
@@ -46,6 +46,6 @@ public final class SteadyClock extends Clock {
 
     @Override
     public Clock withZone(ZoneId zone) {
-        throw new UnsupportedOperationException("a steady clock is asked for what passed, not for a calendar");
+        throw new UnsupportedOperationException("A monotonic clock has no time zone");
     }
 }

@@ -1,4 +1,4 @@
-/** What nodes prove to each other with: the cluster secret and tokens made from it. */
+/** Authentication between nodes: the cluster secret and the tokens that it signs. */
 @NullMarked
 package flare.http.token;
 

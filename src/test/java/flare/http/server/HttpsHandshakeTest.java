@@ -26,7 +26,7 @@ class HttpsHandshakeTest extends HttpsFixture {
         try (Socket socket = connectPlainly()) {
             send(socket, "PUT /object/k HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\n\r\nabc");
             String answer = rest(socket.getInputStream());
-            assertThat(answer).startsWith("HTTP/1.1 400").contains("this port speaks HTTPS only");
+            assertThat(answer).startsWith("HTTP/1.1 400").contains("This port accepts only HTTPS");
         }
         assertThat(asked.getCount()).isEqualTo(1);
     }

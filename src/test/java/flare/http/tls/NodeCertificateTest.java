@@ -38,17 +38,17 @@ class NodeCertificateTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "none.crt | node.crt | node.key | none.crt: there is no such file",
-                "nodes-ca.crt | none.crt | node.key | none.crt: there is no such file",
-                "nodes-ca.crt | node.crt | none.key | none.key: there is no such file",
-                "nodes-ca.crt | node.crt | node-2.key | node-2.key: it is not the key of the certificate",
+                "none.crt | node.crt | node.key | none.crt: no such file",
+                "nodes-ca.crt | none.crt | node.key | none.crt: no such file",
+                "nodes-ca.crt | node.crt | none.key | none.key: no such file",
+                "nodes-ca.crt | node.crt | node-2.key | node-2.key: the key does not match the certificate",
                 "nodes-ca.crt | node-expired.crt | node-expired.key | node-expired.crt: the certificate of CN=node-expired"
                         + " expired on ",
-                "nodes-ca.crt | stranger.crt | stranger.key | stranger.crt: other nodes would refuse the certificate of"
+                "nodes-ca.crt | stranger.crt | stranger.key | stranger.crt: other nodes would reject the certificate of"
                         + " CN=stranger, issued by CN=strangers-ca: ",
-                "node.crt | node.crt | node.key | node.crt: the certificate of CN=node in it is no authority's",
-                "node.key | node.crt | node.key | node.key: it holds no certificate",
-                "nodes-ca.crt | ed25519.crt | ed25519.key | ed25519.crt: its key is of EdDSA: the metadata log takes RSA",
+                "node.crt | node.crt | node.key | node.crt: the certificate of CN=node is not a CA certificate",
+                "node.key | node.crt | node.key | node.key: no certificate found",
+                "nodes-ca.crt | ed25519.crt | ed25519.key | ed25519.crt: the key algorithm is EdDSA, but the metadata log supports only RSA",
             })
     void refusesWhatOtherNodesWouldRefuse(String ca, String chain, String key, String sentence) {
         assertThatThrownBy(() -> load(ca, chain, key))
@@ -79,7 +79,7 @@ class NodeCertificateTest {
         certificate.refresh();
         certificate.refresh();
         assertThat(certificate.state().subject()).isEqualTo("CN=node");
-        assertThat(certificate.state().problem().orElseThrow()).contains("other nodes would refuse");
+        assertThat(certificate.state().problem().orElseThrow()).contains("other nodes would reject");
         copy("node-2.crt", "own.crt");
         copy("node-2.key", "own.key");
         certificate.refresh();
@@ -111,7 +111,7 @@ class NodeCertificateTest {
         certificate.refresh();
         certificate.refresh();
         Optional<String> problem = certificate.state().problem();
-        assertThat(problem.orElseThrow()).contains("the certificate of CN=node-2 is good only from ");
+        assertThat(problem.orElseThrow()).contains("the certificate of CN=node-2 is not valid until ");
         clock.move(Duration.ofSeconds(10));
         certificate.refresh();
         assertThat(certificate.state().problem())

@@ -45,19 +45,19 @@ class ServedCertificateTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "ec.crt | rsa.key | rsa.key: it is not the key of the certificate, which is one of EC, or damaged",
-                "ec.crt | chain.key | chain.key: it is not the key of the certificate",
-                "ec.crt | rsa-pkcs1.key | rsa-pkcs1.key: it is not the key of the certificate, which is one of EC, or damaged",
-                "ec.crt | ec.crt | ec.crt: it holds no private key (-----BEGIN PRIVATE KEY-----, or RSA PRIVATE KEY, or EC"
+                "ec.crt | rsa.key | rsa.key: the key is corrupt or does not match the certificate's EC key",
+                "ec.crt | chain.key | chain.key: the key does not match the certificate",
+                "ec.crt | rsa-pkcs1.key | rsa-pkcs1.key: the key is corrupt or does not match the certificate's EC key",
+                "ec.crt | ec.crt | ec.crt: no private key found (-----BEGIN PRIVATE KEY-----, RSA PRIVATE KEY or EC"
                         + " PRIVATE KEY)",
-                "ec.key | ec.key | ec.key: it holds no certificate (-----BEGIN CERTIFICATE-----)",
-                "ec.crt | encrypted.key | encrypted.key: the key is encrypted: 'openssl pkey -in FILE -out OTHER' decrypts it",
-                "none.crt | ec.key | none.crt: there is no such file",
-                "ec.crt | none.key | none.key: there is no such file",
-                "make.sh | ec.key | make.sh: it holds nothing in PEM (-----BEGIN …-----); DER and PKCS#12 files must be"
-                        + " converted",
-                "backwards.crt | ec.key | backwards.crt: its certificates are no chain: the server's own must come first, each"
-                        + " issued by the one after it",
+                "ec.key | ec.key | ec.key: no certificate found (-----BEGIN CERTIFICATE-----)",
+                "ec.crt | encrypted.key | encrypted.key: the key is encrypted; decrypt it with 'openssl pkey -in FILE -out OTHER'",
+                "none.crt | ec.key | none.crt: no such file",
+                "ec.crt | none.key | none.key: no such file",
+                "make.sh | ec.key | make.sh: no PEM data found (-----BEGIN …-----); convert DER and PKCS#12 files"
+                        + " to PEM",
+                "backwards.crt | ec.key | backwards.crt: invalid certificate chain: the server's certificate must come first,"
+                        + " and each certificate must be followed by its issuer",
             })
     void refusesInASentenceThatNamesTheFile(String chain, String key, String sentence) {
         assertThatThrownBy(() -> ServerCertificate.load(TlsFiles.path(chain), TlsFiles.path(key)))
@@ -72,7 +72,7 @@ class ServedCertificateTest {
         Path damaged =
                 Files.writeString(dir.resolve("damaged.crt"), text.substring(0, middle) + text.substring(middle + 65));
         assertThatThrownBy(() -> ServerCertificate.load(damaged, TlsFiles.path("ec.key")))
-                .hasMessageStartingWith(damaged + ": certificate 1 in it is damaged: ");
+                .hasMessageStartingWith(damaged + ": certificate 1 is corrupt: ");
         Path noBase64 = Files.writeString(
                 dir.resolve("odd.crt"), "-----BEGIN CERTIFICATE-----\nA\n-----END CERTIFICATE-----\n");
         assertThatThrownBy(() -> ServerCertificate.load(noBase64, TlsFiles.path("ec.key")))
@@ -84,7 +84,7 @@ class ServedCertificateTest {
         String text = Files.readString(TlsFiles.path("chain.crt"));
         Path cut = Files.writeString(dir.resolve("cut.crt"), text.substring(0, text.length() - 100));
         assertThatThrownBy(() -> ServerCertificate.load(cut, TlsFiles.path("chain.key")))
-                .hasMessage(cut + ": a block in it has no end (-----END …-----)");
+                .hasMessage(cut + ": a PEM block has no end line (-----END …-----)");
     }
 
     @Test
@@ -136,13 +136,13 @@ class ServedCertificateTest {
         served.refresh();
         assertThat(served.state().problem())
                 .hasValueSatisfying(
-                        problem -> assertThat(problem).contains("tls.key: it is not the key of the certificate"));
+                        problem -> assertThat(problem).contains("tls.key: the key does not match the certificate"));
         assertThat(served.state().notAfter()).isEqualTo(before);
         Files.delete(dir.resolve("tls.crt"));
         served.refresh();
         served.refresh();
         assertThat(served.state().problem())
-                .hasValueSatisfying(problem -> assertThat(problem).contains("tls.crt: there is no such file"));
+                .hasValueSatisfying(problem -> assertThat(problem).contains("tls.crt: no such file"));
         put("rsa.crt", "tls.crt");
         served.refresh();
         served.refresh();

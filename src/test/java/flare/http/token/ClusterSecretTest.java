@@ -68,11 +68,11 @@ class ClusterSecretTest {
     void refusesAShortOneAndTooMany() {
         assertThatThrownBy(() -> ClusterSecret.of(A + "\nswordfish"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("the cluster secret has 9 bytes on line 2: at least 32 random ones are allowed");
-        assertThatThrownBy(() -> ClusterSecret.of(" \n")).hasMessageContaining("there are 0 cluster secrets");
+                .hasMessage("the cluster secret has 9 bytes on line 2, but needs at least 32 random bytes");
+        assertThatThrownBy(() -> ClusterSecret.of(" \n")).hasMessageContaining("found 0 cluster secrets");
         String most = String.join("\n", Collections.nCopies(ClusterSecret.MAX_SECRETS, A));
         assertThat(ClusterSecret.of(most).fingerprints()).hasSize(ClusterSecret.MAX_SECRETS);
-        assertThatThrownBy(() -> ClusterSecret.of(most + "\n" + B)).hasMessageContaining("1 to 8 are allowed");
+        assertThatThrownBy(() -> ClusterSecret.of(most + "\n" + B)).hasMessageContaining("expected 1 to 8");
     }
 
     @Test

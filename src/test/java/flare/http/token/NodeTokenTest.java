@@ -43,7 +43,7 @@ class NodeTokenTest {
         assertThatThrownBy(() -> NodeToken.check(SECRET, longer, CALL, NOW, LIFE))
                 .isInstanceOf(NodeTokenException.class)
                 .hasMessageContaining("2001 ms")
-                .hasMessageContaining("2000 are the most");
+                .hasMessageContaining("at most 2000 ms");
     }
 
     @Test
