@@ -4,7 +4,6 @@ import flare.access.Acl;
 import flare.model.BucketInfo;
 import flare.model.BucketName;
 import flare.model.BucketRef;
-import flare.model.ObjectExtras;
 import flare.model.ObjectInfo;
 import flare.model.VersionLock;
 import java.util.Map;
@@ -99,12 +98,6 @@ public record Rights(
             ANY_VERSION,
             Others.ANY,
             VisibleBuckets.ALL);
-
-    /** Adds the owner and the ACL for a new object. */
-    public ObjectExtras written(ObjectExtras extras) {
-        ObjectExtras owned = extras.withOwner(writer);
-        return acl.isPresent() ? owned.withAcl(acl.get().text()) : owned;
-    }
 
     /** Returns a reference to the named bucket, pinned to the authorized bucket if it was read. */
     public BucketRef bucket(BucketName name) {

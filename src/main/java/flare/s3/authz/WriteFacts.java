@@ -13,7 +13,6 @@ import flare.s3.route.HeaderList;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
 import flare.s3.route.S3Route;
-import flare.s3.wire.LockHeaders;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -83,7 +82,7 @@ final class WriteFacts {
      * and redirect location are stored exactly as sent.
      */
     private static void addObjectSettings(RequestContext.Builder facts, Headers headers, Instant now) {
-        VersionLock lock = LockHeaders.of(headers);
+        VersionLock lock = WriteOptions.requested(headers).lock();
         addLock(facts, headers.has(HeaderList.LOCK_HOLD) ? lock.withLegalHold(lock.hasLegalHold()) : lock, now);
         facts.put(
                 "s3:" + HeaderList.ENCRYPTION,

@@ -16,7 +16,6 @@ import flare.model.VersionLock;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
 import flare.s3.route.S3Route;
-import flare.s3.wire.LockHeaders;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -70,7 +69,7 @@ public final class WrittenAcl {
         if (tagged) {
             actions.add("s3:PutObjectTagging");
         }
-        VersionLock lock = LockHeaders.of(headers);
+        VersionLock lock = WriteOptions.requested(headers).lock();
         if (lock.retention().isPresent()) {
             actions.add("s3:PutObjectRetention");
         }

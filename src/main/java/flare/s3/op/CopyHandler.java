@@ -18,16 +18,15 @@ import flare.object.Encryption;
 import flare.object.ObjectService;
 import flare.object.ObjectService.Copied;
 import flare.s3.authz.AuthorizedRequest;
+import flare.s3.authz.WriteOptions;
 import flare.s3.route.CopySource;
 import flare.s3.route.HeaderList;
 import flare.s3.route.Router;
 import flare.s3.wire.ChecksumHeaders;
 import flare.s3.wire.EncryptionHeaders;
-import flare.s3.wire.LockHeaders;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.Responses;
 import flare.s3.wire.S3Xml;
-import flare.s3.wire.TagSet;
 import flare.telemetry.CrashPoint;
 import java.time.Instant;
 import java.util.HashMap;
@@ -75,13 +74,12 @@ public final class CopyHandler {
         boolean ontoItself = source.bucket().equals(bucket.name())
                 && source.key().equals(key)
                 && source.version().isEmpty();
-        Optional<Encryption> encryption =
-                EncryptionHeaders.of(headers, request.head().origin());
+        WriteOptions options = WriteOptions.from(headers, request.rights());
+        Optional<Encryption> encryption = options.encryption(request.head().origin());
         UnaryOperator<ObjectAttributes> attributes = replaces
-                ? replacing(
-                        ObjectHeaders.attributes(headers, request.content().contentType(), limits.maxUserMetadata()))
+                ? replacing(options.attributes(request.content().contentType(), limits.maxUserMetadata()))
                 : ObjectHeaders.copiedAttributes(headers);
-        Optional<Map<String, String>> tags = retags ? Optional.of(TagSet.ofHeader(headers)) : Optional.empty();
+        Optional<Map<String, String>> tags = retags ? Optional.of(options.tags()) : Optional.empty();
         Optional<ChecksumAlgorithm> algorithm = ChecksumHeaders.algorithm(headers);
         Consumer<ObjectInfo> checkSource = sourceCheck(request);
         Optional<CustomerKey> sourceKey =
@@ -96,11 +94,11 @@ public final class CopyHandler {
                         attributes,
                         tags,
                         algorithm,
-                        request.rights().writer(),
-                        Optional.of(request.rights().acl().orElse(Acl.DEFAULT).text()),
-                        LockHeaders.of(headers),
+                        options.owner(),
+                        Optional.of(options.acl().orElse(Acl.DEFAULT).text()),
+                        options.lock(),
                         EncryptionHeaders.orBucketDefault(to, encryption),
-                        Conditions.of(headers).forWrite()));
+                        options.condition()));
         CompletionStage<HttpResponse> copied = buckets.withBucket(bucket, to -> {
             if (ontoItself
                     && !changes

@@ -2,12 +2,10 @@ package flare.s3.op;
 
 import flare.config.ObjectSettings;
 import flare.config.Settings;
-import flare.http.Conditions;
 import flare.http.Headers;
 import flare.iam.Principal;
 import flare.model.BucketRef;
 import flare.model.FlareException;
-import flare.model.ObjectExtras;
 import flare.model.ObjectKey;
 import flare.model.Origin;
 import flare.object.ObjectService;
@@ -17,13 +15,12 @@ import flare.s3.authn.PostPolicy.AllowedLength;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.authz.Authorizer;
 import flare.s3.authz.Rights;
+import flare.s3.authz.WriteOptions;
 import flare.s3.route.AmzHeaders;
 import flare.s3.route.HeaderList;
 import flare.s3.route.ObjectRoute;
 import flare.s3.route.Operation;
 import flare.s3.wire.ChecksumHeaders;
-import flare.s3.wire.EncryptionHeaders;
-import flare.s3.wire.LockHeaders;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.S3Request;
 import flare.s3.wire.TagSet;
@@ -163,16 +160,17 @@ public final class FormHandler {
             Map<String, String> tags,
             Origin origin) {
         Optional<String> contentType = fields.first("content-type").or(form::contentType);
+        WriteOptions options = WriteOptions.from(fields, rights);
         return new PutRequest(
                 bucket,
                 key,
                 Optional.empty(),
                 ObjectHeaders.contentMd5(fields),
-                ObjectHeaders.attributes(fields, contentType, limits.maxUserMetadata()),
-                rights.written(ObjectExtras.NONE.withTags(tags).withLock(LockHeaders.of(fields))),
+                options.attributes(contentType, limits.maxUserMetadata()),
+                options.extras().withTags(tags),
                 ChecksumHeaders.ofForm(fields),
-                EncryptionHeaders.of(fields, origin),
-                Conditions.of(fields).forWrite());
+                options.encryption(origin),
+                options.condition());
     }
 
     /** Parses the tags. A form has them as an XML document, unlike the URL-encoded header of PutObject. */

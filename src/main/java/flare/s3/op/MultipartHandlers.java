@@ -26,17 +26,16 @@ import flare.object.MultipartService;
 import flare.object.MultipartService.CompletedPart;
 import flare.object.MultipartService.PartsPage;
 import flare.s3.authz.AuthorizedRequest;
+import flare.s3.authz.WriteOptions;
 import flare.s3.route.CopySource;
 import flare.s3.route.HeaderList;
 import flare.s3.route.Router;
 import flare.s3.wire.ChecksumHeaders;
 import flare.s3.wire.EncryptionHeaders;
-import flare.s3.wire.LockHeaders;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.Owners;
 import flare.s3.wire.Responses;
 import flare.s3.wire.S3Errors;
-import flare.s3.wire.TagSet;
 import flare.s3.wire.XmlElement;
 import flare.telemetry.CrashPoint;
 import java.util.List;
@@ -85,15 +84,14 @@ public final class MultipartHandlers {
 
     public CompletionStage<HttpResponse> create(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         Headers headers = request.head().headers();
-        ObjectAttributes attributes = ObjectHeaders.attributes(
-                headers, request.content().contentType(), settings.object().maxUserMetadata());
-        ObjectExtras extras = request.rights()
-                .written(ObjectExtras.NONE.withTags(TagSet.ofHeader(headers)).withLock(LockHeaders.of(headers)));
+        WriteOptions options = WriteOptions.from(headers, request.rights());
+        ObjectAttributes attributes = options.attributes(
+                request.content().contentType(), settings.object().maxUserMetadata());
+        ObjectExtras extras = options.extras();
         Optional<ChecksumAlgorithm> algorithm = ChecksumHeaders.algorithm(headers);
         Checksum.Type type = UploadChecksums.type(headers, algorithm);
-        WriteCondition condition = Conditions.of(headers).forWrite();
-        Optional<Encryption> requested =
-                EncryptionHeaders.of(headers, request.head().origin());
+        WriteCondition condition = options.condition();
+        Optional<Encryption> requested = options.encryption(request.head().origin());
         return buckets.withBucket(bucket, found -> {
             Optional<Encryption> encryption = EncryptionHeaders.orBucketDefault(found, requested);
             return uploads.create(new MultipartService.CreateRequest(

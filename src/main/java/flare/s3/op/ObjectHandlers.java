@@ -8,7 +8,6 @@ import flare.model.ByteRange;
 import flare.model.Checksum;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.ObjectExtras;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.ObjectPart;
@@ -21,6 +20,7 @@ import flare.object.ObjectService.PutRequest;
 import flare.object.ObjectService.VersionRef;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.authz.Rights;
+import flare.s3.authz.WriteOptions;
 import flare.s3.wire.ChecksumHeaders;
 import flare.s3.wire.EncryptionHeaders;
 import flare.s3.wire.LockHeaders;
@@ -28,7 +28,6 @@ import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.RequestContent;
 import flare.s3.wire.Responses;
 import flare.s3.wire.S3Errors;
-import flare.s3.wire.TagSet;
 import flare.telemetry.CrashPoint;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,19 +64,17 @@ public final class ObjectHandlers {
 
     public CompletionStage<HttpResponse> put(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         Headers headers = request.head().headers();
+        WriteOptions options = WriteOptions.from(headers, request.rights());
         PutRequest put = new PutRequest(
                 bucket,
                 key,
                 request.content().length(),
                 ObjectHeaders.contentMd5(headers),
-                ObjectHeaders.attributes(headers, request.content().contentType(), limits.maxUserMetadata()),
-                request.rights()
-                        .written(ObjectExtras.NONE
-                                .withTags(TagSet.ofHeader(headers))
-                                .withLock(LockHeaders.of(headers))),
+                options.attributes(request.content().contentType(), limits.maxUserMetadata()),
+                options.extras(),
                 ChecksumHeaders.ofObject(headers, request.content()),
-                EncryptionHeaders.of(headers, request.head().origin()),
-                Conditions.of(headers).forWrite());
+                options.encryption(request.head().origin()),
+                options.condition());
         return store(put, request.content()).thenCompose(stored -> {
             CrashPoint.BEFORE_RESPONSE.reached();
             HttpResponse response = Responses.empty(200)

@@ -1,0 +1,82 @@
+package flare.s3.authz;
+
+import flare.access.Acl;
+import flare.http.Conditions;
+import flare.http.Headers;
+import flare.model.ByteSize;
+import flare.model.ObjectAttributes;
+import flare.model.ObjectExtras;
+import flare.model.Origin;
+import flare.model.VersionLock;
+import flare.model.WriteCondition;
+import flare.object.Encryption;
+import flare.s3.wire.EncryptionHeaders;
+import flare.s3.wire.LockHeaders;
+import flare.s3.wire.ObjectHeaders;
+import flare.s3.wire.TagSet;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The settings of a new object version, shared by put, copy, multipart and form uploads. Each method parses its headers
+ * when it is called and throws {@link flare.model.FlareException} if they are invalid, because the operations report
+ * errors in different orders and a copy ignores some headers.
+ */
+public final class WriteOptions {
+
+    private final Headers headers;
+    private final Rights permissions;
+
+    private WriteOptions(Headers headers, Rights permissions) {
+        this.headers = headers;
+        this.permissions = permissions;
+    }
+
+    /**
+     * @param headers the request headers, or the fields of a form
+     * @param permissions the result of authorization, which determines the owner and the ACL
+     */
+    public static WriteOptions from(Headers headers, Rights permissions) {
+        return new WriteOptions(headers, permissions);
+    }
+
+    /** Returns the options as the client requested them, without an owner or ACL, so that they can be authorized. */
+    static WriteOptions requested(Headers headers) {
+        return from(headers, Rights.ALL);
+    }
+
+    public ObjectAttributes attributes(Optional<String> contentType, ByteSize maxUserMetadata) {
+        return ObjectHeaders.attributes(headers, contentType, maxUserMetadata);
+    }
+
+    /** Returns the tags, lock, owner and ACL. */
+    public ObjectExtras extras() {
+        return new ObjectExtras(tags(), Optional.empty(), owner(), acl().map(Acl::text), lock(), Optional.empty());
+    }
+
+    /** Returns the owner's id, which is empty for root. */
+    public Optional<String> owner() {
+        return permissions.writer();
+    }
+
+    public Optional<Acl> acl() {
+        return permissions.acl();
+    }
+
+    public Map<String, String> tags() {
+        return TagSet.ofHeader(headers);
+    }
+
+    public VersionLock lock() {
+        return LockHeaders.of(headers);
+    }
+
+    /** Returns the requested encryption, ignoring the bucket's default. SSE-C requires a secure origin. */
+    public Optional<Encryption> encryption(Origin origin) {
+        return EncryptionHeaders.of(headers, origin);
+    }
+
+    public WriteCondition condition() {
+        return Conditions.of(headers).forWrite();
+    }
+}
