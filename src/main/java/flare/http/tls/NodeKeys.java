@@ -30,7 +30,8 @@ record NodeKeys(
         Instant notAfter,
         X509ExtendedKeyManager keys,
         X509ExtendedTrustManager trust,
-        SSLContext context) {
+        SSLContext context)
+        implements ReloadingCertificate.Loaded {
 
     private static final char[] NONE = {};
     /** The key algorithms supported by Netty's OpenSSL provider, which Ratis uses for TLS. */
@@ -80,6 +81,11 @@ record NodeKeys(
         } catch (GeneralSecurityException | IOException e) {
             throw new CertificateRefusedException(files.chain(), "cannot use the certificate: " + e.getMessage(), e);
         }
+    }
+
+    @Override
+    public Instant notBefore() {
+        return leaf.getNotBefore().toInstant();
     }
 
     private static void checkTime(Path file, List<X509Certificate> chain, Instant now) {

@@ -24,7 +24,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
 /** A certificate chain with its key, ready to be served over TLS 1.3 and 1.2. */
-final class ServerCertificate {
+final class ServerCertificate implements ReloadingCertificate.Loaded {
 
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
     private static final String[] APPLICATION_PROTOCOLS = {"http/1.1"};
@@ -112,11 +112,13 @@ final class ServerCertificate {
         return engine;
     }
 
-    Instant notBefore() {
+    @Override
+    public Instant notBefore() {
         return leaf.getNotBefore().toInstant();
     }
 
-    Instant notAfter() {
+    @Override
+    public Instant notAfter() {
         return notAfter;
     }
 

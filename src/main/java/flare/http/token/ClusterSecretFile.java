@@ -1,33 +1,28 @@
 package flare.http.token;
 
-import flare.http.tls.FileStamp;
+import flare.http.tls.FileReloader;
+import flare.io.IoReason;
 import flare.io.SecretFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The cluster secret, kept up to date with its file. A file that changed and can't be used changes nothing but the log and
- * {@link #problem}.
- */
+/** Reloads the cluster secret when its file changes. If the new file is invalid, the previous secret stays in use. */
 public final class ClusterSecretFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSecretFile.class);
 
     private final Path file;
     private final ClusterSecret secret;
-    private volatile @Nullable String problem;
-    private FileStamp loaded;
-    private FileStamp seen;
+    private final FileReloader reloader;
 
-    /** Throws {@link IllegalArgumentException} for a secret that is not allowed. */
+    /** Throws {@link IllegalArgumentException} if the secret is invalid. */
     public ClusterSecretFile(Path file) throws IOException {
         this.file = file;
-        this.loaded = FileStamp.of(file);
-        this.seen = loaded;
+        this.reloader = new FileReloader(List.of(file));
         this.secret = ClusterSecret.of(SecretFile.readWithMarks(file));
     }
 
@@ -39,47 +34,32 @@ public final class ClusterSecretFile {
         return secret;
     }
 
-    /** Why what the file holds now is not used. */
+    /** Returns the error of the last reload, if it failed. */
     public Optional<String> problem() {
-        return Optional.ofNullable(problem);
+        return reloader.problem();
     }
 
-    /**
-     * Looks at the file and takes what it holds if it changed: to be called from time to time. It is taken once it stays the
-     * same from one look to the next: it may be half written.
-     */
-    public synchronized void refresh() {
-        FileStamp now = FileStamp.of(file);
-        boolean settled = now.equals(seen);
-        seen = now;
-        // What was refused may become good without a new stamp: by chmod, for one.
-        if (settled && (problem != null || !now.equals(loaded))) {
-            loaded = now;
-            reload();
-        }
+    /** Reloads the secret if its file has changed. Call this periodically. */
+    public void refresh() {
+        reloader.poll(
+                this::reload,
+                reason -> LOG.error(
+                        "Cannot load the cluster secret from {}: {}. Still using the previous one.", file, reason));
     }
 
-    private void reload() {
+    private Optional<String> reload() {
         try {
             secret.replace(SecretFile.readWithMarks(file));
-            problem = null;
             LOG.info(
-                    "The cluster secret of {} is in use: {} signs, of {} that are accepted",
+                    "Reloaded the cluster secret from {}: signing with fingerprint {}, accepting {} secrets",
                     file,
                     secret.fingerprints().get(0),
                     secret.fingerprints().size());
+            return Optional.empty();
         } catch (IllegalArgumentException e) {
-            keep(String.valueOf(e.getMessage()));
+            return Optional.of(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            keep("it can't be read: " + e);
-        }
-    }
-
-    /** Logged once for as long as it is the same. */
-    private void keep(String why) {
-        if (!why.equals(problem)) {
-            problem = why;
-            LOG.error("The cluster secret stays as it was; what {} holds can't be used: {}", file, why);
+            return Optional.of("cannot read the file: " + IoReason.of(e));
         }
     }
 }

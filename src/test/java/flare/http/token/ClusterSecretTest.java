@@ -140,7 +140,7 @@ class ClusterSecretTest {
         followed.refresh();
         followed.refresh();
         assertThat(accepts(followed.secret(), ClusterSecret.of(A))).isTrue();
-        assertThat(followed.problem()).hasValueSatisfying(why -> assertThat(why).contains("can't be read"));
+        assertThat(followed.problem()).hasValueSatisfying(why -> assertThat(why).contains("cannot read the file"));
         write(file, A);
         followed.refresh();
         followed.refresh();
