@@ -4,20 +4,20 @@ import flare.io.SecretFile;
 import java.util.Optional;
 
 /**
- * The admin port. Beyond loopback, /metrics and the admin API ask for the bearer token.
+ * Settings of the admin API. On a non-loopback address, /metrics and the admin API require the bearer token.
  *
- * @param bucketMetrics buckets, by name, of which /metrics tells
+ * @param bucketMetrics the maximum number of buckets with their own metrics
  */
 public record AdminSettings(int port, @Secret Optional<String> token, int bucketMetrics) {
 
-    /** A scraper keeps each as a series of its own. */
+    /** Limits metric cardinality, because each bucket adds several time series. */
     private static final int MAX_BUCKET_METRICS = 10_000;
 
     public AdminSettings {
         Allowed.port("port", port);
-        // As files and secrets of a cluster's manager often end: no header could show it.
+        // Files and orchestrator secrets often end with a newline, which cannot be sent in a header.
         token = token.map(SecretFile::clean);
-        token.ifPresent(text -> Allowed.notBlank("token", text, "a secret of visible characters is"));
+        token.ifPresent(text -> Allowed.notBlank("token", text, "a token of visible characters"));
         Allowed.between("bucket-metrics", bucketMetrics, 0, MAX_BUCKET_METRICS);
     }
 

@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The browser console, on the admin port.
+ * Settings of the web console on the admin port.
  *
- * @param dir where the page's files are read from; empty: those of this build
+ * @param dir the directory of the console's files, or empty to use the built-in ones
  */
 public record ConsoleSettings(boolean enabled, Optional<Path> dir) {}

@@ -4,18 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * Data nodes in this process.
- *
- * @param port of the first node; the next ones follow; 0: any free ports
- * @param nodes how many, each in {@code {data-dir}/data-{n}}, unless {@code dirs} names their directories
- * @param reserve share of each disk that is kept free
- * @param maxConnections accepted by one node's port, from all processes
- * @param maxCalls under way from this process to one node, each on its own connection
- * @param packs whether new small chunks lie together in files; those that do already stay
- * @param directWrites whether large chunks are written past the page cache
- * @param readErrorLimit files that can't be read within {@code readErrorWindow} before the disk counts as failed
- */
+/** Settings of the data nodes in this process. Each is described under {@code flare.data} in reference.conf. */
 public record DataSettings(
         int port,
         int nodes,

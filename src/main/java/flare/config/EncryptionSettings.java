@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * How this process encrypts objects.
+ * Settings for encryption at rest.
  *
- * @param keyFile what opens the cluster's master keys; empty: encryption-key in the data directory
- * @param newBuckets whether buckets that are made from now on encrypt what says nothing
+ * @param keyFile the file with the key that unwraps the master keys; if empty, encryption-key in the data directory
+ * @param newBuckets true if new buckets encrypt objects by default
  */
 public record EncryptionSettings(Optional<Path> keyFile, boolean newBuckets) {
 

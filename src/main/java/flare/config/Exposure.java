@@ -4,39 +4,39 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 
-/** What may be bound beyond loopback, and what processes of one cluster must share. */
+/** Checks that span several settings: which ports may be exposed, and what the processes of a cluster must share. */
 final class Exposure {
 
     private Exposure() {}
 
     static void check(NodeSettings node, S3Settings s3, RaftSettings raft) {
         if (node.isApi() && !s3.hasCredentials() && !isLoopback(node.bind())) {
-            throw new InvalidSettingException(
-                    "flare.bind = \"" + node.bind() + "\" is not allowed: without credentials everybody may do"
-                            + " everything on the object port, so an address of loopback, such as 127.0.0.1, is;"
-                            + " credentials are FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY");
+            throw new InvalidSettingException("flare.bind = \"" + node.bind()
+                    + "\" is not allowed: without credentials, anyone would have full access to the S3 "
+                    + "endpoint. Set FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY, or bind to a loopback "
+                    + "address such as 127.0.0.1.");
         }
         if (needsSecret(node, raft)
                 && node.clusterSecret().isEmpty()
                 && node.clusterSecretFile().isEmpty()) {
             throw new InvalidSettingException(
-                    "flare.cluster-secret is not set: a cluster of more than one process needs"
-                            + " it, or flare.cluster-secret-file, the same in each");
+                    "flare.cluster-secret is not set: a cluster with more than one process requires it. Set"
+                            + " it or flare.cluster-secret-file to the same secret in every process.");
         }
     }
 
-    /** A node that is called in the other way would never answer. */
+    /** Checks that the data nodes' URLs match the TLS setting. A node would never respond to the wrong scheme. */
     static void checkUrls(NodeSettings node, NodeTlsSettings tls) {
         for (URI url : node.dataNodes()) {
             if (!tls.scheme().equals(url.getScheme())) {
                 throw new InvalidSettingException("flare.data-nodes = " + node.dataNodes() + " is not allowed "
-                        + (tls.isOn() ? "with" : "without") + " flare.nodes-tls: URLs with " + tls.scheme()
-                        + ":// are");
+                        + (tls.isOn() ? "with" : "without") + " flare.nodes-tls: expected " + tls.scheme()
+                        + ":// URLs");
             }
         }
     }
 
-    /** Chunks only: one that was a whole cluster once has its secret in its directory, which is looked for at the start. */
+    /** A data-only process is exempt, because it may have a secret in its directory from running standalone. */
     private static boolean needsSecret(NodeSettings node, RaftSettings raft) {
         return !node.isData()
                 || !node.dataNodes().isEmpty()
@@ -48,8 +48,8 @@ final class Exposure {
         try {
             return InetAddress.getByName(bind).isLoopbackAddress();
         } catch (UnknownHostException e) {
-            throw new InvalidSettingException(
-                    "flare.bind = \"" + bind + "\" is not allowed: an address of this machine, such as 127.0.0.1, is");
+            throw new InvalidSettingException("flare.bind = \"" + bind
+                    + "\" is not allowed: expected an address of this machine, such as 127.0.0.1");
         }
     }
 }

@@ -3,10 +3,10 @@ package flare.config;
 import java.time.Duration;
 
 /**
- * How data nodes are probed.
+ * Settings of the health probes for data nodes.
  *
- * @param failures probes in a row that make a node unhealthy
- * @param successes probes in a row that make it healthy again
+ * @param failures the number of consecutive failed probes that make a node unhealthy
+ * @param successes the number of consecutive successful probes that make it healthy again
  */
 public record HealthSettings(Duration interval, Duration timeout, int failures, int successes) {
 

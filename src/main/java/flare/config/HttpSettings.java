@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The object port. */
+/** HTTP settings of the S3 endpoint. */
 public record HttpSettings(
         int port,
         Optional<URI> publicUrl,
@@ -25,7 +25,7 @@ public record HttpSettings(
         TlsSettings tls,
         boolean accessLog) {
 
-    /** In which header proxies tell of their clients. */
+    /** The header in which proxies forward the client's address. */
     public enum ProxyHeader {
         X_FORWARDED_FOR,
         FORWARDED
@@ -35,7 +35,9 @@ public record HttpSettings(
         Allowed.port("port", port);
         if (publicUrl.filter(url -> !isOfHost(url)).isPresent()) {
             throw new NotAllowedException(
-                    "public-url", publicUrl.get(), "scheme, host and port alone, such as https://s3.example.com, are");
+                    "public-url",
+                    publicUrl.get(),
+                    "a URL with only scheme, host and port, such as https://s3.example.com");
         }
         Allowed.atLeast("max-connections", maxConnections, 1);
         Allowed.atLeast("max-list-page", maxListPage, 1);
@@ -45,18 +47,16 @@ public record HttpSettings(
         Allowed.positive("long-answer-after", longAnswerAfter);
         if (stallTimeout.compareTo(idleTimeout) >= 0) {
             throw new NotAllowedException(
-                    "stall-timeout", stallTimeout, "less than idle-timeout = " + Durations.format(idleTimeout) + " is");
+                    "stall-timeout", stallTimeout, "less than idle-timeout = " + Durations.format(idleTimeout));
         }
         if (longAnswerAfter.compareTo(idleTimeout) >= 0) {
             throw new NotAllowedException(
-                    "long-answer-after",
-                    longAnswerAfter,
-                    "less than idle-timeout = " + Durations.format(idleTimeout) + " is");
+                    "long-answer-after", longAnswerAfter, "less than idle-timeout = " + Durations.format(idleTimeout));
         }
         trustedProxies = List.copyOf(trustedProxies);
     }
 
-    /** Signatures cover host and path: below another path no signed URL would be good. */
+    /** A path prefix is not allowed: signatures cover the path, so it would invalidate every presigned URL. */
     private static boolean isOfHost(URI url) {
         boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
         return http

@@ -1,6 +1,6 @@
 package flare.config;
 
-/** A setting is unknown, or its value is not allowed; the message is one sentence naming key, value and what is allowed. */
+/** Reports an unknown setting or an invalid value. The message names the key, the value and what was expected. */
 public final class InvalidSettingException extends RuntimeException {
 
     public InvalidSettingException(String message) {

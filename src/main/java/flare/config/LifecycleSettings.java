@@ -3,10 +3,10 @@ package flare.config;
 import java.time.Duration;
 
 /**
- * What buckets' lifecycle rules make of versions.
+ * Settings for lifecycle expiration.
  *
- * @param day from one midnight to the next; a shorter one is for tests
- * @param rate versions and uploads a second that expire at most
+ * @param day the length of a day; only tests shorten it
+ * @param rate the maximum number of versions and uploads that expire per second
  */
 public record LifecycleSettings(Duration day, int rate) {
 

@@ -1,6 +1,6 @@
 package flare.config;
 
-/** How the process logs. */
+/** Logging settings. */
 public record LogSettings(Format format, Level level) {
 
     public enum Format {

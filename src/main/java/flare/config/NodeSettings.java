@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What this process is and where it keeps things. */
+/** The roles, directories and addresses of this process. */
 public record NodeSettings(
         Set<Role> roles,
         Path dataDir,
@@ -22,7 +22,7 @@ public record NodeSettings(
         Duration clusterSecretReloadInterval,
         Duration shutdownLimit) {
 
-    /** The shortest secret accepted: 128 bits as hex. */
+    /** The minimum length of the cluster secret: 128 bits in hex. */
     public static final ByteSize MIN_SECRET = new ByteSize(32);
 
     public enum Role {
@@ -32,30 +32,32 @@ public record NodeSettings(
 
     public NodeSettings {
         if (roles.isEmpty()) {
-            throw new NotAllowedException("roles", "[]", "[api], [data] or [api, data] is");
+            throw new NotAllowedException("roles", "[]", "[api], [data] or [api, data]");
         }
-        Allowed.notBlank("data-dir", dataDir.toString(), "the path of a directory is");
+        Allowed.notBlank("data-dir", dataDir.toString(), "the path of a directory");
         Allowed.positive("cluster-secret-reload-interval", clusterSecretReloadInterval);
         Allowed.positive("shutdown-limit", shutdownLimit);
-        Allowed.notBlank("bind", bind, "an address of this machine, such as 127.0.0.1, is");
+        Allowed.notBlank("bind", bind, "an address of this machine, such as 127.0.0.1");
         for (URI url : dataNodes) {
             boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
             if (!http || url.getHost() == null || url.getPort() <= 0) {
                 throw new NotAllowedException(
-                        "data-nodes", dataNodes, "URLs with their port, such as http://10.0.0.7:9000, are");
+                        "data-nodes", dataNodes, "URLs with a port, such as http://10.0.0.7:9000");
             }
         }
         if (clusterSecret.isPresent() && clusterSecretFile.isPresent()) {
             throw new NotAllowedException(
-                    "cluster-secret-file", clusterSecretFile.get(), "it or cluster-secret, not both, is");
+                    "cluster-secret-file",
+                    clusterSecretFile.get(),
+                    "only one of cluster-secret and cluster-secret-file");
         }
         if (clusterSecret.isPresent() && clusterSecret.get().length() < MIN_SECRET.bytes()) {
             throw new NotAllowedException(
-                    "cluster-secret", "(not shown)", "at least " + MIN_SECRET.bytes() + " random characters are");
+                    "cluster-secret", "(not shown)", "at least " + MIN_SECRET.bytes() + " random characters");
         }
     }
 
-    /** What a process with these settings, by key, lets transfers take when it is told to stop. */
+    /** Returns the shutdown limit of a process that is started with the given settings. */
     public static Duration shutdownLimit(Map<String, String> settings) {
         String key = "flare.shutdown-limit";
         Config given = ConfigFactory.parseMap(settings.containsKey(key) ? Map.of(key, settings.get(key)) : Map.of());
@@ -70,7 +72,7 @@ public record NodeSettings(
         return roles.contains(Role.DATA);
     }
 
-    /** The secret is kept out of logs. */
+    /** Omits the secret. */
     @Override
     public String toString() {
         return "NodeSettings[roles=" + roles + ", dataDir=" + dataDir + ", bind=" + bind + ", dataNodes=" + dataNodes

@@ -5,19 +5,19 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * TLS with certificates on both sides between the processes of a cluster: on the data ports and the Raft port.
+ * Settings for mutual TLS between the processes of a cluster, on the data ports and the Raft port.
  *
- * @param ca of those who issue the nodes' certificates
- * @param certificate this process's, for both sides of a connection
+ * @param ca the certificate authority that issues the nodes' certificates
+ * @param certificate this process's certificate, used both as a server and as a client
  */
 public record NodeTlsSettings(
         Optional<Path> ca, Optional<Path> certificate, Optional<Path> key, Duration reloadInterval) {
 
     public NodeTlsSettings {
         if (ca.isPresent() || certificate.isPresent() || key.isPresent()) {
-            needed("ca", ca, "the file of the authority's certificate");
-            needed("certificate", certificate, "the file of this process's certificate");
-            needed("key", key, "the file of the certificate's key");
+            needed("ca", ca, "the CA certificate file");
+            needed("certificate", certificate, "this process's certificate file");
+            needed("key", key, "the private key file");
         }
         Allowed.positive("reload-interval", reloadInterval);
     }
@@ -25,7 +25,7 @@ public record NodeTlsSettings(
     private static void needed(String name, Optional<Path> file, String what) {
         if (file.isEmpty()) {
             throw new NotAllowedException(
-                    name, "null", "with one of ca, certificate and key all are needed, here " + what);
+                    name, "null", what + ", because ca, certificate and key must be set together");
         }
     }
 
@@ -33,7 +33,7 @@ public record NodeTlsSettings(
         return ca.isPresent();
     }
 
-    /** Of the data ports. */
+    /** Returns the URL scheme of the data ports. */
     public String scheme() {
         return isOn() ? "https" : "http";
     }

@@ -1,17 +1,17 @@
 package flare.config;
 
-/** What a settings record throws for a value it can't hold; {@link RecordBinder} makes the sentence for the user of it. */
+/** Thrown by a settings record for an invalid value. {@link RecordBinder} turns it into a message for the user. */
 final class NotAllowedException extends IllegalArgumentException {
 
     private final String key;
     private final String allowed;
 
     /**
-     * @param key relative to the record, as in HOCON
-     * @param allowed what is, as the end of a sentence: {@code 1 or more is}
+     * @param key the HOCON key, relative to the record
+     * @param allowed a phrase that follows "expected", such as {@code at least 1}
      */
     NotAllowedException(String key, Object value, String allowed) {
-        super(key + " = " + value + " is not allowed: " + allowed);
+        super(key + " = " + value + " is not allowed: expected " + allowed);
         this.key = key;
         this.allowed = allowed;
     }

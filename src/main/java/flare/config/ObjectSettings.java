@@ -3,7 +3,7 @@ package flare.config;
 import flare.model.ByteSize;
 import java.time.Duration;
 
-/** The write path and the read path. */
+/** Settings of the write path and the read path. */
 public record ObjectSettings(
         ByteSize chunkSize,
         int copies,
@@ -33,7 +33,7 @@ public record ObjectSettings(
     public static final ByteSize MIN_UPLOAD_MEMORY = ByteSize.mebibytes(16);
     public static final ByteSize MIN_DOWNLOAD_MEMORY = ByteSize.mebibytes(32);
 
-    /** Of the heap, for the server itself. */
+    /** The heap that is reserved for the server's own use. */
     private static final ByteSize BESIDE_CLIENTS = ByteSize.mebibytes(48);
 
     public enum Etag {
@@ -45,24 +45,22 @@ public record ObjectSettings(
         if (chunkSize.bytes() < MIN_CHUNK.bytes()
                 || chunkSize.bytes() > MAX_CHUNK.bytes()
                 || chunkSize.bytes() % MIN_CHUNK.bytes() != 0) {
-            throw new NotAllowedException("chunk-size", chunkSize, "a multiple of 64KiB up to 64MiB is");
+            throw new NotAllowedException("chunk-size", chunkSize, "a multiple of 64KiB up to 64MiB");
         }
         Allowed.atLeast("copies", copies, 1);
         if (writeQuorum < 0 || writeQuorum > copies) {
-            throw new NotAllowedException(
-                    "write-quorum", writeQuorum, "0 (a majority) up to copies = " + copies + " is");
+            throw new NotAllowedException("write-quorum", writeQuorum, "0 (a majority) up to copies = " + copies);
         }
         Allowed.atMost("inline-limit", inlineLimit, MAX_INLINE, "64KiB");
         Allowed.positive("min-part-size", minPartSize);
         Allowed.positive("max-copy-size", maxCopySize);
         Allowed.atLeast("max-uploads", maxUploads, 1);
         if (uploadMemory.bytes() != 0 && uploadMemory.bytes() < MIN_UPLOAD_MEMORY.bytes()) {
-            throw new NotAllowedException(
-                    "upload-memory", uploadMemory, "0 (a quarter of the heap) or at least 16MiB is");
+            throw new NotAllowedException("upload-memory", uploadMemory, "0 (a quarter of the heap) or at least 16MiB");
         }
         if (downloadMemory.bytes() != 0 && downloadMemory.bytes() < MIN_DOWNLOAD_MEMORY.bytes()) {
             throw new NotAllowedException(
-                    "download-memory", downloadMemory, "0 (a share of the heap) or at least 32MiB is");
+                    "download-memory", downloadMemory, "0 (a share of the heap) or at least 32MiB");
         }
         Allowed.atLeast("upload-chunks-in-flight", uploadChunksInFlight, 1);
         Allowed.atLeast("read-ahead", readAhead, 0);
@@ -72,28 +70,28 @@ public record ObjectSettings(
         Allowed.positive("read-stall-timeout", readStallTimeout);
         Allowed.positive("read-hedge-after", readHedgeAfter);
         if (readHedgePercent < 0 || readHedgePercent > 100) {
-            throw new NotAllowedException("read-hedge-percent", readHedgePercent, "0 (never) up to 100 is");
+            throw new NotAllowedException("read-hedge-percent", readHedgePercent, "0 (never) to 100");
         }
     }
 
-    /** {@code upload-memory}, or a quarter of the heap. */
+    /** Returns {@code upload-memory}, which defaults to a quarter of the heap. */
     public ByteSize roomForUploads() {
         long quarter = Runtime.getRuntime().maxMemory() / 4;
         return uploadMemory.bytes() > 0 ? uploadMemory : new ByteSize(Math.max(MIN_UPLOAD_MEMORY.bytes(), quarter));
     }
 
-    /** For connections, uploads and downloads together: always more than downloads have. */
+    /** Returns the memory budget for connections, uploads and downloads together. It exceeds the download budget. */
     public ByteSize roomForClients() {
         return new ByteSize(Math.max(heapForClients(), roomForDownloads().bytes() + MIN_UPLOAD_MEMORY.bytes()));
     }
 
-    /** {@code download-memory}, or five eighths of the heap; less of a small one. */
+    /** Returns {@code download-memory}, which defaults to five eighths of the heap, or less if the heap is small. */
     public ByteSize roomForDownloads() {
         long share = Math.min(Runtime.getRuntime().maxMemory() / 8 * 5, heapForClients() - MIN_UPLOAD_MEMORY.bytes());
         return downloadMemory.bytes() > 0 ? downloadMemory : new ByteSize(Math.max(MIN_DOWNLOAD_MEMORY.bytes(), share));
     }
 
-    /** Three quarters of the heap are what the collector has for all that lives long. */
+    /** Assumes that the garbage collector can use three quarters of the heap for long-lived objects. */
     private static long heapForClients() {
         return Runtime.getRuntime().maxMemory() / 4 * 3 - BESIDE_CLIENTS.bytes();
     }

@@ -4,19 +4,19 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** How nodes are chosen for chunks. Seeds the cluster's replicated choice. */
+/** The initial placement strategy of a new cluster. After the first start, the metadata holds the strategy. */
 public record PlacementSettings(Strategy strategy) {
 
     public enum Strategy {
         ROUND_ROBIN,
         CONSISTENT_HASH;
 
-        /** As settings spell it, such as {@code round-robin}. */
+        /** Returns the name used in settings, such as {@code round-robin}. */
         public String spelling() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
 
-        /** Empty if it is none of ours. */
+        /** Returns the strategy with the given settings name, or empty if there is none. */
         public static Optional<Strategy> spelled(String spelling) {
             return Arrays.stream(values())
                     .filter(strategy -> strategy.spelling().equals(spelling))

@@ -6,14 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The metadata log.
+ * Settings of the Raft log. Each is described under {@code flare.raft} in reference.conf.
  *
- * @param peer this process's peer id; empty: {@code {host}_{port}} of its own entry in {@code peers}, or {@code api-1} alone
- * @param reserve share of its disk that is kept free
- * @param stateWriteBuffer memory for rows of the state that are not on disk yet
- * @param stateBlockCache memory for rows of the state read from disk
- * @param peers {@code id@host:port} of each peer that founds the group, this one included; empty: this process alone
- * @param join whether this process is none of {@code peers} and joins their group
+ * @param peer this process's peer id. If empty, it is {@code {host}_{port}} of its own entry in {@code peers}, or
+ *     {@code api-1} if there are no peers
+ * @param peers {@code id@host:port} of each initial peer, including this one; empty for a single process
+ * @param join true if this process is not one of {@code peers} and joins their group
  */
 public record RaftSettings(
         int port,
@@ -36,23 +34,24 @@ public record RaftSettings(
         ByteSize stateWriteBuffer,
         ByteSize stateBlockCache) {
 
-    /** Less, and RocksDB would do little but flush and read the same blocks again. */
+    /** With less memory, RocksDB would spend its time flushing and rereading the same blocks. */
     private static final ByteSize MIN_STATE_MEMORY = ByteSize.mebibytes(1);
 
     public RaftSettings {
         Allowed.port("port", port);
         if (join && (peers.isEmpty() || peer.isEmpty())) {
             throw new NotAllowedException(
-                    "join", true, "it with raft.peers, the group to join, and raft.peer, a name for this process, is");
+                    "join",
+                    true,
+                    "false unless raft.peers (the group to join) and raft.peer (this process's " + "name) are set");
         }
         if (electionTimeoutMin.compareTo(electionTimeoutMax) >= 0) {
-            throw new NotAllowedException(
-                    "election-timeout-min", electionTimeoutMin, "less than election-timeout-max is");
+            throw new NotAllowedException("election-timeout-min", electionTimeoutMin, "less than election-timeout-max");
         }
         Allowed.positive("election-timeout-min", electionTimeoutMin);
         Allowed.positive("read-timeout", readTimeout);
         if (joinSilence.compareTo(electionTimeoutMax) <= 0) {
-            throw new NotAllowedException("join-silence", joinSilence, "more than election-timeout-max is");
+            throw new NotAllowedException("join-silence", joinSilence, "more than election-timeout-max");
         }
         Allowed.atLeast("max-pending", maxPending, 1);
         Allowed.atLeast("max-entry-commands", maxEntryCommands, 1);
@@ -63,14 +62,16 @@ public record RaftSettings(
         Allowed.positive("segment-size", segmentSize);
         Allowed.share("reserve", reserve);
         if (stateWriteBuffer.bytes() < MIN_STATE_MEMORY.bytes()) {
-            throw new NotAllowedException("state-write-buffer", stateWriteBuffer, MIN_STATE_MEMORY + " or more is");
+            throw new NotAllowedException(
+                    "state-write-buffer", stateWriteBuffer, "at least " + MIN_STATE_MEMORY.format());
         }
         if (stateBlockCache.bytes() < MIN_STATE_MEMORY.bytes()) {
-            throw new NotAllowedException("state-block-cache", stateBlockCache, MIN_STATE_MEMORY + " or more is");
+            throw new NotAllowedException(
+                    "state-block-cache", stateBlockCache, "at least " + MIN_STATE_MEMORY.format());
         }
     }
 
-    /** Whether an empty directory makes this process found a group of its own; more may have joined that since. */
+    /** Returns true if this process bootstraps a group by itself when its directory is empty. Others may join later. */
     public boolean foundsAlone() {
         return peers.size() <= 1 && !join;
     }

@@ -16,15 +16,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binds a HOCON block to a record: component {@code chunkSize} reads key {@code chunk-size}, a nested record a nested
- * block. A key that no component reads is refused, so that a misspelt setting never goes unnoticed. Every refusal is one
- * sentence with the whole key, the value as it was written, and what is allowed.
+ * Binds a HOCON block to a record. The component {@code chunkSize} reads the key {@code chunk-size}, and a nested
+ * record reads a nested block. Unknown keys are rejected, so that a misspelled setting is never ignored. Each error
+ * names the full key, the value as it was written, and what was expected.
  */
 final class RecordBinder {
 
     private final String root;
 
-    /** @param root path that messages put before each key, such as {@code flare} */
+    /** @param root the path that precedes each key in messages, such as {@code flare} */
     RecordBinder(String root) {
         this.root = root;
     }
@@ -46,9 +46,9 @@ final class RecordBinder {
             if (e.getCause() instanceof NotAllowedException notAllowed) {
                 throw refusal(block, path, notAllowed.key(), keys(type).get(notAllowed.key()), notAllowed.allowed());
             }
-            throw new IllegalStateException("cannot make " + type, e);
+            throw new IllegalStateException("Cannot instantiate " + type, e);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot make " + type, e);
+            throw new IllegalStateException("Cannot instantiate " + type, e);
         }
     }
 
@@ -73,7 +73,7 @@ final class RecordBinder {
             return ValueReader.read(block, key, component.getGenericType());
         } catch (ConfigException.Missing e) {
             throw new InvalidSettingException(
-                    path + "." + key + " is not set: " + ValueReader.allowed(component.getGenericType()) + " needed");
+                    path + "." + key + " is not set: expected " + ValueReader.allowed(component.getGenericType()));
         } catch (ConfigException | IllegalArgumentException e) {
             throw refusal(block, path, key, component, ValueReader.allowed(component.getGenericType()));
         }
@@ -87,7 +87,7 @@ final class RecordBinder {
     }
 
     private static InvalidSettingException notAllowed(String fullKey, String value, String allowed) {
-        return new InvalidSettingException(fullKey + " = " + value + " is not allowed: " + allowed);
+        return new InvalidSettingException(fullKey + " = " + value + " is not allowed: expected " + allowed);
     }
 
     private static String written(@Nullable ConfigValue value) {
@@ -102,20 +102,20 @@ final class RecordBinder {
             if (component == null) {
                 String hint = Spelling.closest(key, known.keySet())
                         .map(meant -> "did you mean " + meant + "?")
-                        .orElseGet(() -> "here are allowed: "
+                        .orElseGet(() -> "valid keys here are: "
                                 + known.keySet().stream().sorted().collect(Collectors.joining(", ")));
-                throw new InvalidSettingException(path + "." + key + " is no setting; " + hint);
+                throw new InvalidSettingException("Unknown setting " + path + "." + key + "; " + hint);
             }
             if (isBlock(component)) {
                 if (!(entry.getValue() instanceof ConfigObject nested)) {
-                    throw notAllowed(path + "." + key, written(entry.getValue()), "a block of settings { … } is");
+                    throw notAllowed(path + "." + key, written(entry.getValue()), "a block of settings { … }");
                 }
                 refuseUnknownKeys(nested.toConfig(), component.getType(), path + "." + key);
             }
         }
     }
 
-    /** The keys of a block, those of inlined records included. */
+    /** Returns the keys of a block, including those of inlined records. */
     private static Map<String, RecordComponent> keys(Class<?> type) {
         Map<String, RecordComponent> keys = new LinkedHashMap<>();
         for (RecordComponent component : type.getRecordComponents()) {

@@ -3,24 +3,7 @@ package flare.config;
 import flare.model.ByteSize;
 import java.time.Duration;
 
-/**
- * Background work.
- *
- * @param interval pause between two looks for work when there was none
- * @param rate bytes a second that repair may move
- * @param batch rows one step handles
- * @param parallel deletes or pulls under way at once
- * @param callTimeout limit on one wait for the metadata or a data node
- * @param pullTimeout limit on one copy from node to node
- * @param orphanInterval between two orphan sweeps
- * @param orphanStopShare unexplained orphans of a pass above this share of all copies stop the sweep
- * @param orphanStopCount unexplained orphans up to this many never stop it
- * @param uploadMaxAge a multipart upload that is not finished by then is aborted
- * @param lostAfter a node that has not answered the leader for so long becomes LOST
- * @param drainAfter a node that has said for so long that its disk failed becomes DRAINING
- * @param returnAfter a node that became LOST so and has been healthy for so long becomes ACTIVE again
- * @param finishUpgradeAfter once all API processes have supported a higher feature level for so long, the cluster is raised to it
- */
+/** Settings of the background workers. Each is described under {@code flare.repair} in reference.conf. */
 public record RepairSettings(
         Duration interval,
         ByteSize rate,

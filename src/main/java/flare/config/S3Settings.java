@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What S3 clients must know, and who they may be. */
+/** Settings of the S3 protocol, including the root credentials. */
 public record S3Settings(
         String region,
         Duration clockSkew,
@@ -37,66 +37,64 @@ public record S3Settings(
         for (String name : domain) {
             if (!HOST_NAME.matcher(name).matches()) {
                 throw new NotAllowedException(
-                        "domain",
-                        name,
-                        "host names in lower case without scheme and port, such as s3.example.com, are");
+                        "domain", name, "lower-case host names without scheme or port, such as s3.example.com");
             }
         }
         ignoredHeaders = List.copyOf(ignoredHeaders);
         for (String name : ignoredHeaders) {
             if (!AMZ_HEADER.matcher(name).matches()) {
                 throw new NotAllowedException(
-                        "ignored-headers", name, "header names in lower case that begin with x-amz- are");
+                        "ignored-headers", name, "lower-case header names that start with x-amz-");
             }
         }
         storageClasses = List.copyOf(storageClasses);
         for (String name : storageClasses) {
             if (!STORAGE_CLASS.matcher(name).matches()) {
                 throw new NotAllowedException(
-                        "storage-classes",
-                        name,
-                        "names of up to 64 letters, digits, _ and -, such as STANDARD_IA, are");
+                        "storage-classes", name, "names of up to 64 letters, digits, _ and -, such as STANDARD_IA");
             }
         }
-        Allowed.notBlank("region", region, "a name such as us-east-1 is");
+        Allowed.notBlank("region", region, "a name such as us-east-1");
         Allowed.positive("clock-skew", clockSkew);
         if (!CanonicalId.isValid(rootId)) {
-            throw new NotAllowedException("root-id", rootId, CanonicalId.LENGTH + " lower-case hexadecimal digits are");
+            throw new NotAllowedException("root-id", rootId, CanonicalId.LENGTH + " lower-case hexadecimal digits");
         }
-        Allowed.notBlank("root-display-name", rootDisplayName, "a name such as root is");
+        Allowed.notBlank("root-display-name", rootDisplayName, "a name such as root");
         if (!OWNERSHIPS.contains(defaultObjectOwnership)) {
             throw new NotAllowedException(
-                    "default-object-ownership",
-                    defaultObjectOwnership,
-                    "one of " + String.join(", ", OWNERSHIPS) + " is");
+                    "default-object-ownership", defaultObjectOwnership, "one of " + String.join(", ", OWNERSHIPS));
         }
         if (rootSecretKey.isPresent() && rootSecretKeyFile.isPresent()) {
             throw new NotAllowedException(
-                    "root-secret-key-file", rootSecretKeyFile.get(), "it or root-secret-key, not both, is");
+                    "root-secret-key-file",
+                    rootSecretKeyFile.get(),
+                    "only one of root-secret-key and root-secret-key-file");
         }
-        // As is done with what is read from a file: a line end is no part of a key.
+        // A trailing newline is not part of a key, just as when the key is read from a file.
         rootAccessKey = rootAccessKey.map(String::strip);
         rootSecretKey = rootSecretKey.map(String::strip);
         boolean hasSecret = rootSecretKey.isPresent() || rootSecretKeyFile.isPresent();
         if (hasSecret && rootAccessKey.isEmpty()) {
             throw new NotAllowedException(
-                    "root-access-key", "null", "with a root-secret-key its name is needed (FLARE_ROOT_ACCESS_KEY)");
+                    "root-access-key",
+                    "null",
+                    "an access key (FLARE_ROOT_ACCESS_KEY), because the root secret key is set");
         }
         if (!hasSecret && rootAccessKey.isPresent()) {
             throw new NotAllowedException(
                     "root-secret-key",
                     "null",
-                    "with a root-access-key it or root-secret-key-file is needed (FLARE_ROOT_SECRET_KEY,"
-                            + " FLARE_ROOT_SECRET_KEY_FILE)");
+                    "a secret key (FLARE_ROOT_SECRET_KEY or FLARE_ROOT_SECRET_KEY_FILE), because "
+                            + "root-access-key is set");
         }
     }
 
-    /** Whether requests must be signed. */
+    /** Returns true if requests must be signed. */
     public boolean hasCredentials() {
         return rootAccessKey.isPresent();
     }
 
-    /** The secret is kept out of logs. */
+    /** Omits the secret key. */
     @Override
     public String toString() {
         return "S3Settings[region=" + region + ", clockSkew=" + clockSkew + ", presignedV2=" + presignedV2 + ", domain="

@@ -4,12 +4,12 @@ import flare.model.ByteSize;
 import java.time.Duration;
 
 /**
- * Scrubbing: every copy of every chunk is read and checked again and again.
+ * Settings for scrubbing, which periodically verifies every copy of every chunk.
  *
- * @param enabled whether passes begin by themselves
- * @param period within which every copy is checked once
- * @param floor bytes a second that a pass checks at least
- * @param perNode copies that one node checks at once
+ * @param enabled true if passes start automatically
+ * @param period the time within which every copy is verified once
+ * @param floor the minimum scrub rate in bytes per second
+ * @param perNode the number of copies that one node verifies concurrently
  */
 public record ScrubSettings(boolean enabled, Duration period, ByteSize floor, int perNode) {
 

@@ -6,9 +6,9 @@ import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 
 /**
- * All settings of a process, checked. Each is described in {@code reference.conf}.
+ * The validated settings of a process. Each is described in {@code reference.conf}.
  *
- * @param config the whole resolved configuration, for the libraries that read their own part of it (Pekko)
+ * @param config the whole resolved configuration, for libraries such as Pekko that read their own part of it
  */
 public record Settings(
         NodeSettings node,
@@ -34,36 +34,36 @@ public record Settings(
     static final String ROOT = "flare";
     private static final String ENVIRONMENT = "application.conf";
 
-    /** Twice what one proposal to the metadata log may take: a write given up earlier could still take effect later. */
+    /** Twice the timeout of one Raft proposal. A write that times out earlier could still take effect afterward. */
     private static final Duration MIN_COMMIT_TIMEOUT = Duration.ofSeconds(6);
 
     public Settings {
         if (object.commitTimeout().compareTo(MIN_COMMIT_TIMEOUT) < 0) {
-            throw new InvalidSettingException(
-                    "flare.commit-timeout = " + object.commitTimeout().toMillis() + "ms is not allowed: 6s or more is");
+            throw new InvalidSettingException("flare.commit-timeout = "
+                    + object.commitTimeout().toMillis() + "ms is not allowed: expected at least 6s");
         }
         Exposure.check(node, s3, raft);
         Exposure.checkUrls(node, nodesTls);
     }
 
     /**
-     * Reads, strongest first: system properties ({@code -Dflare.…}), the environment variables of application.conf, the
-     * file named by {@code -Dconfig.file}, reference.conf.
+     * Loads the settings. In order of precedence, they come from system properties ({@code -Dflare.…}), the environment
+     * variables listed in application.conf, the file named by {@code -Dconfig.file}, and reference.conf.
      */
     public static Settings load() {
         return of(stack(ConfigFactory.empty()));
     }
 
-    /** As {@link #load}, with {@code overrides} (HOCON text, keys such as {@code flare.http.port = 0}) on top. */
+    /** Like {@link #load()}, with overrides in HOCON syntax, such as {@code flare.http.port = 0}. */
     public static Settings load(String overrides) {
         try {
             return of(stack(ConfigFactory.parseString(overrides)));
         } catch (ConfigException e) {
-            throw new InvalidSettingException("the settings can't be read: " + e.getMessage());
+            throw new InvalidSettingException("Cannot read the settings: " + e.getMessage());
         }
     }
 
-    /** A file given with {@code -Dconfig.file} takes the place of application.conf, and with it of the environment. */
+    /** Adds the environment explicitly, because {@code -Dconfig.file} replaces application.conf, which maps it. */
     private static Config stack(Config top) {
         try {
             ConfigFactory.invalidateCaches();
@@ -73,7 +73,7 @@ public record Settings(
                     .withFallback(ConfigFactory.defaultReferenceUnresolved())
                     .resolve();
         } catch (ConfigException e) {
-            throw new InvalidSettingException("the settings can't be read: " + e.getMessage());
+            throw new InvalidSettingException("Cannot read the settings: " + e.getMessage());
         }
     }
 
@@ -82,7 +82,7 @@ public record Settings(
         return ConfigFactory.parseResources(Settings.class.getClassLoader(), ENVIRONMENT);
     }
 
-    /** Throws {@link InvalidSettingException} for the first thing that is not allowed. */
+    /** Validates a configuration. Throws {@link InvalidSettingException} for the first invalid setting. */
     public static Settings of(Config config) {
         Block block = new RecordBinder(ROOT).bind(block(config), Block.class);
         return new Settings(
@@ -107,7 +107,7 @@ public record Settings(
                 config);
     }
 
-    /** The configuration holds every system property and may hold secrets: it is kept out of logs. */
+    /** Omits {@link #config}, which contains all system properties and may contain secrets. */
     @Override
     public String toString() {
         return "Settings[" + node + ", " + object + ", " + http + ", " + admin + ", " + raft + ", " + session + ", "
@@ -119,7 +119,7 @@ public record Settings(
         try {
             return config.getConfig(ROOT);
         } catch (ConfigException e) {
-            throw new InvalidSettingException(ROOT + " is no block of settings: " + e.getMessage());
+            throw new InvalidSettingException("'" + ROOT + "' must be a block of settings: " + e.getMessage());
         }
     }
 

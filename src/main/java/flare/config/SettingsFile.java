@@ -127,7 +127,7 @@ public final class SettingsFile {
         return SUBSTITUTION.matcher(text).results().map(found -> found.group(1)).toList();
     }
 
-    /** Returns the setting that a path stands for, also if it is misspelt, lacks its block, or is in a misspelt flare. */
+    /** Returns the intended setting for a path that is misspelled, lacks its block, or has a misspelled prefix. */
     private static Optional<String> meant(String path, Set<String> settings) {
         int dot = path.indexOf('.');
         boolean prefixed =

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds the name that a misspelt name was probably meant to be. */
+/** Suggests the correct name for a misspelled one. */
 final class Spelling {
 
     private static final int MAX_TYPOS = 2;
@@ -21,7 +21,7 @@ final class Spelling {
                         .thenComparing(Comparator.naturalOrder()));
     }
 
-    /** Edit distance: a typo inserts, deletes or replaces a letter, or swaps two neighbours. */
+    /** Returns the edit distance. A typo inserts, deletes or replaces a letter, or swaps two adjacent letters. */
     private static int typos(String written, String name) {
         String a = letters(written);
         String b = letters(name);

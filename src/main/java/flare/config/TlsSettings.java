@@ -4,15 +4,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** HTTPS on the object port: on if there is a certificate. */
+/** HTTPS settings of the S3 endpoint. HTTPS is enabled if a certificate is set. */
 public record TlsSettings(Optional<Path> certificate, Optional<Path> key, Duration reloadInterval) {
 
     public TlsSettings {
         if (certificate.isPresent() && key.isEmpty()) {
-            throw new NotAllowedException("key", "null", "with a certificate the file of its key is needed");
+            throw new NotAllowedException("key", "null", "the private key file, because certificate is set");
         }
         if (key.isPresent() && certificate.isEmpty()) {
-            throw new NotAllowedException("certificate", "null", "with a key the file of its certificate is needed");
+            throw new NotAllowedException("certificate", "null", "the certificate file, because key is set");
         }
         Allowed.positive("reload-interval", reloadInterval);
     }

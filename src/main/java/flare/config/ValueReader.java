@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Reads one value of the type a record component has, and says in words what such a type allows. */
+/** Reads a setting as the type of its record component, and describes the values that a type allows. */
 final class ValueReader {
 
-    /** @param allowed the end of a sentence: {@code a whole number is} */
+    /** @param allowed a phrase that follows "expected", such as {@code a whole number} */
     private record Kind(Reader reader, String allowed) {}
 
     @FunctionalInterface
@@ -29,14 +29,14 @@ final class ValueReader {
 
     private ValueReader() {}
 
-    /** Whether a record type is a single value, not a block of settings. */
+    /** Returns true if a record type is a single value rather than a block of settings. */
     static boolean isValue(Class<?> type) {
         return type == ByteSize.class;
     }
 
     /**
-     * Throws {@link com.typesafe.config.ConfigException} or {@link IllegalArgumentException} for what can't be such a
-     * value. An empty text counts as an optional value not given: environment variables can't say null.
+     * Throws {@link com.typesafe.config.ConfigException} or {@link IllegalArgumentException} for an invalid value. An
+     * empty string leaves an optional setting unset, because environment variables cannot express null.
      */
     static Object read(Config block, String key, Type type) {
         if (raw(type) == Optional.class) {
@@ -46,7 +46,7 @@ final class ValueReader {
         return kind(type).reader.read(block, key);
     }
 
-    /** The end of a sentence: what values of the type are allowed. */
+    /** Describes the values that the type allows. */
     static String allowed(Type type) {
         return raw(type) == Optional.class ? allowed(argument(type)) : kind(type).allowed;
     }
@@ -54,22 +54,22 @@ final class ValueReader {
     private static Kind kind(Type generic) {
         Class<?> type = raw(generic);
         if (type == int.class) {
-            return new Kind(Config::getInt, "a whole number is");
+            return new Kind(Config::getInt, "a whole number");
         }
         if (type == long.class) {
-            return new Kind(Config::getLong, "a whole number is");
+            return new Kind(Config::getLong, "a whole number");
         }
         if (type == double.class) {
-            return new Kind(Config::getDouble, "a number is");
+            return new Kind(Config::getDouble, "a number");
         }
         if (type == boolean.class) {
-            return new Kind(Config::getBoolean, "true or false is");
+            return new Kind(Config::getBoolean, "true or false");
         }
         if (type == Duration.class) {
-            return new Kind(Config::getDuration, "a duration such as 500ms, 10s or 2h is");
+            return new Kind(Config::getDuration, "a duration such as 500ms, 10s or 2h");
         }
         if (type == ByteSize.class) {
-            return new Kind((block, key) -> new ByteSize(block.getBytes(key)), "a size such as 64KiB, 8MiB or 5GiB is");
+            return new Kind((block, key) -> new ByteSize(block.getBytes(key)), "a size such as 64KiB, 8MiB or 5GiB");
         }
         if (type == List.class || type == Set.class) {
             return listKind(type, raw(argument(generic)));
@@ -85,12 +85,10 @@ final class ValueReader {
             return type == List.class ? elements : Set.copyOf(elements);
         };
         String example = element == AddressBlock.class ? "[\"10.0.0.0/8\", \"::1\"]" : "[\"a\", \"b\"]";
-        return new Kind(
-                reader,
-                element.isEnum() ? "a list of " + spellings(element) + " is" : "a list, such as " + example + ", is");
+        return new Kind(reader, element.isEnum() ? "a list of " + spellings(element) : "a list such as " + example);
     }
 
-    /** Neither the environment nor {@code -D} can say a list: there it is a text with commas, where no comma can be meant. */
+    /** Also accepts a comma-separated string, because environment variables and {@code -D} cannot express lists. */
     private static List<String> texts(Config block, String key, Class<?> element) {
         boolean splits = element == String.class || element == URI.class || element == AddressBlock.class;
         if (!splits || block.getValue(key).valueType() != ConfigValueType.STRING) {
@@ -121,17 +119,17 @@ final class ValueReader {
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException(text));
         }
-        throw new IllegalStateException("no setting has type " + type);
+        throw new IllegalStateException("Unsupported setting type " + type);
     }
 
     private static String oneAllowed(Class<?> type) {
         if (type.isEnum()) {
-            return "one of " + spellings(type) + " is";
+            return "one of " + spellings(type);
         }
         if (type == URI.class) {
-            return "a URL such as http://10.0.0.7:9000 is";
+            return "a URL such as http://10.0.0.7:9000";
         }
-        return type == Path.class ? "a path is" : "a text is";
+        return type == Path.class ? "a path" : "a string";
     }
 
     private static String spellings(Class<?> type) {

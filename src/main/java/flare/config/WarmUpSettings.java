@@ -3,19 +3,19 @@ package flare.config;
 import java.time.Duration;
 
 /**
- * How a server has its code compiled before clients need it.
+ * Settings of the warm-up, which makes the JVM compile the request path before clients need it.
  *
- * @param limit of the time that it sends requests for
+ * @param limit the maximum time spent sending warm-up requests
  */
 public record WarmUpSettings(When when, Duration limit) {
 
-    /** Requests are signed once, and a signature is good for a quarter of an hour. */
+    /** Warm-up requests are signed only once, and a signature is valid for 15 minutes. */
     private static final Duration LONGEST = Duration.ofMinutes(5);
 
     public enum When {
-        /** After the start, while clients ask for next to nothing. */
+        /** After startup, while there is almost no client traffic. */
         IDLE,
-        /** Before the server is ready. */
+        /** Before the server reports that it is ready. */
         START,
         NEVER
     }
@@ -23,7 +23,7 @@ public record WarmUpSettings(When when, Duration limit) {
     public WarmUpSettings {
         Allowed.positive("limit", limit);
         if (limit.compareTo(LONGEST) > 0) {
-            throw new NotAllowedException("limit", limit.toSeconds() + "s", "5 minutes or less is");
+            throw new NotAllowedException("limit", limit.toSeconds() + "s", "at most 5 minutes");
         }
     }
 }

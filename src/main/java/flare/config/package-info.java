@@ -1,4 +1,4 @@
-/** Settings as records, and the only reader of HOCON. */
+/** Typed, validated settings. No other package reads HOCON. */
 @NullMarked
 package flare.config;
 

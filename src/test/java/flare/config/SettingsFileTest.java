@@ -38,7 +38,7 @@ class SettingsFileTest {
         "falre.admin.token, admin.token",
         "\"flare.admin.token\", admin.token",
     })
-    void refusesMisplacedCredentialsAndTlsSettings(String written, String meant) {
+    void rejectsMisplacedCredentialsAndTlsSettings(String written, String meant) {
         assertThatThrownBy(() -> check("flare {\n}\n" + written + " = swordfish\n"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("flare.conf: 3: ")
@@ -47,7 +47,7 @@ class SettingsFileTest {
     }
 
     @Test
-    void refusesMisplacedCredentialsInAnIncludedFileOrFromAVariable() throws IOException {
+    void rejectsMisplacedCredentialsInIncludedFileOrVariable() throws IOException {
         Files.writeString(directory.resolve("shared.conf"), "s3 { root-secret-key = ${SECRET} }");
 
         assertThatThrownBy(() -> check("include required(\"shared.conf\")"))

@@ -49,7 +49,7 @@ class SettingsTest {
     }
 
     @Test
-    void knowsHowLongAProcessOfOtherSettingsMayTakeToStop() {
+    void readsShutdownLimitFromSettingsMap() {
         assertThat(NodeSettings.shutdownLimit(Map.of("flare.copies", "2"))).isEqualTo(Duration.ofSeconds(30));
         assertThat(NodeSettings.shutdownLimit(Map.of("flare.shutdown-limit", "5m")))
                 .isEqualTo(Duration.ofMinutes(5));
@@ -69,60 +69,60 @@ class SettingsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "flare.http.port = abc | flare.http.port = \"abc\" is not allowed: a whole number is",
-                "flare.http.port = 65536 | flare.http.port = 65536 is not allowed: 0 (any free port) to 65535 is",
-                "flare.http.port = -1 | flare.http.port = -1 is not allowed: 0 (any free port) to 65535 is",
-                "flare.http = 8000 | flare.http = 8000 is not allowed: a block of settings { … } is",
-                "flare.copies = 0 | flare.copies = 0 is not allowed: 1 or more is",
-                "flare.copies = 2.5e30 | flare.copies = 2.5E30 is not allowed: a whole number is",
-                "flare.chunk-size = 3 | flare.chunk-size = 3 is not allowed: a multiple of 64KiB up to 64MiB is",
+                "flare.http.port = abc | flare.http.port = \"abc\" is not allowed: expected a whole number",
+                "flare.http.port = 65536 | flare.http.port = 65536 is not allowed: expected 0 (any free port) to 65535",
+                "flare.http.port = -1 | flare.http.port = -1 is not allowed: expected 0 (any free port) to 65535",
+                "flare.http = 8000 | flare.http = 8000 is not allowed: expected a block of settings { … }",
+                "flare.copies = 0 | flare.copies = 0 is not allowed: expected at least 1",
+                "flare.copies = 2.5e30 | flare.copies = 2.5E30 is not allowed: expected a whole number",
+                "flare.chunk-size = 3 | flare.chunk-size = 3 is not allowed: expected a multiple of 64KiB up to 64MiB",
                 "flare.chunk-size = 128MiB"
-                        + " | flare.chunk-size = \"128MiB\" is not allowed: a multiple of 64KiB up to 64MiB is",
+                        + " | flare.chunk-size = \"128MiB\" is not allowed: expected a multiple of 64KiB up to 64MiB",
                 "flare.chunk-size = large"
-                        + " | flare.chunk-size = \"large\" is not allowed: a size such as 64KiB, 8MiB or 5GiB is",
+                        + " | flare.chunk-size = \"large\" is not allowed: expected a size such as 64KiB, 8MiB or 5GiB",
                 "flare.max-object-size = -1"
-                        + " | flare.max-object-size = -1 is not allowed: a size such as 64KiB, 8MiB or 5GiB is",
-                "flare.inline-limit = 65537 | flare.inline-limit = 65537 is not allowed: up to 64KiB is",
+                        + " | flare.max-object-size = -1 is not allowed: expected a size such as 64KiB, 8MiB or 5GiB",
+                "flare.inline-limit = 65537 | flare.inline-limit = 65537 is not allowed: expected at most 64KiB",
                 "flare.write-quorum = 2"
-                        + " | flare.write-quorum = 2 is not allowed: 0 (a majority) up to copies = 1 is",
-                "flare.commit-timeout = 5s | flare.commit-timeout = 5000ms is not allowed: 6s or more is",
-                "flare.etag = sha1 | flare.etag = \"sha1\" is not allowed: one of md5, fast is",
-                "flare.roles = [] | flare.roles = [] is not allowed: [api], [data] or [api, data] is",
-                "flare.roles = [web] | flare.roles = [\"web\"] is not allowed: a list of api, data is",
-                "flare.roles = api | flare.roles = \"api\" is not allowed: a list of api, data is",
+                        + " | flare.write-quorum = 2 is not allowed: expected 0 (a majority) up to copies = 1",
+                "flare.commit-timeout = 5s | flare.commit-timeout = 5000ms is not allowed: expected at least 6s",
+                "flare.etag = sha1 | flare.etag = \"sha1\" is not allowed: expected one of md5, fast",
+                "flare.roles = [] | flare.roles = [] is not allowed: expected [api], [data] or [api, data]",
+                "flare.roles = [web] | flare.roles = [\"web\"] is not allowed: expected a list of api, data",
+                "flare.roles = api | flare.roles = \"api\" is not allowed: expected a list of api, data",
                 "flare.shutdown-limit = soon"
-                        + " | flare.shutdown-limit = \"soon\" is not allowed: a duration such as 500ms, 10s or 2h is",
-                "flare.shutdown-limit = 0s | flare.shutdown-limit = \"0s\" is not allowed: a duration above 0 is",
+                        + " | flare.shutdown-limit = \"soon\" is not allowed: expected a duration such as 500ms, 10s or 2h",
+                "flare.shutdown-limit = 0s | flare.shutdown-limit = \"0s\" is not allowed: expected a positive duration",
                 "flare.http.access-log = maybe"
-                        + " | flare.http.access-log = \"maybe\" is not allowed: true or false is",
+                        + " | flare.http.access-log = \"maybe\" is not allowed: expected true or false",
                 "flare.http.trusted-proxies = [example.com] | flare.http.trusted-proxies = [\"example.com\"] is not"
-                        + " allowed: a list, such as [\"10.0.0.0/8\", \"::1\"], is",
-                "flare.s3.domain = [\"http://s3.example.com\"] | flare.s3.domain = [\"http://s3.example.com\"] is not allowed:"
-                        + " host names in lower case without scheme and port, such as s3.example.com, are",
-                "flare.s3.domain = 10.0.0.1 | flare.s3.domain = \"10.0.0.1\" is not allowed:"
-                        + " host names in lower case without scheme and port, such as s3.example.com, are",
-                "flare.s3.ignored-headers = X-Amz-Foo | flare.s3.ignored-headers = \"X-Amz-Foo\" is not allowed:"
-                        + " header names in lower case that begin with x-amz- are",
-                "flare.data.reserve = 1.5 | flare.data.reserve = 1.5 is not allowed: 0.0 up to below 1.0 is",
-                "flare.data.nodes = 0 | flare.data.nodes = 0 is not allowed: 1 or more is",
+                        + " allowed: expected a list such as [\"10.0.0.0/8\", \"::1\"]",
+                "flare.s3.domain = [\"http://s3.example.com\"] | flare.s3.domain = [\"http://s3.example.com\"] is not allowed: expected"
+                        + " lower-case host names without scheme or port, such as s3.example.com",
+                "flare.s3.domain = 10.0.0.1 | flare.s3.domain = \"10.0.0.1\" is not allowed: expected"
+                        + " lower-case host names without scheme or port, such as s3.example.com",
+                "flare.s3.ignored-headers = X-Amz-Foo | flare.s3.ignored-headers = \"X-Amz-Foo\" is not allowed: expected"
+                        + " lower-case header names that start with x-amz-",
+                "flare.data.reserve = 1.5 | flare.data.reserve = 1.5 is not allowed: expected at least 0.0 and less than 1.0",
+                "flare.data.nodes = 0 | flare.data.nodes = 0 is not allowed: expected at least 1",
                 "flare.data-nodes = [\"10.0.0.7\"]"
-                        + " | flare.data-nodes = [\"10.0.0.7\"] is not allowed: URLs with their port, such as"
-                        + " http://10.0.0.7:9000, are",
+                        + " | flare.data-nodes = [\"10.0.0.7\"] is not allowed: expected URLs with a port, such as"
+                        + " http://10.0.0.7:9000",
                 "flare.data-nodes = [\"http://10.0.0.7\"]"
-                        + " | flare.data-nodes = [\"http://10.0.0.7\"] is not allowed: URLs with their port, such as"
-                        + " http://10.0.0.7:9000, are",
+                        + " | flare.data-nodes = [\"http://10.0.0.7\"] is not allowed: expected URLs with a port, such as"
+                        + " http://10.0.0.7:9000",
                 "flare.session.expire-after = 5s"
-                        + " | flare.session.expire-after = \"5s\" is not allowed: at least three times renew-every is",
-                "flare.raft.election-timeout-min = 3s | flare.raft.election-timeout-min = \"3s\" is not allowed:"
-                        + " less than election-timeout-max is",
-                "flare.health.failures = 0 | flare.health.failures = 0 is not allowed: 1 or more is",
-                "flare.data-dir = \"\" | flare.data-dir = \"\" is not allowed: the path of a directory is",
+                        + " | flare.session.expire-after = \"5s\" is not allowed: expected at least three times renew-every",
+                "flare.raft.election-timeout-min = 3s | flare.raft.election-timeout-min = \"3s\" is not allowed: expected"
+                        + " less than election-timeout-max",
+                "flare.health.failures = 0 | flare.health.failures = 0 is not allowed: expected at least 1",
+                "flare.data-dir = \"\" | flare.data-dir = \"\" is not allowed: expected the path of a directory",
                 "flare.bind = \" \""
-                        + " | flare.bind = \" \" is not allowed: an address of this machine, such as 127.0.0.1, is",
-                "flare.log.format = xml | flare.log.format = \"xml\" is not allowed: one of text, json is",
-                "flare.http.port = null | flare.http.port is not set: a whole number is needed",
+                        + " | flare.bind = \" \" is not allowed: expected an address of this machine, such as 127.0.0.1",
+                "flare.log.format = xml | flare.log.format = \"xml\" is not allowed: expected one of text, json",
+                "flare.http.port = null | flare.http.port is not set: expected a whole number",
             })
-    void refusesAValueInOneSentenceNamingKeyValueAndWhatIsAllowed(String setting, String sentence) {
+    void rejectsInvalidValueAndNamesKeyValueAndExpectation(String setting, String sentence) {
         assertThatThrownBy(() -> with(setting))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessage(sentence);
@@ -136,36 +136,36 @@ class SettingsTest {
         "flare.s3.ROOT_ACCESS_KEY, root-access-key",
         "flare.s3.root-secret-keyfile, root-secret-key-file",
     })
-    void suggestsTheSettingThatAMisspeltKeyResembles(String key, String meant) {
+    void suggestsCorrectNameForMisspelledKey(String key, String meant) {
         assertThatThrownBy(() -> with(key + " = 3"))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessage(key + " is no setting; did you mean " + meant + "?");
+                .hasMessage("Unknown setting " + key + "; did you mean " + meant + "?");
     }
 
     @Test
-    void refusesAnUnknownKeyAndNamesThoseOfItsBlock() {
+    void rejectsUnknownKeyAndListsValidKeys() {
         assertThatThrownBy(() -> with("flare.log.file = debug"))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessage("flare.log.file is no setting; here are allowed: format, level");
+                .hasMessage("Unknown setting flare.log.file; valid keys here are: format, level");
     }
 
     @Test
-    void refusesAnUnknownBlock() {
+    void rejectsUnknownBlock() {
         assertThatThrownBy(() -> with("flare.website.port = 8443"))
-                .hasMessageStartingWith("flare.website is no setting; here are allowed: ")
+                .hasMessageStartingWith("Unknown setting flare.website; valid keys here are: ")
                 .hasMessageContaining("chunk-size")
                 .hasMessageContaining("http,");
     }
 
     @Test
-    void refusesTextThatIsNoHocon() {
+    void rejectsInvalidHocon() {
         assertThatThrownBy(() -> Settings.load("flare { port = "))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessageStartingWith("the settings can't be read: ");
+                .hasMessageStartingWith("Cannot read the settings: ");
     }
 
     @Test
-    void refusesAConfigFileThatIsNotThere(@TempDir Path dir) {
+    void rejectsMissingConfigFile(@TempDir Path dir) {
         System.setProperty("config.file", dir.resolve("none.conf").toString());
 
         assertThatThrownBy(Settings::load)
@@ -225,7 +225,7 @@ class SettingsTest {
     }
 
     @Test
-    void readsListsThatAreOneText() {
+    void readsCommaSeparatedLists() {
         Settings settings = with("flare { s3.domain = \"a.b, c\", http.trusted-proxies = \"10.0.0.0/8,::1\" }");
 
         assertThat(settings.s3().domain()).containsExactly("a.b", "c");
@@ -247,13 +247,12 @@ class SettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0", "::", "192.0.2.1"})
-    void refusesToBindAnApiNodeBeyondLoopback(String bind) {
+    void rejectsNonLoopbackBindWithoutCredentials(String bind) {
         assertThatThrownBy(() -> with("flare.bind = \"" + bind + "\""))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessage(
-                        "flare.bind = \"" + bind + "\" is not allowed: without credentials everybody may do everything"
-                                + " on the object port, so an address of loopback, such as 127.0.0.1, is; credentials are"
-                                + " FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY");
+                .hasMessage("flare.bind = \"" + bind + "\" is not allowed: without credentials, anyone would have"
+                        + " full access to the S3 endpoint. Set FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY,"
+                        + " or bind to a loopback address such as 127.0.0.1.");
     }
 
     @Test
@@ -272,7 +271,7 @@ class SettingsTest {
                 "root-secret-key-file = /nowhere",
                 "root-access-key = a, root-secret-key = secret-0, root-secret-key-file = /nowhere"
             })
-    void refusesHalfAKeyPair(String pair) {
+    void rejectsIncompleteRootCredentials(String pair) {
         assertThatThrownBy(() -> with("flare.s3 { " + pair + " }"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("flare.s3.root-")
@@ -293,29 +292,30 @@ class SettingsTest {
                 "flare.data-nodes = [\"http://127.0.0.1:9100\"]",
                 "flare.raft.peers = [\"a@127.0.0.1:8010\", \"b@127.0.0.1:8011\"]",
             })
-    void asksForTheClusterSecretAsSoonAsThereIsMoreThanOneProcess(String setting) {
+    void requiresClusterSecretForMoreThanOneProcess(String setting) {
         assertThatThrownBy(() -> with(setting))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageStartingWith("flare.cluster-secret is not set: ");
     }
 
     @Test
-    void refusesAShortSecretWithoutShowingIt() {
+    void rejectsShortSecretWithoutShowingIt() {
         assertThatThrownBy(() -> with("flare.cluster-secret = hunter2"))
-                .hasMessage("flare.cluster-secret = (not shown) is not allowed: at least 32 random characters are");
+                .hasMessage(
+                        "flare.cluster-secret = (not shown) is not allowed: expected at least 32 random characters");
         assertThatThrownBy(() -> with("flare.cluster-secret = [hunter2]"))
-                .hasMessage("flare.cluster-secret = (not shown) is not allowed: a text is");
+                .hasMessage("flare.cluster-secret = (not shown) is not allowed: expected a string");
     }
 
     @Test
-    void refusesASecretGivenTwice() {
+    void rejectsBothSecretAndSecretFile() {
         assertThatThrownBy(() -> with("flare { cluster-secret = " + SECRET + ", cluster-secret-file = /run/secret }"))
                 .hasMessage("flare.cluster-secret-file = \"/run/secret\" is not allowed:"
-                        + " it or cluster-secret, not both, is");
+                        + " expected only one of cluster-secret and cluster-secret-file");
     }
 
     @Test
-    void showsNoSecretAsText() {
+    void toStringOmitsSecrets() {
         Settings settings = with("flare { cluster-secret = " + SECRET + ", admin.token = swordfish }");
 
         assertThat(settings.toString())
