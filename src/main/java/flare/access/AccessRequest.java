@@ -7,10 +7,10 @@ import java.util.Objects;
  *
  * @param action the action as policies name it, such as {@code s3:GetObject}
  * @param resource an ARN, such as {@code arn:aws:s3:::bucket/key}
- * @param comesWithWrite true if the action sets the ACL, tags or lock of an object that is being written
+ * @param partOfWrite true if the action sets the ACL, tags or lock of an object that is being written
  */
 public record AccessRequest(
-        Caller caller, String action, String resource, RequestContext facts, boolean comesWithWrite) {
+        Caller caller, String action, String resource, RequestContext context, boolean partOfWrite) {
 
     private static final String ARN = "arn:aws:s3:::";
 
@@ -22,29 +22,29 @@ public record AccessRequest(
         if (!resource.startsWith(ARN)) {
             throw new IllegalArgumentException("Not an S3 ARN: " + resource);
         }
-        Objects.requireNonNull(facts);
+        Objects.requireNonNull(context);
     }
 
-    public AccessRequest(Caller caller, String action, String resource, RequestContext facts) {
-        this(caller, action, resource, facts, false);
+    public AccessRequest(Caller caller, String action, String resource, RequestContext context) {
+        this(caller, action, resource, context, false);
     }
 
     /** The resource for actions that do not refer to a specific bucket. */
-    public static final String EVERYTHING = ARN + "*";
+    public static final String ALL_RESOURCES = ARN + "*";
 
-    public static String bucket(String name) {
+    public static String bucketArn(String name) {
         return ARN + name;
     }
 
-    public static String object(String bucket, String key) {
+    public static String objectArn(String bucket, String key) {
         return ARN + bucket + "/" + key;
     }
 
-    public AccessRequest with(String otherAction, String otherResource, RequestContext otherFacts) {
-        return new AccessRequest(caller, otherAction, otherResource, otherFacts, comesWithWrite);
+    public AccessRequest with(String otherAction, String otherResource, RequestContext otherContext) {
+        return new AccessRequest(caller, otherAction, otherResource, otherContext, partOfWrite);
     }
 
-    public AccessRequest comingWithWrite() {
-        return new AccessRequest(caller, action, resource, facts, true);
+    public AccessRequest asPartOfWrite() {
+        return new AccessRequest(caller, action, resource, context, true);
     }
 }

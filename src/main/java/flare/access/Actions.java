@@ -94,11 +94,11 @@ final class Actions {
             "s3:ReplicateTags",
             "s3:RestoreObject");
 
-    private static final Set<String> ON_POLICY =
+    private static final Set<String> POLICY_ACTIONS =
             Set.of("s3:GetBucketPolicy", "s3:PutBucketPolicy", "s3:DeleteBucketPolicy");
 
     /** The actions that apply to an object's ARN. All other actions apply to a bucket's ARN. */
-    private static final Set<String> OF_OBJECTS = Set.of(
+    private static final Set<String> OBJECT_ACTIONS = Set.of(
             "s3:AbortMultipartUpload",
             "s3:BypassGovernanceRetention",
             "s3:DeleteObject",
@@ -167,7 +167,7 @@ final class Actions {
         return WELL_FORMED.matcher(action).matches();
     }
 
-    static boolean isOfOtherService(String action) {
+    static boolean belongsToOtherService(String action) {
         return isWellFormed(action)
                 && OTHER_SERVICES.contains(WildcardPattern.lowerCase(action.substring(0, action.indexOf(':'))));
     }
@@ -177,13 +177,13 @@ final class Actions {
     }
 
     /** Returns true if the lower-case pattern targets {@link PolicyEvaluator#ADMINISTER}. A catch-all does not. */
-    static boolean isAdministering(WildcardPattern pattern) {
-        return means(pattern, PolicyEvaluator.ADMINISTER) && !means(pattern, SERVICE);
+    static boolean targetsAdminister(WildcardPattern pattern) {
+        return matches(pattern, PolicyEvaluator.ADMINISTER) && !matches(pattern, SERVICE);
     }
 
     /** Returns true if the action reads or changes a bucket policy. Changing it can grant any permission to anyone. */
-    static boolean isOnPolicy(String action) {
-        return ON_POLICY.contains(action);
+    static boolean isPolicyAction(String action) {
+        return POLICY_ACTIONS.contains(action);
     }
 
     /** Returns true if the action creates, deletes or configures a bucket. */
@@ -199,21 +199,21 @@ final class Actions {
     }
 
     /** Returns true if the pattern matches at least one known S3 action. */
-    static boolean isOneOf(WildcardPattern pattern) {
-        return KNOWN.stream().anyMatch(action -> means(pattern, action));
+    static boolean matchesAnyAction(WildcardPattern pattern) {
+        return KNOWN.stream().anyMatch(action -> matches(pattern, action));
     }
 
     /** Returns true if the pattern matches at least one object action. */
-    static boolean isOfObjects(WildcardPattern pattern) {
-        return OF_OBJECTS.stream().anyMatch(action -> means(pattern, action));
+    static boolean matchesObjectAction(WildcardPattern pattern) {
+        return OBJECT_ACTIONS.stream().anyMatch(action -> matches(pattern, action));
     }
 
     /** Returns true if the pattern matches at least one bucket action. */
-    static boolean isOfBuckets(WildcardPattern pattern) {
-        return KNOWN.stream().anyMatch(action -> !OF_OBJECTS.contains(action) && means(pattern, action));
+    static boolean matchesBucketAction(WildcardPattern pattern) {
+        return KNOWN.stream().anyMatch(action -> !OBJECT_ACTIONS.contains(action) && matches(pattern, action));
     }
 
-    private static boolean means(WildcardPattern pattern, String action) {
-        return pattern.matches(WildcardPattern.lowerCase(action), RequestContext.NONE);
+    private static boolean matches(WildcardPattern pattern, String action) {
+        return pattern.matches(WildcardPattern.lowerCase(action), RequestContext.EMPTY);
     }
 }

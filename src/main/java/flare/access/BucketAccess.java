@@ -46,20 +46,20 @@ public record BucketAccess(
     }
 
     /** Parses only the given kinds of documents, so that an unparsable document of another kind can be replaced. */
-    public static BucketAccess of(BucketInfo bucket, Set<DocumentKind> read) {
-        return of(bucket, read, json -> Policy.ofBucket(json.bytes(), bucket.name()));
+    public static BucketAccess of(BucketInfo bucket, Set<DocumentKind> kinds) {
+        return of(bucket, kinds, json -> Policy.ofBucket(json.bytes(), bucket.name()));
     }
 
-    static BucketAccess of(BucketInfo bucket, Set<DocumentKind> read, Function<Document, Policy> policy) {
+    static BucketAccess of(BucketInfo bucket, Set<DocumentKind> kinds, Function<Document, Policy> policy) {
         return new BucketAccess(
                 bucket.name(),
                 bucket.owner(),
                 Optional.ofNullable(bucket.documents().get(DocumentKind.POLICY))
-                        .filter(json -> read.contains(DocumentKind.POLICY))
+                        .filter(json -> kinds.contains(DocumentKind.POLICY))
                         .map(json -> policy(json, bucket.name(), policy)),
-                document(bucket, DocumentKind.OWNERSHIP_CONTROLS, read, Ownership::of),
-                document(bucket, DocumentKind.PUBLIC_ACCESS_BLOCK, read, PublicAccessBlock::parse),
-                document(bucket, DocumentKind.ACL, read, Acl::parse).orElse(Acl.DEFAULT));
+                document(bucket, DocumentKind.OWNERSHIP_CONTROLS, kinds, Ownership::of),
+                document(bucket, DocumentKind.PUBLIC_ACCESS_BLOCK, kinds, PublicAccessBlock::parse),
+                document(bucket, DocumentKind.ACL, kinds, Acl::parse).orElse(Acl.DEFAULT));
     }
 
     private static Policy policy(Document json, BucketName bucket, Function<Document, Policy> parse) {
@@ -71,16 +71,16 @@ public record BucketAccess(
     }
 
     private static <T> Optional<T> document(
-            BucketInfo bucket, DocumentKind kind, Set<DocumentKind> read, Function<String, Optional<T>> parse) {
-        return bucket.document(kind).filter(bytes -> read.contains(kind)).map(bytes -> {
+            BucketInfo bucket, DocumentKind kind, Set<DocumentKind> kinds, Function<String, Optional<T>> parse) {
+        return bucket.document(kind).filter(bytes -> kinds.contains(kind)).map(bytes -> {
             String text = new String(bytes, StandardCharsets.UTF_8);
             return parse.apply(text).orElseThrow(() -> unreadable(kind, bucket.name(), "'" + text + "'"));
         });
     }
 
-    private static FlareException unreadable(DocumentKind kind, BucketName bucket, String why) {
+    private static FlareException unreadable(DocumentKind kind, BucketName bucket, String reason) {
         return new FlareException(
-                Fault.INTERNAL, "Cannot parse the " + kind + " document of bucket " + bucket + ": " + why);
+                Fault.INTERNAL, "Cannot parse the " + kind + " document of bucket " + bucket + ": " + reason);
     }
 
     public Ownership ownershipOrDefault() {

@@ -45,14 +45,14 @@ enum Comparison {
         }
     }
 
-    boolean isOfText() {
+    boolean isTextual() {
         return this == STRING_EQUALS || this == STRING_EQUALS_IGNORE_CASE || this == STRING_LIKE || this == ARN_LIKE;
     }
 
     /** Parses a condition value. Throws {@link MalformedPolicyException} if it has the wrong type. */
-    Expected expected(String value, boolean withVariables) {
+    Expected parseValue(String value, boolean withVariables) {
         Wildcards wildcards = this == STRING_LIKE || this == ARN_LIKE ? Wildcards.YES : Wildcards.NO;
-        WildcardPattern pattern = isOfText() && withVariables
+        WildcardPattern pattern = isTextual() && withVariables
                 ? WildcardPattern.withVariables(value, wildcards)
                 : WildcardPattern.of(value, wildcards);
         Optional<AddressBlock> block = Optional.empty();
@@ -77,17 +77,20 @@ enum Comparison {
         return new Expected(pattern, value, block);
     }
 
-    private static void require(boolean holds, String value, String wanted) {
-        if (!holds) {
-            throw new MalformedPolicyException("Invalid condition value '" + value + "': expected " + wanted);
+    private static void require(boolean valid, String value, String expected) {
+        if (!valid) {
+            throw new MalformedPolicyException("Invalid condition value '" + value + "': expected " + expected);
         }
     }
 
-    boolean holds(Expected expected, String actual, RequestContext facts) {
+    boolean matches(Expected expected, String actual, RequestContext context) {
         return switch (this) {
-            case STRING_EQUALS, STRING_LIKE, ARN_LIKE -> expected.pattern().matches(actual, facts);
+            case STRING_EQUALS, STRING_LIKE, ARN_LIKE -> expected.pattern().matches(actual, context);
             case STRING_EQUALS_IGNORE_CASE ->
-                expected.pattern().text(facts).filter(actual::equalsIgnoreCase).isPresent();
+                expected.pattern()
+                        .text(context)
+                        .filter(actual::equalsIgnoreCase)
+                        .isPresent();
             case NUMERIC_EQUALS, NUMERIC_LESS, NUMERIC_LESS_OR_EQUAL, NUMERIC_GREATER, NUMERIC_GREATER_OR_EQUAL ->
                 isOrdered(number(actual), number(expected.text()));
             case DATE_EQUALS, DATE_LESS, DATE_LESS_OR_EQUAL, DATE_GREATER, DATE_GREATER_OR_EQUAL ->

@@ -29,10 +29,10 @@ record Condition(
 
     private static final int MIN_IPV6_BITS = 32;
     /** The only trusted address key. Any other value that looks like an address is supplied by the requester. */
-    private static final String ADDRESS = "aws:sourceip";
+    private static final String SOURCE_IP = "aws:sourceip";
 
     private static final String PRINCIPAL_ARN = "aws:principalarn";
-    private static final Set<String> KEYS_OF_WHO =
+    private static final Set<String> IDENTITY_KEYS =
             Set.of("aws:userid", "aws:username", "aws:principalaccount", PRINCIPAL_ARN);
 
     /** The set operator for a key with multiple values. */
@@ -47,11 +47,11 @@ record Condition(
     }
 
     /** @param allows the effect of the statement: true for Allow */
-    boolean holds(RequestContext facts, boolean allows) {
-        List<String> actual = facts.all(key);
+    boolean matches(RequestContext context, boolean allows) {
+        List<String> actual = context.all(key);
         // A Deny with StringEquals and an Allow with StringNotEquals both forbid a grantee.
         // They also apply when the request lists that grantee together with others.
-        if (key.isGrantList() && comparison.isOfText() && allows == negated && listsGrantee(actual, facts)) {
+        if (key.isGrantList() && comparison.isTextual() && allows == negated && listsGrantee(actual, context)) {
             return !negated;
         }
         if (comparison == Comparison.NULL) {
@@ -61,23 +61,23 @@ record Condition(
             return ifExists || (quantifier == Quantifier.NONE ? negated : quantifier == Quantifier.ALL_VALUES);
         }
         return switch (quantifier) {
-            case NONE -> actual.stream().anyMatch(value -> isOneOf(value, facts)) != negated;
-            case ANY_VALUE -> actual.stream().anyMatch(value -> isOneOf(value, facts) != negated);
-            case ALL_VALUES -> actual.stream().allMatch(value -> isOneOf(value, facts) != negated);
+            case NONE -> actual.stream().anyMatch(value -> matchesAnyValue(value, context)) != negated;
+            case ANY_VALUE -> actual.stream().anyMatch(value -> matchesAnyValue(value, context) != negated);
+            case ALL_VALUES -> actual.stream().allMatch(value -> matchesAnyValue(value, context) != negated);
         };
     }
 
-    private boolean listsGrantee(List<String> lists, RequestContext facts) {
+    private boolean listsGrantee(List<String> lists, RequestContext context) {
         return lists.stream()
                 .flatMap(list -> GrantList.grantees(list).stream())
-                .anyMatch(grantee -> isOneOf(grantee, facts));
+                .anyMatch(grantee -> matchesAnyValue(grantee, context));
     }
 
     /** Returns false for a negated string condition that uses a variable without a value. */
-    boolean isResolved(RequestContext facts) {
+    boolean isResolved(RequestContext context) {
         return !negated
-                || !comparison.isOfText()
-                || values.stream().allMatch(expected -> expected.pattern().isResolved(facts));
+                || !comparison.isTextual()
+                || values.stream().allMatch(expected -> expected.pattern().isResolved(context));
     }
 
     /** Returns true if the condition's key, or a variable in its values, matches the predicate. */
@@ -91,7 +91,7 @@ record Condition(
      * would silently exclude no one.
      */
     void requireMatchablePrincipals() {
-        if (!key.text().equals(PRINCIPAL_ARN) || !comparison.isOfText()) {
+        if (!key.text().equals(PRINCIPAL_ARN) || !comparison.isTextual()) {
             return;
         }
         for (Comparison.Expected expected : values) {
@@ -100,8 +100,8 @@ record Condition(
             String[] parts = expected.text().split(":", Comparison.ARN_COLONS + 1);
             boolean namesUser = parts.length <= Comparison.ARN_COLONS
                     || WildcardPattern.of(parts[Comparison.ARN_COLONS], Wildcards.YES)
-                            .canBegin("user/");
-            if (!namesUser || !expected.pattern().canBegin(Principal.USER_ARN_PREFIX)) {
+                            .canStartWith("user/");
+            if (!namesUser || !expected.pattern().canStartWith(Principal.USER_ARN_PREFIX)) {
                 throw new MalformedPolicyException("aws:PrincipalArn '" + expected.text()
                         + "' cannot match any Flare user. Use " + Principal.USER_ARN_PREFIX + "NAME");
             }
@@ -111,33 +111,33 @@ record Condition(
     /** Returns the first value that no request can have, such as a lock mode in lower case. */
     Optional<String> impossibleValue() {
         List<String> possible = key.possibleValues();
-        if (possible.isEmpty() || !comparison.isOfText()) {
+        if (possible.isEmpty() || !comparison.isTextual()) {
             return Optional.empty();
         }
         return values.stream()
                 .filter(expected -> !expected.pattern().uses(variable -> true))
                 .filter(expected ->
-                        possible.stream().noneMatch(value -> comparison.holds(expected, value, RequestContext.NONE)))
+                        possible.stream().noneMatch(value -> comparison.matches(expected, value, RequestContext.EMPTY)))
                 .map(Comparison.Expected::text)
                 .findFirst();
     }
 
-    private boolean isOneOf(String actual, RequestContext facts) {
-        return values.stream().anyMatch(expected -> comparison.holds(expected, actual, facts));
+    private boolean matchesAnyValue(String actual, RequestContext context) {
+        return values.stream().anyMatch(expected -> comparison.matches(expected, actual, context));
     }
 
     /** Returns true if the condition limits access to specific users or to narrow address ranges. */
-    boolean namesWho() {
+    boolean limitsRequesters() {
         if (negated || ifExists || quantifier == Quantifier.ALL_VALUES) {
             return false;
         }
         if (comparison == Comparison.IP_ADDRESS) {
-            return key.text().equals(ADDRESS)
+            return key.text().equals(SOURCE_IP)
                     && values.stream()
                             .allMatch(expected -> isNarrow(expected.block().orElseThrow()));
         }
-        return comparison.isOfText()
-                && KEYS_OF_WHO.contains(key.text())
+        return comparison.isTextual()
+                && IDENTITY_KEYS.contains(key.text())
                 && values.stream().allMatch(expected -> expected.pattern().isFixed());
     }
 

@@ -83,7 +83,7 @@ record ConditionKey(String text) {
                             "bucket-owner-full-control",
                             "log-delivery-write"));
 
-    static Optional<ConditionKey> known(String name) {
+    static Optional<ConditionKey> parse(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         for (String tags : Set.of(EXISTING_TAG, REQUEST_TAG)) {
             if (lower.startsWith(tags) && lower.length() > tags.length()) {
@@ -94,12 +94,12 @@ record ConditionKey(String text) {
     }
 
     /** Returns true if the key refers to a tag of an existing object. */
-    boolean isOfExistingObject() {
+    boolean isExistingObjectTag() {
         return text.startsWith(EXISTING_TAG);
     }
 
     /** Returns true if the key may describe a setting that an object is written with, such as its encryption, ACL, lock or tags. */
-    boolean isOfWriteSetting() {
+    boolean isWriteSetting() {
         return text.startsWith("s3:x-amz-")
                 || text.startsWith("s3:object-lock-")
                 || text.startsWith("s3:requestobjecttag");

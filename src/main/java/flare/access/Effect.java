@@ -2,11 +2,11 @@ package flare.access;
 
 /** The result of evaluating policies, in order of increasing precedence. */
 enum Effect {
-    NOTHING,
+    NO_MATCH,
     ALLOW,
     DENY;
 
-    Effect and(Effect other) {
+    Effect combine(Effect other) {
         return compareTo(other) < 0 ? other : this;
     }
 }

@@ -5,7 +5,7 @@ import java.util.Optional;
 /** The user or group that an ACL grants a permission to. */
 public sealed interface Grantee {
 
-    boolean is(Caller caller);
+    boolean includes(Caller caller);
 
     default boolean isPublic() {
         return this instanceof Group;
@@ -14,7 +14,7 @@ public sealed interface Grantee {
     /** @param id the canonical id, or empty for root */
     record User(String id) implements Grantee {
         @Override
-        public boolean is(Caller caller) {
+        public boolean includes(Caller caller) {
             return caller.hasId(id);
         }
     }
@@ -43,7 +43,7 @@ public sealed interface Grantee {
         }
 
         @Override
-        public boolean is(Caller caller) {
+        public boolean includes(Caller caller) {
             return this == ALL_USERS || !caller.isAnonymous();
         }
     }

@@ -22,12 +22,12 @@ public final class ParsedPolicies {
     /** @param bucket empty for a user policy */
     private record Source(Optional<BucketName> bucket, Document json) {}
 
-    private final Map<Source, Policy> parsed = new ConcurrentHashMap<>();
+    private final Map<Source, Policy> getOrParse = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
 
     /** Cached version of {@link Policy#ofUser}. */
     public Policy ofUser(Document json) {
-        return parsed(new Source(Optional.empty(), json));
+        return getOrParse(new Source(Optional.empty(), json));
     }
 
     /** Cached version of {@link BucketAccess#of}. */
@@ -35,12 +35,12 @@ public final class ParsedPolicies {
         return BucketAccess.of(
                 bucket,
                 EnumSet.allOf(DocumentKind.class),
-                json -> parsed(new Source(Optional.of(bucket.name()), json)));
+                json -> getOrParse(new Source(Optional.of(bucket.name()), json)));
     }
 
     /** Throws {@link FlareException} for an invalid policy. Failures are not cached. */
-    private Policy parsed(Source source) {
-        Policy known = parsed.get(source);
+    private Policy getOrParse(Source source) {
+        Policy known = getOrParse.get(source);
         if (known != null) {
             return known;
         }
@@ -50,14 +50,14 @@ public final class ParsedPolicies {
                 : Policy.ofUser(json);
         // The limit is rarely reached, so clearing the cache is simpler than tracking recent use.
         if (bytes.addAndGet(json.length) > MAX_BYTES) {
-            parsed.clear();
+            getOrParse.clear();
             bytes.set(json.length);
         }
-        parsed.put(source, policy);
+        getOrParse.put(source, policy);
         return policy;
     }
 
     int size() {
-        return parsed.size();
+        return getOrParse.size();
     }
 }

@@ -44,7 +44,7 @@ public final class Policy {
     }
 
     /** Like {@link #ofBucket}, with the stricter checks for a policy that is about to be stored. */
-    public static Policy ofBucketToPut(byte[] json, BucketName bucket) {
+    public static Policy ofNewBucketPolicy(byte[] json, BucketName bucket) {
         return parsed(json, new PolicyParser(Optional.of(bucket), Input.NEW));
     }
 
@@ -61,10 +61,10 @@ public final class Policy {
         return warnings;
     }
 
-    Effect of(AccessRequest question) {
-        Effect effect = Effect.NOTHING;
+    Effect evaluate(AccessRequest request) {
+        Effect effect = Effect.NO_MATCH;
         for (Statement statement : statements) {
-            effect = effect.and(statement.of(question));
+            effect = effect.combine(statement.evaluate(request));
             if (effect == Effect.DENY) {
                 return effect;
             }
@@ -72,19 +72,19 @@ public final class Policy {
         return effect;
     }
 
-    Stream<String> examples(AccessRequest question, ConditionKey key) {
-        return statements.stream().flatMap(statement -> statement.examples(question, key));
+    Stream<String> examples(AccessRequest request, ConditionKey key) {
+        return statements.stream().flatMap(statement -> statement.examples(request, key));
     }
 
     boolean hasAllowFor(String action) {
         return statements.stream()
                 .anyMatch(statement -> statement.allows()
-                        && statement.actions().match(WildcardPattern.lowerCase(action), RequestContext.NONE));
+                        && statement.actions().match(WildcardPattern.lowerCase(action), RequestContext.EMPTY));
     }
 
     /** Returns true if evaluating the policy may require the object's tags. */
-    boolean asksForTags() {
-        return uses(ConditionKey::isOfExistingObject);
+    boolean usesObjectTags() {
+        return uses(ConditionKey::isExistingObjectTag);
     }
 
     /** Returns true if a condition or a variable uses a key that matches the predicate. */
@@ -106,8 +106,8 @@ public final class Policy {
     private static boolean isPublic(Statement statement) {
         return statement.allows()
                 && statement.principals().isPresent()
-                && statement.principals().get().everybody()
-                && statement.conditions().stream().noneMatch(Condition::namesWho);
+                && statement.principals().get().wildcard()
+                && statement.conditions().stream().noneMatch(Condition::limitsRequesters);
     }
 
     /** Returns the user names that appear as principals. */

@@ -20,7 +20,7 @@ public final class PolicyEvaluator {
     public static final String ADMINISTER = "flare:Administer";
 
     /** The permission in a bucket's ACL that each action requires. */
-    private static final Map<String, Permission> ON_BUCKET = Map.of(
+    private static final Map<String, Permission> BUCKET_ACL_PERMISSIONS = Map.of(
             "s3:ListBucket", Permission.READ,
             "s3:ListBucketVersions", Permission.READ,
             "s3:ListBucketMultipartUploads", Permission.READ,
@@ -32,7 +32,7 @@ public final class PolicyEvaluator {
             "s3:PutBucketAcl", Permission.WRITE_ACP);
 
     /** The permission in an object's ACL that each action requires. */
-    private static final Map<String, Permission> ON_OBJECT = Map.of(
+    private static final Map<String, Permission> OBJECT_ACL_PERMISSIONS = Map.of(
             "s3:GetObject", Permission.READ,
             "s3:GetObjectVersion", Permission.READ,
             "s3:GetObjectAcl", Permission.READ_ACP,
@@ -40,7 +40,7 @@ public final class PolicyEvaluator {
             "s3:PutObjectAcl", Permission.WRITE_ACP,
             "s3:PutObjectVersionAcl", Permission.WRITE_ACP);
 
-    public enum Verdict {
+    public enum Decision {
         ALLOWED,
         DENIED,
         /** The decision depends on the object's tags or ACL. Evaluate again with the object. */
@@ -50,26 +50,26 @@ public final class PolicyEvaluator {
     private PolicyEvaluator() {}
 
     /** Evaluates an action that involves no existing bucket, such as ListBuckets or CreateBucket. */
-    public static Verdict of(AccessRequest question) {
-        if (question.caller().isRoot()) {
-            return Verdict.ALLOWED;
+    public static Decision evaluate(AccessRequest request) {
+        if (request.caller().isRoot()) {
+            return Decision.ALLOWED;
         }
-        return ofPolicies(question) == Effect.ALLOW ? Verdict.ALLOWED : Verdict.DENIED;
+        return evaluateUserPolicies(request) == Effect.ALLOW ? Decision.ALLOWED : Decision.DENIED;
     }
 
     /** Returns true if a Deny statement in one of the caller's own policies applies. */
-    public static boolean isDeniedByUserPolicy(AccessRequest question) {
-        return ofPolicies(question) == Effect.DENY;
+    public static boolean isDeniedByUserPolicy(AccessRequest request) {
+        return evaluateUserPolicies(request) == Effect.DENY;
     }
 
     /** Returns true if a Deny statement in the bucket's policy applies. */
-    public static boolean isDeniedByBucketPolicy(AccessRequest question, BucketAccess bucket) {
-        return ofPolicy(question, bucket) == Effect.DENY;
+    public static boolean isDeniedByBucketPolicy(AccessRequest request, BucketAccess bucket) {
+        return evaluateBucketPolicy(request, bucket) == Effect.DENY;
     }
 
     /** Returns true if a policy may depend on the settings that an object is written with. */
     public static boolean dependsOnWriteSettings(Caller caller, BucketAccess bucket) {
-        return anyPolicy(caller, bucket, policy -> policy.uses(ConditionKey::isOfWriteSetting));
+        return anyPolicy(caller, bucket, policy -> policy.uses(ConditionKey::isWriteSetting));
     }
 
     /** Returns true if one of the user's own policies allows the action on some resource, under some condition. */
@@ -81,30 +81,32 @@ public final class PolicyEvaluator {
      * Returns an example of each {@code s3:prefix} that the user's own policies name for the request's action and
      * resource.
      */
-    public static Stream<String> namedPrefixes(Caller user, AccessRequest question) {
+    public static Stream<String> namedPrefixes(Caller user, AccessRequest request) {
         ConditionKey prefix = new ConditionKey("s3:prefix");
-        return user.policies().stream().flatMap(policy -> policy.examples(question, prefix));
+        return user.policies().stream().flatMap(policy -> policy.examples(request, prefix));
     }
 
     /** Evaluates an action on a bucket, or on an object without reading that object. */
-    public static Verdict of(AccessRequest question, BucketAccess bucket) {
-        if (question.caller().isRoot()) {
-            return Verdict.ALLOWED;
+    public static Decision evaluate(AccessRequest request, BucketAccess bucket) {
+        if (request.caller().isRoot()) {
+            return Decision.ALLOWED;
         }
-        if (isForKnownCallersOnly(question)) {
-            return Verdict.DENIED;
+        if (isForbiddenToAnonymous(request)) {
+            return Decision.DENIED;
         }
-        if (asksForTags(question, bucket)) {
-            return Verdict.OBJECT_NEEDED;
+        if (needsObjectTags(request, bucket)) {
+            return Decision.OBJECT_NEEDED;
         }
-        Effect effect = ofPolicies(question).and(ofPolicy(question, bucket));
-        if (effect != Effect.NOTHING) {
-            return effect == Effect.ALLOW ? Verdict.ALLOWED : Verdict.DENIED;
+        Effect effect = evaluateUserPolicies(request).combine(evaluateBucketPolicy(request, bucket));
+        if (effect != Effect.NO_MATCH) {
+            return effect == Effect.ALLOW ? Decision.ALLOWED : Decision.DENIED;
         }
-        if (isGrantedOnBucket(question, bucket)) {
-            return Verdict.ALLOWED;
+        if (isGrantedOnBucket(request, bucket)) {
+            return Decision.ALLOWED;
         }
-        return bucket.hasAcls() && ON_OBJECT.containsKey(question.action()) ? Verdict.OBJECT_NEEDED : Verdict.DENIED;
+        return bucket.hasAcls() && OBJECT_ACL_PERMISSIONS.containsKey(request.action())
+                ? Decision.OBJECT_NEEDED
+                : Decision.DENIED;
     }
 
     /**
@@ -112,37 +114,37 @@ public final class PolicyEvaluator {
      *
      * @param object empty if the object does not exist
      */
-    public static Verdict of(AccessRequest question, BucketAccess bucket, Optional<ObjectAccess> object) {
-        if (question.caller().isRoot()) {
-            return Verdict.ALLOWED;
+    public static Decision evaluate(AccessRequest request, BucketAccess bucket, Optional<ObjectAccess> object) {
+        if (request.caller().isRoot()) {
+            return Decision.ALLOWED;
         }
-        RequestContext.Builder facts = question.facts().more();
+        RequestContext.Builder context = request.context().more();
         object.ifPresent(
-                known -> known.tags().forEach((key, value) -> facts.put("s3:ExistingObjectTag/" + key, value)));
-        AccessRequest complete = question.with(question.action(), question.resource(), facts.build());
-        Effect effect = ofPolicies(complete).and(ofPolicy(complete, bucket));
-        if (effect != Effect.NOTHING) {
-            return effect == Effect.ALLOW ? Verdict.ALLOWED : Verdict.DENIED;
+                known -> known.tags().forEach((key, value) -> context.put("s3:ExistingObjectTag/" + key, value)));
+        AccessRequest complete = request.with(request.action(), request.resource(), context.build());
+        Effect effect = evaluateUserPolicies(complete).combine(evaluateBucketPolicy(complete, bucket));
+        if (effect != Effect.NO_MATCH) {
+            return effect == Effect.ALLOW ? Decision.ALLOWED : Decision.DENIED;
         }
-        boolean granted = isGrantedOnBucket(question, bucket)
-                || object.filter(known -> isGrantedOnObject(question, bucket, known))
+        boolean granted = isGrantedOnBucket(request, bucket)
+                || object.filter(known -> isGrantedOnObject(request, bucket, known))
                         .isPresent();
-        return granted ? Verdict.ALLOWED : Verdict.DENIED;
+        return granted ? Decision.ALLOWED : Decision.DENIED;
     }
 
     /**
      * Public access covers only a bucket's contents. Anonymous requests can never change the bucket's settings or read
      * its policy, regardless of the policy or ACL.
      */
-    private static boolean isForKnownCallersOnly(AccessRequest question) {
-        return question.caller().isAnonymous()
-                && (Actions.changesBucket(question.action()) || Actions.isOnPolicy(question.action()));
+    private static boolean isForbiddenToAnonymous(AccessRequest request) {
+        return request.caller().isAnonymous()
+                && (Actions.changesBucket(request.action()) || Actions.isPolicyAction(request.action()));
     }
 
-    private static boolean asksForTags(AccessRequest question, BucketAccess bucket) {
-        boolean isOfObject = question.resource()
-                .startsWith(AccessRequest.object(bucket.name().value(), ""));
-        return isOfObject && anyPolicy(question.caller(), bucket, Policy::asksForTags);
+    private static boolean needsObjectTags(AccessRequest request, BucketAccess bucket) {
+        boolean isObjectResource = request.resource()
+                .startsWith(AccessRequest.objectArn(bucket.name().value(), ""));
+        return isObjectResource && anyPolicy(request.caller(), bucket, Policy::usesObjectTags);
     }
 
     private static boolean anyPolicy(Caller caller, BucketAccess bucket, Predicate<Policy> test) {
@@ -150,45 +152,45 @@ public final class PolicyEvaluator {
                 || caller.policies().stream().anyMatch(test);
     }
 
-    private static Effect ofPolicies(AccessRequest question) {
-        Effect effect = Effect.NOTHING;
-        for (Policy policy : question.caller().policies()) {
-            effect = effect.and(policy.of(question));
+    private static Effect evaluateUserPolicies(AccessRequest request) {
+        Effect effect = Effect.NO_MATCH;
+        for (Policy policy : request.caller().policies()) {
+            effect = effect.combine(policy.evaluate(request));
         }
         return effect;
     }
 
-    private static Effect ofPolicy(AccessRequest question, BucketAccess bucket) {
+    private static Effect evaluateBucketPolicy(AccessRequest request, BucketAccess bucket) {
         if (bucket.policy().isEmpty()) {
-            return Effect.NOTHING;
+            return Effect.NO_MATCH;
         }
-        Effect effect = bucket.policy().get().of(question);
-        boolean restricted = bucket.blockOrNone().restricted()
+        Effect effect = bucket.policy().get().evaluate(request);
+        boolean restricted = bucket.blockOrNone().restrictPublicBuckets()
                 && bucket.policy().get().isPublic()
-                && !bucket.isOwnedBy(question.caller());
-        return effect == Effect.ALLOW && restricted ? Effect.NOTHING : effect;
+                && !bucket.isOwnedBy(request.caller());
+        return effect == Effect.ALLOW && restricted ? Effect.NO_MATCH : effect;
     }
 
     /** As in S3, WRITE in a bucket's ACL also allows setting the ACL, tags and lock of the object being written. */
-    private static boolean isGrantedOnBucket(AccessRequest question, BucketAccess bucket) {
-        Permission wanted = question.comesWithWrite() ? Permission.WRITE : ON_BUCKET.get(question.action());
-        return wanted != null
+    private static boolean isGrantedOnBucket(AccessRequest request, BucketAccess bucket) {
+        Permission required = request.partOfWrite() ? Permission.WRITE : BUCKET_ACL_PERMISSIONS.get(request.action());
+        return required != null
                 && bucket.hasAcls()
-                && isGranted(question.caller(), wanted, bucket.acl().grants(bucket.owner(), bucket.owner()), bucket);
+                && isGranted(request.caller(), required, bucket.acl().grants(bucket.owner(), bucket.owner()), bucket);
     }
 
-    private static boolean isGrantedOnObject(AccessRequest question, BucketAccess bucket, ObjectAccess object) {
-        Permission wanted = ON_OBJECT.get(question.action());
-        return wanted != null
+    private static boolean isGrantedOnObject(AccessRequest request, BucketAccess bucket, ObjectAccess object) {
+        Permission required = OBJECT_ACL_PERMISSIONS.get(request.action());
+        return required != null
                 && bucket.hasAcls()
-                && isGranted(question.caller(), wanted, object.acl().grants(object.owner(), bucket.owner()), bucket);
+                && isGranted(request.caller(), required, object.acl().grants(object.owner(), bucket.owner()), bucket);
     }
 
-    private static boolean isGranted(Caller caller, Permission wanted, List<Grant> grants, BucketAccess bucket) {
-        boolean groupsCount = !bucket.blockOrNone().ignoredAcls();
+    private static boolean isGranted(Caller caller, Permission required, List<Grant> grants, BucketAccess bucket) {
+        boolean groupGrantsApply = !bucket.blockOrNone().ignorePublicAcls();
         return grants.stream()
-                .anyMatch(grant -> grant.permission().includes(wanted)
-                        && grant.grantee().is(caller)
-                        && (groupsCount || !(grant.grantee() instanceof Group)));
+                .anyMatch(grant -> grant.permission().includes(required)
+                        && grant.grantee().includes(caller)
+                        && (groupGrantsApply || !(grant.grantee() instanceof Group)));
     }
 }

@@ -66,10 +66,10 @@ final class PolicyJson {
         return node.properties();
     }
 
-    static void requireKnown(JsonNode object, Set<String> fields, String what) {
+    static void requireKnown(JsonNode object, Set<String> fields, String container) {
         for (Map.Entry<String, JsonNode> field : object.properties()) {
             if (!fields.contains(field.getKey())) {
-                throw new MalformedPolicyException("Unknown field '" + field.getKey() + "' in " + what);
+                throw new MalformedPolicyException("Unknown field '" + field.getKey() + "' in " + container);
             }
         }
     }
@@ -88,11 +88,11 @@ final class PolicyJson {
     /** Reads a single value or a non-empty list of values. Numbers and booleans are converted to strings. */
     static List<String> texts(JsonNode node, String field) {
         List<String> texts = new ArrayList<>();
-        for (JsonNode one : node.isArray() ? node : List.of(node)) {
-            if (!one.isValueNode() || one.isNull()) {
+        for (JsonNode element : node.isArray() ? node : List.of(node)) {
+            if (!element.isValueNode() || element.isNull()) {
                 throw new MalformedPolicyException(field + " must be a string or a list of strings");
             }
-            texts.add(bounded(one.asText()));
+            texts.add(checkLength(element.asText()));
         }
         if (texts.isEmpty()) {
             throw new MalformedPolicyException(field + " must not be empty");
@@ -110,7 +110,7 @@ final class PolicyJson {
                 + PARSER_DETAILS.matcher(syntax.getOriginalMessage()).replaceFirst("");
     }
 
-    private static String bounded(String text) {
+    private static String checkLength(String text) {
         if (text.length() > WildcardPattern.MAX_LENGTH) {
             throw new MalformedPolicyException("The value '" + text.substring(0, 32) + "…' is too long: "
                     + text.length() + " characters, but the maximum is " + WildcardPattern.MAX_LENGTH);

@@ -106,14 +106,14 @@ final class PolicyParser {
         Statement statement =
                 new Statement(allows, principals, actions, resources(node, allows), conditions(node, allows));
         if (input == Input.NEW) {
-            statement.idleAction(bucket).ifPresent(action -> reportIdleAction(action, allows));
+            statement.inapplicableAction(bucket).ifPresent(action -> reportInapplicableAction(action, allows));
         }
         return Optional.of(statement);
     }
 
     private Optional<Principals> principals(JsonNode statement, boolean allows) {
         boolean negated = statement.has("NotPrincipal");
-        boolean either = statement.has("Principal") != negated;
+        boolean hasExactlyOne = statement.has("Principal") != negated;
         if (bucket.isEmpty()) {
             if (negated || statement.has("Principal")) {
                 throw new MalformedPolicyException(
@@ -121,7 +121,7 @@ final class PolicyParser {
             }
             return Optional.empty();
         }
-        if (!either) {
+        if (!hasExactlyOne) {
             throw new MalformedPolicyException("Exactly one of Principal and NotPrincipal is required");
         }
         if (negated && allows) {
@@ -132,17 +132,18 @@ final class PolicyParser {
     }
 
     private Patterns actions(JsonNode statement, boolean allows) {
-        String field = either(statement, "Action", "NotAction");
+        String field = presentField(statement, "Action", "NotAction");
         boolean negated = field.equals("NotAction");
         List<WildcardPattern> patterns = new ArrayList<>();
         List<String> rejected = new ArrayList<>();
         for (String action : PolicyJson.texts(statement.get(field), field)) {
             WildcardPattern pattern = WildcardPattern.of(action, Wildcards.YES).lowerCase();
-            boolean isOfS3 =
+            boolean isS3Action =
                     action.equals("*") || WildcardPattern.lowerCase(action).startsWith(Actions.SERVICE);
-            if ((isOfS3 && Actions.isOneOf(pattern)) || (bucket.isEmpty() && Actions.isAdministering(pattern))) {
+            if ((isS3Action && Actions.matchesAnyAction(pattern))
+                    || (bucket.isEmpty() && Actions.targetsAdminister(pattern))) {
                 patterns.add(pattern);
-            } else if (negated ? !Actions.isOfOtherService(action) : !(allows && mayBeIgnored(action))) {
+            } else if (negated ? !Actions.belongsToOtherService(action) : !(allows && mayBeIgnored(action))) {
                 rejected.add("'" + action + "'");
             } else if (!negated) {
                 warnings.add("Flare has no action '" + action + "', so allowing it grants nothing");
@@ -161,7 +162,7 @@ final class PolicyParser {
     }
 
     private Patterns resources(JsonNode statement, boolean allows) {
-        String field = either(statement, "Resource", "NotResource");
+        String field = presentField(statement, "Resource", "NotResource");
         boolean negated = field.equals("NotResource");
         List<WildcardPattern> patterns = new ArrayList<>();
         for (String resource : PolicyJson.texts(statement.get(field), field)) {
@@ -188,15 +189,15 @@ final class PolicyParser {
         WildcardPattern pattern = withVariables
                 ? WildcardPattern.withVariables(resource, Wildcards.YES)
                 : WildcardPattern.of(resource, Wildcards.YES);
-        if (bucket.isPresent() && !isAbout(bucket.get(), pattern)) {
+        if (bucket.isPresent() && !canMatchBucket(bucket.get(), pattern)) {
             throw new MalformedPolicyException(field + " '" + resource + "' is not in bucket " + bucket.get());
         }
         return pattern;
     }
 
-    private static boolean isAbout(BucketName bucket, WildcardPattern resource) {
-        String itself = AccessRequest.bucket(bucket.value());
-        return resource.canBegin(itself + "/") || resource.matches(itself, RequestContext.NONE);
+    private static boolean canMatchBucket(BucketName bucket, WildcardPattern resource) {
+        String bucketArn = AccessRequest.bucketArn(bucket.value());
+        return resource.canStartWith(bucketArn + "/") || resource.matches(bucketArn, RequestContext.EMPTY);
     }
 
     private List<Condition> conditions(JsonNode statement, boolean allows) {
@@ -231,14 +232,14 @@ final class PolicyParser {
     }
 
     private Condition condition(ConditionOperator operator, String name, JsonNode values) {
-        ConditionKey key = ConditionKey.known(name)
+        ConditionKey key = ConditionKey.parse(name)
                 .orElseThrow(() -> new MalformedPolicyException("Unknown condition key '" + name + "'"));
         Comparison comparison = operator.comparison();
         List<Comparison.Expected> expected = new ArrayList<>();
         for (String value : PolicyJson.texts(values, name)) {
             requireVersionForVariables(value);
-            boolean isGrantList = key.isGrantList() && comparison.isOfText();
-            expected.add(comparison.expected(isGrantList ? GrantList.normalize(value) : value, withVariables));
+            boolean isGrantList = key.isGrantList() && comparison.isTextual();
+            expected.add(comparison.parseValue(isGrantList ? GrantList.normalize(value) : value, withVariables));
         }
         return new Condition(comparison, operator.negated(), operator.quantifier(), operator.ifExists(), key, expected);
     }
@@ -266,10 +267,10 @@ final class PolicyParser {
      * Reports an action that applies to none of the resources. S3 rejects this in a bucket policy. IAM accepts it in a
      * user policy, and many published policies contain a harmless Allow of this kind.
      */
-    private void reportIdleAction(WildcardPattern action, boolean allows) {
+    private void reportInapplicableAction(WildcardPattern action, boolean allows) {
         String name = bucket.map(BucketName::value).orElse("BUCKET");
         String message = "Action does not apply to any resource(s) in statement: '" + action + "'. Object actions need "
-                + AccessRequest.object(name, "*") + ", and bucket actions need " + AccessRequest.bucket(name);
+                + AccessRequest.objectArn(name, "*") + ", and bucket actions need " + AccessRequest.bucketArn(name);
         if (!allows || bucket.isPresent()) {
             throw new MalformedPolicyException(message);
         }
@@ -277,7 +278,7 @@ final class PolicyParser {
     }
 
     /** Returns the name of the field that is present. An empty list counts as absent, because RustFS exports both. */
-    private static String either(JsonNode statement, String one, String other) {
+    private static String presentField(JsonNode statement, String one, String other) {
         if (isPresent(statement, one) == isPresent(statement, other)) {
             throw new MalformedPolicyException(
                     "Exactly one of " + one + " and " + other + " is required, with at least one value");

@@ -27,7 +27,7 @@ final class PrincipalParser {
         if (!node.isObject() || node.isEmpty()) {
             throw new MalformedPolicyException("Invalid Principal " + node + ": expected \"*\" or {\"AWS\": …}");
         }
-        boolean everybody = false;
+        boolean wildcard = false;
         Set<Named> named = new HashSet<>();
         for (Map.Entry<String, JsonNode> entry : node.properties()) {
             boolean canonical = entry.getKey().equals("CanonicalUser");
@@ -36,16 +36,16 @@ final class PrincipalParser {
             }
             for (String text : PolicyJson.texts(entry.getValue(), entry.getKey())) {
                 if (!canonical && text.equals("*")) {
-                    everybody = true;
+                    wildcard = true;
                 } else {
-                    named.add(one(text));
+                    named.add(parseNamed(text));
                 }
             }
         }
-        return new Principals(everybody, named, negated);
+        return new Principals(wildcard, named, negated);
     }
 
-    private static Named one(String text) {
+    private static Named parseNamed(String text) {
         Matcher arn = ARN.matcher(text);
         if (arn.matches()) {
             String account = arn.group("account");

@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The Principal or NotPrincipal element of a bucket policy statement. It is never evaluated for root. */
-record Principals(boolean everybody, Set<Named> named, boolean negated) {
+record Principals(boolean wildcard, Set<Named> named, boolean negated) {
 
     /** A specific principal. */
     sealed interface Named {
@@ -21,15 +21,15 @@ record Principals(boolean everybody, Set<Named> named, boolean negated) {
     }
 
     boolean match(Caller caller) {
-        return isOneOf(caller) != negated;
+        return includes(caller) != negated;
     }
 
-    private boolean isOneOf(Caller caller) {
-        return everybody || isNamed(caller);
+    private boolean includes(Caller caller) {
+        return wildcard || isNamed(caller);
     }
 
     /** Returns true if the caller is listed explicitly, not matched by a wildcard or by NotPrincipal. */
-    boolean means(Caller caller) {
+    boolean namesExplicitly(Caller caller) {
         return !negated && isNamed(caller);
     }
 

@@ -10,11 +10,12 @@ import java.util.Set;
  * A bucket's Block Public Access settings.
  *
  * @param acls reject requests that set a public ACL
- * @param ignoredAcls ignore ACL grants to groups
- * @param policy reject requests that set a public policy
- * @param restricted apply the Allow statements of a public policy only to the bucket's owner
+ * @param ignorePublicAcls ignore ACL grants to groups
+ * @param blockPublicPolicy reject requests that set a public policy
+ * @param restrictPublicBuckets apply the Allow statements of a public policy only to the bucket's owner
  */
-public record PublicAccessBlock(boolean acls, boolean ignoredAcls, boolean policy, boolean restricted) {
+public record PublicAccessBlock(
+        boolean acls, boolean ignorePublicAcls, boolean blockPublicPolicy, boolean restrictPublicBuckets) {
 
     public static final PublicAccessBlock NONE = new PublicAccessBlock(false, false, false, false);
 
@@ -29,7 +30,7 @@ public record PublicAccessBlock(boolean acls, boolean ignoredAcls, boolean polic
     public String text() {
         List<String> names = new ArrayList<>();
         for (String name : NAMES) {
-            if (is(name)) {
+            if (isEnabled(name)) {
                 names.add(name);
             }
         }
@@ -37,12 +38,12 @@ public record PublicAccessBlock(boolean acls, boolean ignoredAcls, boolean polic
     }
 
     /** Returns true if the setting with this S3 name is enabled. */
-    public boolean is(String name) {
+    public boolean isEnabled(String name) {
         return switch (name) {
             case ACLS -> acls;
-            case IGNORED_ACLS -> ignoredAcls;
-            case POLICY -> policy;
-            case RESTRICTED -> restricted;
+            case IGNORED_ACLS -> ignorePublicAcls;
+            case POLICY -> blockPublicPolicy;
+            case RESTRICTED -> restrictPublicBuckets;
             default -> throw new IllegalArgumentException(name);
         };
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
 /** The values of a request's condition keys. Keys are case-insensitive, except for a tag name after the slash. */
 public final class RequestContext {
 
-    public static final RequestContext NONE = new RequestContext(Map.of());
+    public static final RequestContext EMPTY = new RequestContext(Map.of());
 
     private final Map<String, List<String>> values;
 
@@ -25,7 +25,7 @@ public final class RequestContext {
     }
 
     /** Returns the key's value, or empty unless it has exactly one. */
-    Optional<String> one(ConditionKey key) {
+    Optional<String> singleValue(ConditionKey key) {
         List<String> all = all(key);
         return all.size() == 1 ? Optional.of(all.get(0)) : Optional.empty();
     }
@@ -72,7 +72,7 @@ public final class RequestContext {
 
         public Builder put(String key, List<String> all) {
             values.put(
-                    ConditionKey.known(key)
+                    ConditionKey.parse(key)
                             .orElseThrow(() -> new IllegalArgumentException(key))
                             .text(),
                     all);

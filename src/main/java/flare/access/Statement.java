@@ -25,9 +25,9 @@ record Statement(
             patterns = List.copyOf(patterns);
         }
 
-        boolean match(String text, RequestContext facts) {
+        boolean match(String text, RequestContext context) {
             for (WildcardPattern pattern : patterns) {
-                if (pattern.matches(text, facts)) {
+                if (pattern.matches(text, context)) {
                     return !negated;
                 }
             }
@@ -42,8 +42,8 @@ record Statement(
             return patterns.stream().anyMatch(pattern -> pattern.uses(keys));
         }
 
-        boolean areResolved(RequestContext facts) {
-            return patterns.stream().allMatch(pattern -> pattern.isResolved(facts));
+        boolean areResolved(RequestContext context) {
+            return patterns.stream().allMatch(pattern -> pattern.isResolved(context));
         }
     }
 
@@ -51,44 +51,45 @@ record Statement(
         conditions = List.copyOf(conditions);
     }
 
-    Effect of(AccessRequest question) {
-        boolean applies = isMeant(question)
-                && resources.match(question.resource(), question.facts())
-                && (principals.isEmpty() || principals.get().match(question.caller()))
-                && conditions.stream().allMatch(condition -> condition.holds(question.facts(), allows))
-                && (!allows || (isResolved(question.facts()) && isForCaller(question)));
-        return !applies ? Effect.NOTHING : allows ? Effect.ALLOW : Effect.DENY;
+    Effect evaluate(AccessRequest request) {
+        boolean applies = matchesAction(request)
+                && resources.match(request.resource(), request.context())
+                && (principals.isEmpty() || principals.get().match(request.caller()))
+                && conditions.stream().allMatch(condition -> condition.matches(request.context(), allows))
+                && (!allows || (isResolved(request.context()) && mayGrantToCaller(request)));
+        return !applies ? Effect.NO_MATCH : allows ? Effect.ALLOW : Effect.DENY;
     }
 
     /** Returns an example of each value that the conditions compare the key with, if the action and the resource match. */
-    Stream<String> examples(AccessRequest question, ConditionKey key) {
-        if (!isMeant(question) || !resources.match(question.resource(), question.facts())) {
+    Stream<String> examples(AccessRequest request, ConditionKey key) {
+        if (!matchesAction(request) || !resources.match(request.resource(), request.context())) {
             return Stream.empty();
         }
         return conditions.stream()
                 .filter(condition ->
-                        condition.key().equals(key) && condition.comparison().isOfText())
+                        condition.key().equals(key) && condition.comparison().isTextual())
                 .flatMap(condition -> condition.values().stream())
-                .flatMap(expected -> expected.pattern().example(question.facts()).stream());
+                .flatMap(expected -> expected.pattern().example(request.context()).stream());
     }
 
-    private boolean isMeant(AccessRequest question) {
-        boolean names = !actions.negated() && actions.patterns().stream().anyMatch(Actions::isAdministering);
-        return actions.match(WildcardPattern.lowerCase(question.action()), question.facts())
-                && (!allows || !question.action().equals(PolicyEvaluator.ADMINISTER) || names);
+    private boolean matchesAction(AccessRequest request) {
+        boolean namesAdminister =
+                !actions.negated() && actions.patterns().stream().anyMatch(Actions::targetsAdminister);
+        return actions.match(WildcardPattern.lowerCase(request.action()), request.context())
+                && (!allows || !request.action().equals(PolicyEvaluator.ADMINISTER) || namesAdminister);
     }
 
     /** Policy actions must be granted to a named principal, or anyone could take over a fully public bucket. */
-    private boolean isForCaller(AccessRequest question) {
-        return !Actions.isOnPolicy(question.action())
+    private boolean mayGrantToCaller(AccessRequest request) {
+        return !Actions.isPolicyAction(request.action())
                 || principals.isEmpty()
-                || principals.get().means(question.caller());
+                || principals.get().namesExplicitly(request.caller());
     }
 
     /** An Allow for "everything except ${key}" must not apply if the key is absent, or it would allow everything. */
-    private boolean isResolved(RequestContext facts) {
-        return (!resources.negated() || resources.areResolved(facts))
-                && conditions.stream().allMatch(condition -> condition.isResolved(facts));
+    private boolean isResolved(RequestContext context) {
+        return (!resources.negated() || resources.areResolved(context))
+                && conditions.stream().allMatch(condition -> condition.isResolved(context));
     }
 
     /**
@@ -97,20 +98,20 @@ record Statement(
      *
      * @param bucket empty for a user policy, whose resources may name any bucket
      */
-    Optional<WildcardPattern> idleAction(Optional<BucketName> bucket) {
+    Optional<WildcardPattern> inapplicableAction(Optional<BucketName> bucket) {
         if (actions.negated() || resources.negated() || resources.matchNothing()) {
             return Optional.empty();
         }
-        Optional<String> arn = bucket.map(name -> AccessRequest.bucket(name.value()));
+        Optional<String> arn = bucket.map(name -> AccessRequest.bucketArn(name.value()));
         boolean namesBucket = resources.patterns().stream()
-                .anyMatch(resource -> arn.map(resource::canBe).orElse(!resource.alwaysContains('/')));
+                .anyMatch(resource -> arn.map(resource::canMatch).orElse(!resource.alwaysContains('/')));
         boolean namesObjects = resources.patterns().stream()
-                .anyMatch(resource ->
-                        arn.map(itself -> resource.canBegin(itself + "/")).orElse(resource.canContain('/')));
+                .anyMatch(resource -> arn.map(bucketArn -> resource.canStartWith(bucketArn + "/"))
+                        .orElse(resource.canContain('/')));
         return actions.patterns().stream()
-                .filter(action -> !Actions.isAdministering(action))
-                .filter(action -> !(namesBucket && Actions.isOfBuckets(action)))
-                .filter(action -> !(namesObjects && Actions.isOfObjects(action)))
+                .filter(action -> !Actions.targetsAdminister(action))
+                .filter(action -> !(namesBucket && Actions.matchesBucketAction(action)))
+                .filter(action -> !(namesObjects && Actions.matchesObjectAction(action)))
                 .findFirst();
     }
 

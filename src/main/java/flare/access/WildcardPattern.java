@@ -28,7 +28,7 @@ final class WildcardPattern {
     private sealed interface Part {
         record Fixed(int[] tokens) implements Part {}
 
-        record Variable(ConditionKey key, Optional<String> otherwise) implements Part {}
+        record Variable(ConditionKey key, Optional<String> defaultValue) implements Part {}
     }
 
     enum Wildcards {
@@ -70,19 +70,19 @@ final class WildcardPattern {
         }
         int comma = inner.indexOf(',');
         String name = (comma < 0 ? inner : inner.substring(0, comma)).strip();
-        Optional<String> otherwise = Optional.empty();
+        Optional<String> defaultValue = Optional.empty();
         if (comma >= 0) {
             String quoted = inner.substring(comma + 1).strip();
             if (quoted.length() < 2 || !quoted.startsWith("'") || !quoted.endsWith("'")) {
                 throw new MalformedPolicyException(
                         "The default value in the variable ${" + inner + "} must be in single quotes");
             }
-            otherwise = Optional.of(quoted.substring(1, quoted.length() - 1));
+            defaultValue = Optional.of(quoted.substring(1, quoted.length() - 1));
         }
         return new Part.Variable(
-                ConditionKey.known(name)
+                ConditionKey.parse(name)
                         .orElseThrow(() -> new MalformedPolicyException("Unknown policy variable ${" + inner + "}")),
-                otherwise);
+                defaultValue);
     }
 
     private static int[] tokens(String text, Wildcards wildcards) {
@@ -106,24 +106,24 @@ final class WildcardPattern {
     }
 
     /** Returns false if the text does not match or a variable has no value. */
-    boolean matches(String text, RequestContext facts) {
+    boolean matches(String text, RequestContext context) {
         if (parts.size() == 1) {
             return matches(fixed, text.codePoints().toArray());
         }
-        Optional<int[]> resolved = resolved(facts);
+        Optional<int[]> resolved = resolved(context);
         return resolved.isPresent() && matches(resolved.get(), text.codePoints().toArray());
     }
 
     /** Returns the text with variables substituted, or empty if it has a wildcard or a variable without a value. */
-    Optional<String> text(RequestContext facts) {
-        return resolved(facts)
+    Optional<String> text(RequestContext context) {
+        return resolved(context)
                 .filter(tokens -> IntStream.of(tokens).allMatch(c -> c >= 0))
                 .map(tokens -> new String(tokens, 0, tokens.length));
     }
 
     /** Returns a shortest matching text, or empty if a variable has no value. */
-    Optional<String> example(RequestContext facts) {
-        return resolved(facts)
+    Optional<String> example(RequestContext context) {
+        return resolved(context)
                 .map(tokens -> IntStream.of(tokens)
                         .filter(c -> c != ANY)
                         .map(c -> c == ONE ? 'x' : c)
@@ -132,8 +132,8 @@ final class WildcardPattern {
     }
 
     /** Returns true if every variable has a value. */
-    boolean isResolved(RequestContext facts) {
-        return parts.size() == 1 || resolved(facts).isPresent();
+    boolean isResolved(RequestContext context) {
+        return parts.size() == 1 || resolved(context).isPresent();
     }
 
     /** Returns true if a variable uses a key that matches the predicate. */
@@ -167,11 +167,11 @@ final class WildcardPattern {
                         && IntStream.of(known.tokens()).allMatch(c -> c >= 0));
     }
 
-    private Optional<int[]> resolved(RequestContext facts) {
+    private Optional<int[]> resolved(RequestContext context) {
         IntStream all = IntStream.empty();
         for (Part part : parts) {
             if (part instanceof Part.Variable variable) {
-                Optional<String> value = facts.one(variable.key()).or(variable::otherwise);
+                Optional<String> value = context.singleValue(variable.key()).or(variable::defaultValue);
                 if (value.isEmpty()) {
                     return Optional.empty();
                 }
@@ -187,17 +187,17 @@ final class WildcardPattern {
         int p = 0;
         int t = 0;
         int star = -1;
-        int behindStar = 0;
+        int afterStar = 0;
         while (t < text.length) {
             if (p < pattern.length && (pattern[p] == ONE || pattern[p] == text[t])) {
                 p++;
                 t++;
             } else if (p < pattern.length && pattern[p] == ANY) {
                 star = p++;
-                behindStar = t;
+                afterStar = t;
             } else if (star >= 0) {
                 p = star + 1;
-                t = ++behindStar;
+                t = ++afterStar;
             } else {
                 return false;
             }
@@ -209,8 +209,8 @@ final class WildcardPattern {
     }
 
     /** Returns true if some matching text starts with the prefix. A variable may have any value. */
-    boolean canBegin(String prefix) {
-        for (boolean reached : behind(prefix)) {
+    boolean canStartWith(String prefix) {
+        for (boolean reached : positionsAfter(prefix)) {
             if (reached) {
                 return true;
             }
@@ -219,16 +219,16 @@ final class WildcardPattern {
     }
 
     /** Returns true if the text matches for some values of the variables. */
-    boolean canBe(String text) {
-        boolean[] behind = behind(text);
-        return behind[behind.length - 1];
+    boolean canMatch(String text) {
+        boolean[] positions = positionsAfter(text);
+        return positions[positions.length - 1];
     }
 
     /**
      * Returns the token positions that a match can reach after consuming the text. The last element is the end of the
      * pattern.
      */
-    private boolean[] behind(String text) {
+    private boolean[] positionsAfter(String text) {
         boolean[] at = new boolean[1];
         at[0] = true;
         List<Integer> tokens = new ArrayList<>();
@@ -239,7 +239,7 @@ final class WildcardPattern {
                 tokens.add(ANY);
             }
         }
-        at = reached(tokens, at);
+        at = skipStars(tokens, at);
         for (int c : text.codePoints().toArray()) {
             boolean[] next = new boolean[tokens.size() + 1];
             for (int i = 0; i < tokens.size(); i++) {
@@ -250,13 +250,13 @@ final class WildcardPattern {
                     next[i + 1] = true;
                 }
             }
-            at = reached(tokens, next);
+            at = skipStars(tokens, next);
         }
         return at;
     }
 
     /** Adds the positions that are reachable without consuming input, because {@code *} can match the empty string. */
-    private static boolean[] reached(List<Integer> tokens, boolean[] at) {
+    private static boolean[] skipStars(List<Integer> tokens, boolean[] at) {
         boolean[] all = Arrays.copyOf(at, tokens.size() + 1);
         for (int i = 0; i < tokens.size(); i++) {
             if (all[i] && tokens.get(i) == ANY) {

@@ -229,7 +229,7 @@ public final class Console {
                         visitors.isAdministrator(login, request.origin()),
                         BuildInfo.version(),
                         settings.http().publicUrl().map(URI::toString).orElse(null),
-                        Stream.concat(BucketFeatures.known().stream(), OWN_FEATURES.stream())
+                        Stream.concat(BucketFeatures.supported().stream(), OWN_FEATURES.stream())
                                 .toList(),
                         server.cluster().get().toString()));
     }

@@ -58,12 +58,12 @@ final class ConsoleAuth {
         Optional<String> token = cookie.read(request.headers());
         return token.isEmpty()
                 ? CompletableFuture.completedStage(Optional.empty())
-                : logins.get().read(token.get());
+                : logins.get().verifyToken(token.get());
     }
 
     /** Adds a renewed login cookie to the response if a renewal is due. */
     HttpResponse renewed(HttpResponse response, ConsoleRequest request, Login login) {
-        return logins.flatMap(known -> known.renewed(login).map(known::token))
+        return logins.flatMap(known -> known.renew(login).map(known::token))
                 .map(token ->
                         response.addHeader(cookie.set(token, request.origin().secure())))
                 .orElse(response);
@@ -77,9 +77,9 @@ final class ConsoleAuth {
         AccessRequest request = new AccessRequest(
                 new Caller(login.principal(), parsed),
                 PolicyEvaluator.ADMINISTER,
-                AccessRequest.EVERYTHING,
+                AccessRequest.ALL_RESOURCES,
                 RequestContext.builder(login.principal(), origin, clock.instant())
                         .build());
-        return PolicyEvaluator.of(request) == PolicyEvaluator.Verdict.ALLOWED;
+        return PolicyEvaluator.evaluate(request) == PolicyEvaluator.Decision.ALLOWED;
     }
 }

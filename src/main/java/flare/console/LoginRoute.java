@@ -21,7 +21,7 @@ final class LoginRoute {
     record KeyPair(@Nullable String accessKey, @Nullable String secretKey) {
         @Override
         public String toString() {
-            return "KeyPair[accessKey=" + accessKey + "]";
+            return "LoginRequest[accessKey=" + accessKey + "]";
         }
     }
 
@@ -68,7 +68,7 @@ final class LoginRoute {
                     .addHeader(RawHeader.create("Retry-After", Long.toString(seconds))));
         }
         return logins.get()
-                .begin(accessKey, secretKey)
+                .logIn(accessKey, secretKey)
                 .thenApply(login -> {
                     if (login.isEmpty()) {
                         throw wrongCredentials();

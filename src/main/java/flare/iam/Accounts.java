@@ -11,16 +11,16 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface Accounts {
 
-    /** @param barred the reason why the key is disabled, or empty if it is enabled */
-    record Account(Principal principal, SecretKey secret, Optional<String> barred) {
+    /** @param disabledReason the reason why the key is disabled, or empty if it is enabled */
+    record Account(Principal principal, SecretKey secret, Optional<String> disabledReason) {
 
         /**
          * Returns the principal, or throws {@link FlareException} with UNKNOWN_ACCESS_KEY if the key is disabled. Call
          * this only after verifying the secret, because the error reveals the reason.
          */
-        public Principal unbarred() {
-            if (barred.isPresent()) {
-                throw new FlareException(Fault.UNKNOWN_ACCESS_KEY, barred.get());
+        public Principal requireEnabled() {
+            if (disabledReason.isPresent()) {
+                throw new FlareException(Fault.UNKNOWN_ACCESS_KEY, disabledReason.get());
             }
             return principal;
         }

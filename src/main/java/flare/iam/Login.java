@@ -17,24 +17,24 @@ public final class Login {
     /** The login for admin API calls, which have root's permissions. */
     public static final Login OPERATOR = OPEN;
 
-    record Pair(AccessKeyId accessKey, SecretKey secret) {}
+    record Credentials(AccessKeyId accessKey, SecretKey secret) {}
 
     private final Principal principal;
-    private final @Nullable Pair pair;
-    private final Instant began;
-    private final Instant ends;
+    private final @Nullable Credentials credentials;
+    private final Instant createdAt;
+    private final Instant expiresAt;
 
-    /** @param ends the expiration time, unless the login is renewed */
-    Login(Principal principal, @Nullable Pair pair, Instant began, Instant ends) {
+    /** @param expiresAt the expiration time, unless the login is renewed */
+    Login(Principal principal, @Nullable Credentials credentials, Instant createdAt, Instant expiresAt) {
         this.principal = principal;
-        this.pair = pair;
-        this.began = began;
-        this.ends = ends;
+        this.credentials = credentials;
+        this.createdAt = createdAt;
+        this.expiresAt = expiresAt;
     }
 
     /** Returns the access key, or an empty string on an open server. */
     public String accessKey() {
-        return pair == null ? "" : pair.accessKey().text();
+        return credentials == null ? "" : credentials.accessKey().text();
     }
 
     /** Returns the user, or empty for root. */
@@ -44,7 +44,7 @@ public final class Login {
 
     /** Returns a signer with this login's credentials, or empty on an open server. */
     public Optional<Signer> signer(String region) {
-        return pair().map(known -> new Signer(known.accessKey(), known.secret(), region));
+        return credentials().map(known -> new Signer(known.accessKey(), known.secret(), region));
     }
 
     public Principal principal() {
@@ -52,15 +52,15 @@ public final class Login {
     }
 
     /** Returns the credentials, or empty on an open server. */
-    Optional<Pair> pair() {
-        return Optional.ofNullable(pair);
+    Optional<Credentials> credentials() {
+        return Optional.ofNullable(credentials);
     }
 
-    Instant began() {
-        return began;
+    Instant createdAt() {
+        return createdAt;
     }
 
-    Instant ends() {
-        return ends;
+    Instant expiresAt() {
+        return expiresAt;
     }
 }

@@ -23,20 +23,20 @@ import java.util.regex.Pattern;
  */
 public final class Logins {
 
-    static final Duration IDLE = Duration.ofHours(1);
+    static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
 
     /** The maximum lifetime of a login, even if it is in use. */
-    static final Duration LONGEST = Duration.ofHours(12);
+    static final Duration MAX_LIFETIME = Duration.ofHours(12);
 
     /** The minimum time between renewals, so that not every response carries a new token. */
-    private static final Duration RENEWED_AFTER = Duration.ofMinutes(10);
+    private static final Duration RENEWAL_INTERVAL = Duration.ofMinutes(10);
 
     private static final String LABEL = "flare-console-login-v1";
     private static final Pattern TOKEN =
             Pattern.compile("v1\\.([A-Za-z0-9_-]{1,200})\\.([0-9]{1,12})\\.([0-9]{1,12})\\.([A-Za-z0-9_-]{43})");
 
     /** Used for unknown access keys, so that the response time does not reveal whether a key exists. */
-    private static final SecretKey NOBODYS = SecretKey.of("nobody has this secret key");
+    private static final SecretKey DECOY = SecretKey.of("nobody has this secret key");
 
     private final Accounts accounts;
     private final InstantSource clock;
@@ -56,26 +56,30 @@ public final class Logins {
     }
 
     /** Returns empty for wrong credentials. Fails with UNKNOWN_ACCESS_KEY if they are correct but disabled. */
-    public CompletionStage<Optional<Login>> begin(String accessKey, String secretKey) {
+    public CompletionStage<Optional<Login>> logIn(String accessKey, String secretKey) {
         AccessKeyId id;
-        SecretKey shown;
+        SecretKey provided;
         try {
             id = new AccessKeyId(accessKey);
-            shown = SecretKey.of(secretKey);
+            provided = SecretKey.of(secretKey);
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return accounts.find(id).thenApply(account -> {
-            boolean right =
-                    account.map(Accounts.Account::secret).orElse(NOBODYS).isSameAs(shown);
+            boolean matches =
+                    account.map(Accounts.Account::secret).orElse(DECOY).isSameAs(provided);
             Instant now = clock.instant();
-            return account.filter(known -> right)
-                    .map(known -> new Login(known.unbarred(), new Login.Pair(id, known.secret()), now, now.plus(IDLE)));
+            return account.filter(known -> matches)
+                    .map(known -> new Login(
+                            known.requireEnabled(),
+                            new Login.Credentials(id, known.secret()),
+                            now,
+                            now.plus(IDLE_TIMEOUT)));
         });
     }
 
     /** Returns empty if the token is invalid or expired, or if its access key is no longer valid. */
-    public CompletionStage<Optional<Login>> read(String token) {
+    public CompletionStage<Optional<Login>> verifyToken(String token) {
         Matcher parts = TOKEN.matcher(token);
         if (!parts.matches()) {
             return CompletableFuture.completedFuture(Optional.empty());
@@ -86,41 +90,44 @@ public final class Logins {
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        Instant began = Instant.ofEpochSecond(Long.parseLong(parts.group(2)));
-        Instant ends = Instant.ofEpochSecond(Long.parseLong(parts.group(3)));
+        Instant createdAt = Instant.ofEpochSecond(Long.parseLong(parts.group(2)));
+        Instant expiresAt = Instant.ofEpochSecond(Long.parseLong(parts.group(3)));
         Instant now = clock.instant();
-        if (!now.isBefore(ends) || !now.isBefore(began.plus(LONGEST))) {
+        if (!now.isBefore(expiresAt) || !now.isBefore(createdAt.plus(MAX_LIFETIME))) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return accounts.find(id)
-                .thenApply(account -> account.filter(known -> known.barred().isEmpty())
-                        .map(known -> new Login(known.principal(), new Login.Pair(id, known.secret()), began, ends))
+                .thenApply(account -> account.filter(
+                                known -> known.disabledReason().isEmpty())
+                        .map(known -> new Login(
+                                known.principal(), new Login.Credentials(id, known.secret()), createdAt, expiresAt))
                         .filter(login -> MessageDigest.isEqual(bytes(token(login)), bytes(token))));
     }
 
     /** Returns the login's token. It grants the same access as the credentials, so send it only to their owner. */
     public String token(Login login) {
-        Login.Pair pair = login.pair().orElseThrow();
-        String claim = encoded(bytes(pair.accessKey().text())) + "."
-                + login.began().getEpochSecond() + "." + login.ends().getEpochSecond();
-        return "v1." + claim + "." + encoded(pair.secret().sign(LABEL, claim));
+        Login.Credentials credentials = login.credentials().orElseThrow();
+        String claim = encode(bytes(credentials.accessKey().text())) + "."
+                + login.createdAt().getEpochSecond() + "." + login.expiresAt().getEpochSecond();
+        return "v1." + claim + "." + encode(credentials.secret().sign(LABEL, claim));
     }
 
     /** Returns the login with a later expiration time, or empty if no renewal is due. */
-    public Optional<Login> renewed(Login login) {
+    public Optional<Login> renew(Login login) {
         Instant now = clock.instant();
-        Instant last = login.began().plus(LONGEST);
-        Instant ends = now.plus(IDLE).isBefore(last) ? now.plus(IDLE) : last;
-        return ends.isBefore(login.ends().plus(RENEWED_AFTER))
+        Instant latest = login.createdAt().plus(MAX_LIFETIME);
+        Instant expiresAt = now.plus(IDLE_TIMEOUT).isBefore(latest) ? now.plus(IDLE_TIMEOUT) : latest;
+        return expiresAt.isBefore(login.expiresAt().plus(RENEWAL_INTERVAL))
                 ? Optional.empty()
-                : Optional.of(new Login(login.principal(), login.pair().orElseThrow(), login.began(), ends));
+                : Optional.of(
+                        new Login(login.principal(), login.credentials().orElseThrow(), login.createdAt(), expiresAt));
     }
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static String encoded(byte[] bytes) {
+    private static String encode(byte[] bytes) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 }

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletionStage;
 public record RootAccount(AccessKeyId accessKey, SecretKey secret) implements Accounts {
 
     @Override
-    public CompletionStage<Optional<Account>> find(AccessKeyId asked) {
+    public CompletionStage<Optional<Account>> find(AccessKeyId requested) {
         return CompletableFuture.completedFuture(
-                asked.equals(accessKey)
+                requested.equals(accessKey)
                         ? Optional.of(new Account(Principal.ROOT, secret, Optional.empty()))
                         : Optional.empty());
     }

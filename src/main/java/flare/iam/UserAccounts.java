@@ -22,20 +22,20 @@ public final class UserAccounts implements Accounts {
     }
 
     @Override
-    public CompletionStage<Optional<Account>> find(AccessKeyId asked) {
-        return asked.equals(root.accessKey())
-                ? root.find(asked)
-                : users.findAccessKey(asked.text()).thenApply(found -> found.map(UserAccounts::account));
+    public CompletionStage<Optional<Account>> find(AccessKeyId accessKey) {
+        return accessKey.equals(root.accessKey())
+                ? root.find(accessKey)
+                : users.findAccessKey(accessKey.text()).thenApply(found -> found.map(UserAccounts::account));
     }
 
     private static Account account(KeyHolder holder) {
         return new Account(
                 new Principal.User(holder.user()),
                 SecretKey.of(holder.key().pair().secret()),
-                barred(holder));
+                disabledReason(holder));
     }
 
-    private static Optional<String> barred(KeyHolder holder) {
+    private static Optional<String> disabledReason(KeyHolder holder) {
         if (!holder.user().enabled()) {
             return Optional.of("User " + holder.user().name() + " is disabled");
         }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 public final class BucketFeatures {
 
     /** The console's feature names, where they differ from the S3 subresource. */
-    private static final Map<String, String> WORDS = Map.of(
+    private static final Map<String, String> FEATURE_NAMES = Map.of(
             "versioning", "versions",
             "tagging", "tags",
             "policy", "policies",
@@ -23,12 +23,12 @@ public final class BucketFeatures {
     private BucketFeatures() {}
 
     /** Derives the list from the route table, so that newly implemented settings appear automatically. */
-    public static List<String> known() {
+    public static List<String> supported() {
         return Stream.of(BucketRoute.values())
                 .filter(route -> route.rule().method().equals("PUT") && !UnsupportedConfigHandlers.handles(route))
                 .flatMap(route -> route.rule().selector().stream())
                 .filter(selector -> !selector.equals("requestPayment"))
-                .map(selector -> WORDS.getOrDefault(selector, selector))
+                .map(selector -> FEATURE_NAMES.getOrDefault(selector, selector))
                 .sorted()
                 .toList();
     }

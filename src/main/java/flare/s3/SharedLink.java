@@ -40,14 +40,15 @@ public record SharedLink(BucketName bucket, ObjectKey key, Optional<VersionId> v
      */
     private static String path(String key) {
         String path = PercentCode.encodePath(key);
-        boolean stepped = Arrays.stream(key.split("/", -1)).anyMatch(part -> part.equals(".") || part.equals(".."));
-        return stepped ? path.replace("/", "%2F") : path;
+        boolean hasDotSegment =
+                Arrays.stream(key.split("/", -1)).anyMatch(part -> part.equals(".") || part.equals(".."));
+        return hasDotSegment ? path.replace("/", "%2F") : path;
     }
 
     /** Omits the scheme's default port, as browsers do. */
     private static String authority(URI server) {
-        int own = server.getScheme().equals("https") ? 443 : 80;
+        int defaultPort = server.getScheme().equals("https") ? 443 : 80;
         String host = server.getHost();
-        return server.getPort() < 0 || server.getPort() == own ? host : host + ":" + server.getPort();
+        return server.getPort() < 0 || server.getPort() == defaultPort ? host : host + ":" + server.getPort();
     }
 }

@@ -41,7 +41,7 @@ final class AuthorizationHeader {
         Payload payload = payload(request);
         return SignedHeaders.requireCovered(new Version4Claim(
                 request,
-                SignatureClaim.Carrier.HEADER,
+                SignatureClaim.Location.HEADER,
                 credential,
                 signedHeaders,
                 signature,
@@ -58,19 +58,19 @@ final class AuthorizationHeader {
         }
         String value = values.get(0).strip();
         if (value.isEmpty()) {
-            throw new SignatureRefusedException(SignatureFault.NOT_SIGNED, "The Authorization header is empty");
+            throw new SignatureRejectedException(SignatureFault.NOT_SIGNED, "The Authorization header is empty");
         }
         if (!value.startsWith("AWS")) {
             // Echo only a known scheme name, because anything else may be a password or a token.
             String first = value.split("\\s", 2)[0];
             String scheme = OTHER_SCHEMES.contains(first.toLowerCase(Locale.ROOT)) ? first : SecretFields.REDACTED;
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.NO_SIGNATURE,
                     "The Authorization header must begin with " + SigningKey.ALGORITHM + ", not " + scheme,
                     () -> Map.of("ArgumentName", "Authorization", "ArgumentValue", scheme));
         }
         if (!value.startsWith(SigningKey.ALGORITHM + " ")) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.UNSUPPORTED_SCHEME,
                     "The authorization mechanism you have provided is not supported. Please use " + SigningKey.ALGORITHM
                             + ".");
@@ -105,13 +105,13 @@ final class AuthorizationHeader {
     }
 
     private static Instant time(WireRequest request) {
-        List<String> own = request.values(DATE_HEADER);
-        List<String> dates = own.isEmpty() ? request.values("date") : own;
+        List<String> amzDates = request.values(DATE_HEADER);
+        List<String> dates = amzDates.isEmpty() ? request.values("date") : amzDates;
         Optional<Instant> time = dates.size() != 1
                 ? Optional.empty()
                 : AmzDate.parse(dates.get(0).strip())
-                        .or(() -> own.isEmpty() ? AmzDate.parseHttp(dates.get(0)) : Optional.empty());
-        return time.orElseThrow(() -> new SignatureRefusedException(
+                        .or(() -> amzDates.isEmpty() ? AmzDate.parseHttp(dates.get(0)) : Optional.empty());
+        return time.orElseThrow(() -> new SignatureRejectedException(
                 SignatureFault.NO_DATE,
                 "Authentication requires a valid Date or x-amz-date header, such as 20130524T000000Z"));
     }
@@ -119,18 +119,18 @@ final class AuthorizationHeader {
     private static Payload payload(WireRequest request) {
         List<String> values = request.values(PAYLOAD_HEADER);
         if (values.isEmpty()) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.NO_PAYLOAD_HASH, "Missing required header for this request: " + PAYLOAD_HEADER);
         }
         if (values.size() > 1) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.UNKNOWN_PAYLOAD_HASH,
                     "The header " + PAYLOAD_HEADER + " must appear once, but appears " + values.size() + " times");
         }
         return new Payload(values.get(0));
     }
 
-    private static SignatureRefusedException malformed(String message) {
-        return new SignatureRefusedException(SignatureFault.HEADER_MALFORMED, message);
+    private static SignatureRejectedException malformed(String message) {
+        return new SignatureRejectedException(SignatureFault.HEADER_MALFORMED, message);
     }
 }

@@ -45,7 +45,7 @@ public final class AwsChunkedParser {
     /** The position in the encoded body, for error messages. */
     private long offset;
 
-    private long left;
+    private long remaining;
     private long decoded;
     private int trailers;
     private boolean afterBareLineFeed;
@@ -76,20 +76,20 @@ public final class AwsChunkedParser {
         return state == State.DONE;
     }
 
-    /** Signals the end of input. Throws {@link SignatureRefusedException} with INCOMPLETE_CHUNKS if it is too early. */
+    /** Signals the end of input. Throws {@link SignatureRejectedException} with INCOMPLETE_CHUNKS if it is too early. */
     public void finish() {
         if (!isDone()) {
-            throw refused(SignatureFault.INCOMPLETE_CHUNKS, "The body ended before its last chunk or trailer");
+            throw error(SignatureFault.INCOMPLETE_CHUNKS, "The body ended before its last chunk or trailer");
         }
     }
 
     private void data(ByteBuffer piece, Consumer<ChunkedEvent> sink) {
-        int count = (int) Math.min(left, piece.remaining());
+        int count = (int) Math.min(remaining, piece.remaining());
         sink.accept(new ChunkedEvent.Data(piece.slice(piece.position(), count)));
         piece.position(piece.position() + count);
         offset += count;
-        left -= count;
-        if (left == 0) {
+        remaining -= count;
+        if (remaining == 0) {
             state = State.DATA_END;
         }
     }
@@ -107,7 +107,7 @@ public final class AwsChunkedParser {
                     trailerLine(sink);
                 }
             }
-            case DONE -> throw refused(SignatureFault.MALFORMED_CHUNK, "Unexpected data after the end of the body");
+            case DONE -> throw error(SignatureFault.MALFORMED_CHUNK, "Unexpected data after the end of the body");
             case DATA -> throw new IllegalStateException("Chunk data must not be parsed byte by byte");
         }
     }
@@ -117,7 +117,7 @@ public final class AwsChunkedParser {
             return true;
         }
         if (line.length() >= maxBytes) {
-            throw refused(malformed, "A line is longer than " + maxBytes + " bytes");
+            throw error(malformed, "A line is longer than " + maxBytes + " bytes");
         }
         line.append((char) (b & 0xFF));
         return false;
@@ -126,11 +126,11 @@ public final class AwsChunkedParser {
     private String takeLine() {
         int length = line.length();
         if (length == 0 || line.charAt(length - 1) != '\r') {
-            throw refused(SignatureFault.MALFORMED_CHUNK, "A line does not end with CRLF");
+            throw error(SignatureFault.MALFORMED_CHUNK, "A line does not end with CRLF");
         }
-        String taken = line.substring(0, length - 1);
+        String text = line.substring(0, length - 1);
         line.setLength(0);
-        return taken;
+        return text;
     }
 
     private void chunkLine(String text, Consumer<ChunkedEvent> sink) {
@@ -139,19 +139,19 @@ public final class AwsChunkedParser {
             end++;
         }
         if (end == 0 || end > MAX_SIZE_DIGITS) {
-            throw refused(
+            throw error(
                     SignatureFault.MALFORMED_CHUNK, "The chunk size must be 1 to " + MAX_SIZE_DIGITS + " hex digits");
         }
         long size = Long.parseLong(text.substring(0, end), 16);
         sink.accept(new ChunkedEvent.ChunkBegins(size, signature(text.substring(end))));
         decoded += size;
         if (decoded > framing.decodedBytes() || (size == 0 && decoded < framing.decodedBytes())) {
-            throw refused(
+            throw error(
                     SignatureFault.INCOMPLETE_CHUNKS,
                     "The chunks contain " + (size == 0 ? "" : "at least ") + decoded
                             + " bytes, but x-amz-decoded-content-length is " + framing.decodedBytes());
         }
-        left = size;
+        remaining = size;
         if (size == 0) {
             sink.accept(new ChunkedEvent.ChunkEnds());
             state = State.TRAILER_LINE;
@@ -163,15 +163,15 @@ public final class AwsChunkedParser {
     private Optional<Signature> signature(String extension) {
         if (!framing.mode().hasSignedChunks()) {
             if (!extension.isEmpty()) {
-                throw refused(SignatureFault.MALFORMED_CHUNK, "Chunk extensions are not allowed in an unsigned body");
+                throw error(SignatureFault.MALFORMED_CHUNK, "Chunk extensions are not allowed in an unsigned body");
             }
             return Optional.empty();
         }
         if (extension.isEmpty()) {
-            throw refused(SignatureFault.SIGNATURE_MISMATCH, "A chunk has no signature");
+            throw error(SignatureFault.SIGNATURE_MISMATCH, "A chunk has no signature");
         }
         if (!extension.startsWith(EXTENSION)) {
-            throw refused(SignatureFault.MALFORMED_CHUNK, "The only allowed chunk extension is chunk-signature");
+            throw error(SignatureFault.MALFORMED_CHUNK, "The only allowed chunk extension is chunk-signature");
         }
         return Optional.of(Signature.of(extension.substring(EXTENSION.length())));
     }
@@ -179,7 +179,7 @@ public final class AwsChunkedParser {
     private void dataEnd(byte b, Consumer<ChunkedEvent> sink) {
         line.append((char) (b & 0xFF));
         if (!"\r\n".startsWith(line.toString())) {
-            throw refused(SignatureFault.INCOMPLETE_CHUNKS, "A chunk is longer than its declared size");
+            throw error(SignatureFault.INCOMPLETE_CHUNKS, "A chunk is longer than its declared size");
         }
         if (line.length() == 2) {
             line.setLength(0);
@@ -207,7 +207,7 @@ public final class AwsChunkedParser {
         String name = colon < 0 ? "" : text.substring(0, colon).toLowerCase(Locale.ROOT);
         String value = text.substring(colon + 1);
         if (!framing.mode().hasTrailer() || !isName(name) || !isValue(value) || trailerSigned) {
-            throw refused(SignatureFault.MALFORMED_TRAILER, "A trailer is malformed or unexpected");
+            throw error(SignatureFault.MALFORMED_TRAILER, "A trailer is malformed or unexpected");
         }
         if (name.equals(TRAILER_SIGNATURE)) {
             trailerSigned = true;
@@ -216,7 +216,7 @@ public final class AwsChunkedParser {
         }
         trailers++;
         if (trailers > ChunkedFraming.MAX_TRAILERS) {
-            throw refused(
+            throw error(
                     SignatureFault.MALFORMED_TRAILER,
                     "The body has more than " + ChunkedFraming.MAX_TRAILERS + " trailers");
         }
@@ -225,14 +225,14 @@ public final class AwsChunkedParser {
 
     private void end(Consumer<ChunkedEvent> sink) {
         if (framing.mode().hasSignedChunks() && framing.mode().hasTrailer() && !trailerSigned) {
-            throw refused(SignatureFault.SIGNATURE_MISMATCH, "The trailer has no signature");
+            throw error(SignatureFault.SIGNATURE_MISMATCH, "The trailer has no signature");
         }
         sink.accept(new ChunkedEvent.End());
         state = State.DONE;
     }
 
-    private SignatureRefusedException refused(SignatureFault fault, String what) {
-        return new SignatureRefusedException(fault, what + " (at byte " + offset + " of the aws-chunked body)");
+    private SignatureRejectedException error(SignatureFault fault, String message) {
+        return new SignatureRejectedException(fault, message + " (at byte " + offset + " of the aws-chunked body)");
     }
 
     private static boolean isHexDigit(char c) {

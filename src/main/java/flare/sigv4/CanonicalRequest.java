@@ -23,7 +23,7 @@ final class CanonicalRequest {
     static List<String> candidates(Version4Claim claim) {
         QueryText query = QueryText.parse(claim.request().rawQuery());
         QueryText signed =
-                claim.carrier() == SignatureClaim.Carrier.QUERY ? query.without(PresignedQuery.SIGNATURE) : query;
+                claim.location() == SignatureClaim.Location.QUERY ? query.without(PresignedQuery.SIGNATURE) : query;
         return candidates(
                 claim.request(), signed, claim.signedHeaders(), claim.payload().text());
     }
@@ -58,7 +58,7 @@ final class CanonicalRequest {
         StringBuilder out = new StringBuilder();
         for (String name : signedHeaders) {
             String value = request.values(name).stream()
-                    .map(CanonicalRequest::collapsed)
+                    .map(CanonicalRequest::collapseWhitespace)
                     .collect(Collectors.joining(","));
             out.append(name).append(':').append(value).append('\n');
         }
@@ -66,7 +66,7 @@ final class CanonicalRequest {
     }
 
     /** Trims the value and collapses whitespace. Avoids a regex because it runs for every header of every request. */
-    private static String collapsed(String value) {
+    private static String collapseWhitespace(String value) {
         StringBuilder out = new StringBuilder(value.length());
         boolean pending = false;
         for (int i = 0; i < value.length(); i++) {

@@ -50,14 +50,14 @@ final class ChunkSignatures {
 
     void verifyChunk(Signature claimed) {
         if (!next().matches(claimed)) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.SIGNATURE_MISMATCH, "The signature of chunk " + chunk + " does not match");
         }
     }
 
     void verifyTrailer(String lines, Signature claimed) {
         if (!trailer(lines).matches(claimed)) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.SIGNATURE_MISMATCH, "The signature of the trailer does not match");
         }
     }

@@ -33,7 +33,7 @@ public final class ChunkedBody {
     }
 
     /** Creates a decoder for an unauthenticated request. It parses chunk signatures but does not verify them. */
-    public static ChunkedBody ofAnyone(ChunkedFraming framing) {
+    public static ChunkedBody unverified(ChunkedFraming framing) {
         return new ChunkedBody(framing, null);
     }
 
@@ -49,7 +49,7 @@ public final class ChunkedBody {
      */
     public List<ByteBuffer> decode(ByteBuffer piece) {
         List<ByteBuffer> decoded = new ArrayList<>();
-        parser.parse(piece, event -> follow(event, decoded));
+        parser.parse(piece, event -> onEvent(event, decoded));
         return decoded;
     }
 
@@ -59,7 +59,7 @@ public final class ChunkedBody {
         return Map.copyOf(trailers);
     }
 
-    private void follow(ChunkedEvent event, List<ByteBuffer> decoded) {
+    private void onEvent(ChunkedEvent event, List<ByteBuffer> decoded) {
         if (event instanceof ChunkedEvent.Data data) {
             if (signatures != null) {
                 signatures.update(data.bytes().duplicate());
@@ -79,7 +79,7 @@ public final class ChunkedBody {
             }
         } else if (event instanceof ChunkedEvent.End
                 && trailers.size() < framing.trailers().size()) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.MALFORMED_TRAILER,
                     "The request declared the trailers " + framing.trailers() + " but sent " + trailers.keySet());
         }
@@ -87,7 +87,7 @@ public final class ChunkedBody {
 
     private void add(ChunkedEvent.Trailer trailer) {
         if (!framing.trailers().contains(trailer.name()) || trailers.put(trailer.name(), trailer.value()) != null) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.MALFORMED_TRAILER,
                     "The trailer " + trailer.name() + " is duplicated or not declared in x-amz-trailer");
         }

@@ -27,14 +27,14 @@ public record ChunkedFraming(PayloadMode mode, long decodedBytes, Set<String> tr
         }
     }
 
-    /** Throws {@link SignatureRefusedException} with NO_DECODED_LENGTH, BAD_DECODED_LENGTH or MALFORMED_TRAILER. */
+    /** Throws {@link SignatureRejectedException} with NO_DECODED_LENGTH, BAD_DECODED_LENGTH or MALFORMED_TRAILER. */
     public static ChunkedFraming of(PayloadMode mode, WireRequest request) {
         return new ChunkedFraming(mode, decodedLength(request.values(DECODED_LENGTH)), trailers(mode, request));
     }
 
     private static long decodedLength(List<String> values) {
         if (values.isEmpty()) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.NO_DECODED_LENGTH, "An aws-chunked body requires the header " + DECODED_LENGTH);
         }
         String value = values.get(0);
@@ -42,7 +42,7 @@ public record ChunkedFraming(PayloadMode mode, long decodedBytes, Set<String> tr
                 && value.length() <= MAX_LENGTH_DIGITS
                 && value.chars().allMatch(c -> c >= '0' && c <= '9');
         if (!number || values.size() > 1) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.BAD_DECODED_LENGTH, DECODED_LENGTH + " must be a single non-negative integer");
         }
         return Long.parseLong(value);
@@ -57,7 +57,7 @@ public record ChunkedFraming(PayloadMode mode, long decodedBytes, Set<String> tr
         }
         names.remove("");
         if (names.size() > MAX_TRAILERS || (!names.isEmpty() && !mode.hasTrailer())) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.MALFORMED_TRAILER,
                     TRAILER + " allows at most " + MAX_TRAILERS
                             + " trailers, and requires an x-amz-content-sha256 value that ends in -TRAILER");

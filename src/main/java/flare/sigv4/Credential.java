@@ -12,18 +12,18 @@ public record Credential(AccessKeyId accessKey, CredentialScope scope) {
     static Credential parse(String text, String service, SignatureFault malformed) {
         String[] parts = text.split("/", -1);
         if (parts.length != PARTS) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     malformed,
                     "The credential has " + parts.length + " parts instead of " + PARTS
                             + ". Expected key/yyyymmdd/region/" + service + "/aws4_request");
         }
         Optional<LocalDate> date = AmzDate.parseDay(parts[1]);
         if (!AccessKeyId.isValid(parts[0]) || date.isEmpty() || !CredentialScope.isRegion(parts[2])) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     malformed, "The credential's access key, date or region is malformed: '" + text + "'");
         }
         if (!parts[3].equals(service) || !parts[4].equals(CredentialScope.TERMINATOR)) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     malformed,
                     "The credential is for '" + parts[3] + "/" + parts[4] + "' instead of '" + service
                             + "/aws4_request'");

@@ -40,24 +40,24 @@ public final class FormClaim {
     }
 
     static Optional<FormClaim> parse(Map<String, String> fields, String service) {
-        boolean four = fields.containsKey("x-amz-signature");
-        boolean two = fields.containsKey("signature");
+        boolean version4 = fields.containsKey("x-amz-signature");
+        boolean version2 = fields.containsKey("signature");
         if (!fields.containsKey(POLICY)) {
-            if (four || two) {
+            if (version4 || version2) {
                 throw malformed("The form has a signature but no policy");
             }
             return Optional.empty();
         }
-        if (four && two) {
+        if (version4 && version2) {
             throw malformed("The form has both a signature and an x-amz-signature field");
         }
-        return Optional.of(two ? versionTwo(fields) : versionFour(fields, service));
+        return Optional.of(version2 ? versionTwo(fields) : versionFour(fields, service));
     }
 
     private static FormClaim versionFour(Map<String, String> fields, String service) {
         Signature signature = Signature.of(field(fields, "x-amz-signature"));
         if (!field(fields, "x-amz-algorithm").equals(SigningKey.ALGORITHM)) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.UNSUPPORTED_SCHEME, "x-amz-algorithm must be " + SigningKey.ALGORITHM);
         }
         Credential credential =
@@ -106,7 +106,7 @@ public final class FormClaim {
         return policyText;
     }
 
-    boolean isOfItsDay() {
+    boolean dateMatchesScope() {
         return credential.isEmpty()
                 || AmzDate.dayOf(time.orElseThrow())
                         .equals(credential.get().scope().date());
@@ -116,7 +116,7 @@ public final class FormClaim {
         try {
             return new String(Base64.getDecoder().decode(policy), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new SignatureRefusedException(SignatureFault.FORM_MALFORMED, "The policy is not valid Base64", e);
+            throw new SignatureRejectedException(SignatureFault.FORM_MALFORMED, "The policy is not valid Base64", e);
         }
     }
 
@@ -128,7 +128,7 @@ public final class FormClaim {
         return value;
     }
 
-    private static SignatureRefusedException malformed(String message) {
-        return new SignatureRefusedException(SignatureFault.FORM_MALFORMED, message);
+    private static SignatureRejectedException malformed(String message) {
+        return new SignatureRejectedException(SignatureFault.FORM_MALFORMED, message);
     }
 }

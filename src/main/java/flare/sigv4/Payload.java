@@ -8,10 +8,10 @@ public record Payload(String text) {
     public static final Payload SIGNED_CHUNKS_WITH_TRAILER = new Payload("STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER");
     public static final Payload UNSIGNED_CHUNKS_WITH_TRAILER = new Payload("STREAMING-UNSIGNED-PAYLOAD-TRAILER");
 
-    /** Throws {@link SignatureRefusedException} with UNKNOWN_PAYLOAD_HASH. */
+    /** Throws {@link SignatureRejectedException} with UNKNOWN_PAYLOAD_HASH. */
     public Payload {
         if (modeOf(text) == PayloadMode.HASHED && !isHash(text)) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.UNKNOWN_PAYLOAD_HASH,
                     "x-amz-content-sha256 must be UNSIGNED-PAYLOAD, a supported STREAMING value, or a "
                             + "SHA-256 hash in hex");

@@ -47,7 +47,7 @@ final class PresignedQuery {
         Signature signature = Signature.of(parameter(query, SIGNATURE));
         Payload payload = payload(request, query);
         return SignedHeaders.requireCovered(new Version4Claim(
-                request, SignatureClaim.Carrier.QUERY, credential, signedHeaders, signature, time, validFor, payload));
+                request, SignatureClaim.Location.QUERY, credential, signedHeaders, signature, time, validFor, payload));
     }
 
     private static String parameter(QueryText query, String name) {
@@ -79,7 +79,7 @@ final class PresignedQuery {
         return header.isEmpty() ? parameter.map(Payload::new).orElse(Payload.UNSIGNED) : new Payload(header.get(0));
     }
 
-    private static SignatureRefusedException malformed(String message) {
-        return new SignatureRefusedException(SignatureFault.QUERY_MALFORMED, message);
+    private static SignatureRejectedException malformed(String message) {
+        return new SignatureRejectedException(SignatureFault.QUERY_MALFORMED, message);
     }
 }

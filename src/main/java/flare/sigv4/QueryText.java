@@ -59,13 +59,13 @@ final class QueryText {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /** Returns the decoded value. Throws {@link SignatureRefusedException} with QUERY_MALFORMED if it is repeated. */
+    /** Returns the decoded value. Throws {@link SignatureRejectedException} with QUERY_MALFORMED if it is repeated. */
     Optional<String> only(String name) {
         List<Parameter> found = parameters.stream()
                 .filter(parameter -> isNamed(parameter, name))
                 .toList();
         if (found.size() > 1) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.QUERY_MALFORMED,
                     "The parameter " + name + " must appear once, but appears " + found.size() + " times");
         }

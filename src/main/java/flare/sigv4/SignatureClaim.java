@@ -4,14 +4,14 @@ package flare.sigv4;
 public sealed interface SignatureClaim permits Version4Claim, Version2Url {
 
     /** The part of the request that contains the signature. */
-    enum Carrier {
+    enum Location {
         HEADER,
         QUERY
     }
 
     WireRequest request();
 
-    Carrier carrier();
+    Location location();
 
     AccessKeyId accessKey();
 

@@ -9,7 +9,7 @@ public enum SignatureFault {
     /** The Authorization header uses a non-AWS scheme, such as Basic or Bearer. */
     NO_SIGNATURE,
     /** The request has more than one signature. */
-    SEVERAL_CARRIERS,
+    MULTIPLE_SIGNATURES,
     /** The Authorization header cannot be parsed, or is for another region or service. */
     HEADER_MALFORMED,
     /** Like {@link #HEADER_MALFORMED}, for a presigned URL. */

@@ -22,7 +22,7 @@ final class SignedHeaders {
         String last = "";
         for (String name : names) {
             if (!isName(name) || name.compareTo(last) <= 0 || names.size() > MAX_HEADERS) {
-                throw new SignatureRefusedException(
+                throw new SignatureRejectedException(
                         malformed,
                         "SignedHeaders must be a sorted list of at most " + MAX_HEADERS
                                 + " unique lower-case names, separated by ';'");
@@ -50,18 +50,18 @@ final class SignedHeaders {
         }
         if (!unsigned.isEmpty()) {
             String names = unsigned.stream().sorted().collect(Collectors.joining(", "));
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.HEADERS_NOT_SIGNED,
                     "There were headers present in the request which were not signed: " + names,
                     () -> Map.of("HeadersNotSigned", names));
         }
         for (String name : signedHeaders) {
             if (!request.has(name)) {
-                throw new SignatureRefusedException(
+                throw new SignatureRejectedException(
                         SignatureFault.SIGNATURE_MISMATCH,
                         "The signed header " + name + " is missing from the request of access key " + claim.accessKey()
                                 + ". A proxy may have removed it",
-                        () -> Compared.of(claim));
+                        () -> MismatchDetails.of(claim));
             }
         }
         return claim;

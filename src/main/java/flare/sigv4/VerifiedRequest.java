@@ -24,8 +24,8 @@ public final class VerifiedRequest {
         return claim.accessKey();
     }
 
-    public SignatureClaim.Carrier carrier() {
-        return claim.carrier();
+    public SignatureClaim.Location location() {
+        return claim.location();
     }
 
     /** Returns the payload declaration, which the caller must still verify against the body. */

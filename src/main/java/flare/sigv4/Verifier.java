@@ -19,7 +19,7 @@ public final class Verifier {
     /** Used for unknown access keys, so that they take as long to reject as a wrong signature. */
     private static final SecretKey DECOY = SecretKey.of("no key has this secret");
 
-    private static final AccessKeyId NOBODY = new AccessKeyId("nobody");
+    private static final AccessKeyId DECOY_ACCESS_KEY = new AccessKeyId("nobody");
 
     private final Rules rules;
     private final SigningKeys keys = new SigningKeys();
@@ -45,7 +45,7 @@ public final class Verifier {
 
     /**
      * Parses the request's signature, or returns empty for an unsigned request. Throws
-     * {@link SignatureRefusedException} if the signature is malformed, incomplete, duplicated or for another region.
+     * {@link SignatureRejectedException} if the signature is malformed, incomplete, duplicated or for another region.
      */
     public Optional<SignatureClaim> claim(WireRequest request) {
         QueryText query = QueryText.parse(request.rawQuery());
@@ -53,21 +53,21 @@ public final class Verifier {
         boolean inQuery = PresignedQuery.isIn(query);
         boolean version2 = Version2Url.isIn(query);
         if (inHeader ? inQuery || version2 : inQuery && version2) {
-            throw new SignatureRefusedException(
-                    SignatureFault.SEVERAL_CARRIERS,
+            throw new SignatureRejectedException(
+                    SignatureFault.MULTIPLE_SIGNATURES,
                     "Only one authentication mechanism is allowed, but the request is signed "
                             + (inHeader ? "in the Authorization header and " : "twice ") + "in the query");
         }
         if (inHeader) {
             return Optional.of(
-                    inRegion(AuthorizationHeader.parse(request, rules.service()), SignatureFault.HEADER_MALFORMED));
+                    checkRegion(AuthorizationHeader.parse(request, rules.service()), SignatureFault.HEADER_MALFORMED));
         }
         if (inQuery) {
             return Optional.of(
-                    inRegion(PresignedQuery.parse(request, query, rules.service()), SignatureFault.QUERY_MALFORMED));
+                    checkRegion(PresignedQuery.parse(request, query, rules.service()), SignatureFault.QUERY_MALFORMED));
         }
         if (version2 && !rules.version2Urls()) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.UNSUPPORTED_SCHEME,
                     "This server does not accept URLs presigned with Signature Version 2. Use Signature Version 4");
         }
@@ -79,8 +79,8 @@ public final class Verifier {
      * @throws SignatureRefusedException unless the signature is valid at {@code now}
      */
     public VerifiedRequest verify(SignatureClaim claim, @Nullable SecretKey secret, Instant now) {
-        if (claim instanceof Version4Claim four) {
-            return verifyVersion4(four, secret, now);
+        if (claim instanceof Version4Claim version4) {
+            return verifyVersion4(version4, secret, now);
         }
         return verifyUrl((Version2Url) claim, secret, now);
     }
@@ -88,43 +88,43 @@ public final class Verifier {
     private VerifiedRequest verifyVersion4(Version4Claim claim, @Nullable SecretKey secret, Instant now) {
         requireTime(claim, now);
         SigningKey key = key(claim.credential(), secret);
-        boolean right = false;
+        boolean match = false;
         for (String candidate : CanonicalRequest.candidates(claim)) {
-            right |= key.signRequest(claim.time(), candidate).matches(claim.signature());
+            match |= key.signRequest(claim.time(), candidate).matches(claim.signature());
         }
-        boolean ofItsDay =
+        boolean dateMatchesScope =
                 AmzDate.dayOf(claim.time()).equals(claim.credential().scope().date());
-        requireRight(right && ofItsDay, claim, secret, () -> Compared.of(claim));
+        requireMatch(match && dateMatchesScope, claim, secret, () -> MismatchDetails.of(claim));
         return new VerifiedRequest(claim, key);
     }
 
     private static VerifiedRequest verifyUrl(Version2Url claim, @Nullable SecretKey secret, Instant now) {
         requireUnexpired(claim.expires(), now, Map.of());
-        boolean right = false;
+        boolean match = false;
         List<String> candidates = claim.stringsToSign();
         for (String candidate : candidates) {
-            right |= orDecoy(secret).signVersion2(candidate).matches(claim.signature());
+            match |= orDecoy(secret).signVersion2(candidate).matches(claim.signature());
         }
-        requireRight(right, claim, secret, () -> Compared.of(claim));
+        requireMatch(match, claim, secret, () -> MismatchDetails.of(claim));
         return new VerifiedRequest(claim);
     }
 
-    private static void requireRight(
-            boolean right, SignatureClaim claim, @Nullable SecretKey secret, Supplier<Map<String, String>> compared) {
+    private static void requireMatch(
+            boolean match, SignatureClaim claim, @Nullable SecretKey secret, Supplier<Map<String, String>> details) {
         requireKnown(claim.accessKey(), secret);
-        if (!right) {
-            throw new SignatureRefusedException(
+        if (!match) {
+            throw new SignatureRejectedException(
                     SignatureFault.SIGNATURE_MISMATCH,
                     "The request signature does not match for access key " + claim.accessKey() + " and host '"
                             + String.join(",", claim.request().values("host"))
                             + "'. Check the secret key, and that no proxy changes Host or Accept-Encoding",
-                    compared);
+                    details);
         }
     }
 
     /**
      * Parses the signature of a POST form, or returns empty for a form without a policy. Throws
-     * {@link SignatureRefusedException} with FORM_MALFORMED or UNSUPPORTED_SCHEME.
+     * {@link SignatureRejectedException} with FORM_MALFORMED or UNSUPPORTED_SCHEME.
      *
      * @param fields the form fields by lower-case name
      */
@@ -143,16 +143,16 @@ public final class Verifier {
      */
     public String verifyForm(FormClaim claim, @Nullable SecretKey secret) {
         Optional<Credential> credential = claim.credential();
-        Signature right = credential.isPresent()
+        Signature match = credential.isPresent()
                 ? key(credential.get(), secret).sign(claim.policy())
                 : orDecoy(secret).signVersion2(claim.policy());
         requireKnown(claim.accessKey(), secret);
-        if (!right.matches(claim.signature()) || !claim.isOfItsDay()) {
-            throw new SignatureRefusedException(
+        if (!match.matches(claim.signature()) || !claim.dateMatchesScope()) {
+            throw new SignatureRejectedException(
                     SignatureFault.SIGNATURE_MISMATCH,
                     "The policy signature does not match for access key " + claim.accessKey()
                             + ". Check the secret key, and that the policy was not changed after signing",
-                    () -> Compared.of(claim));
+                    () -> MismatchDetails.of(claim));
         }
         return claim.policyText();
     }
@@ -164,14 +164,14 @@ public final class Verifier {
     private SigningKey key(Credential credential, @Nullable SecretKey secret) {
         // Cache the decoy too. Deriving it on every request would reveal through timing that the key is unknown.
         return secret == null
-                ? keys.of(new Credential(NOBODY, credential.scope()), DECOY)
+                ? keys.of(new Credential(DECOY_ACCESS_KEY, credential.scope()), DECOY)
                 : keys.of(credential, secret);
     }
 
     private void requireTime(Version4Claim claim, Instant now) {
-        boolean presigned = claim.carrier() == SignatureClaim.Carrier.QUERY;
+        boolean presigned = claim.location() == SignatureClaim.Location.QUERY;
         if (claim.time().isAfter(now.plus(rules.maxSkew()))) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     presigned ? SignatureFault.NOT_YET_VALID : SignatureFault.TIME_SKEWED,
                     "The request time " + claim.time() + " is too far ahead of the server time " + now,
                     () -> skew(claim, now));
@@ -185,7 +185,7 @@ public final class Verifier {
                             Long.toString(claim.validFor().toSeconds())));
         }
         if (!presigned && claim.time().isBefore(now.minus(rules.maxSkew()))) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.TIME_SKEWED,
                     "The request time " + claim.time() + " is too far behind the server time " + now,
                     () -> skew(claim, now));
@@ -199,14 +199,14 @@ public final class Verifier {
                 "MaxAllowedSkewMilliseconds", Long.toString(rules.maxSkew().toMillis()));
     }
 
-    /** @param asked additional error details, such as the URL's validity period */
-    private static void requireUnexpired(Instant end, Instant now, Map<String, String> asked) {
+    /** @param extraDetails additional error details, such as the URL's validity period */
+    private static void requireUnexpired(Instant end, Instant now, Map<String, String> extraDetails) {
         if (now.isAfter(end)) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.EXPIRED,
                     "Request has expired: the URL was valid until " + end + ", and the server time is " + now,
                     () -> {
-                        Map<String, String> times = new LinkedHashMap<>(asked);
+                        Map<String, String> times = new LinkedHashMap<>(extraDetails);
                         times.put("Expires", seconds(end));
                         times.put("ServerTime", seconds(now));
                         return times;
@@ -220,14 +220,14 @@ public final class Verifier {
 
     private static void requireKnown(AccessKeyId accessKey, @Nullable SecretKey secret) {
         if (secret == null) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     SignatureFault.UNKNOWN_ACCESS_KEY,
                     "The access key " + accessKey + " does not exist",
                     () -> Map.of("AWSAccessKeyId", accessKey.toString()));
         }
     }
 
-    private SignatureClaim inRegion(Version4Claim claim, SignatureFault malformed) {
+    private SignatureClaim checkRegion(Version4Claim claim, SignatureFault malformed) {
         requireRegion(claim.credential(), malformed);
         return claim;
     }
@@ -235,7 +235,7 @@ public final class Verifier {
     private void requireRegion(Credential credential, SignatureFault malformed) {
         String region = credential.scope().region();
         if (!region.equals(rules.region())) {
-            throw new SignatureRefusedException(
+            throw new SignatureRejectedException(
                     malformed,
                     "the region '" + region + "' is wrong; expecting '" + rules.region() + "'",
                     () -> Map.of("Region", rules.region()));

@@ -80,8 +80,8 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
     }
 
     @Override
-    public Carrier carrier() {
-        return Carrier.QUERY;
+    public Location location() {
+        return Location.QUERY;
     }
 
     /** Returns the candidate strings to sign. botocore signs a bucket's path with a trailing slash. */
@@ -169,7 +169,7 @@ record Version2Url(WireRequest request, AccessKeyId accessKey, Signature signatu
                 () -> malformed("A URL presigned with Signature Version 2 requires the parameter " + name));
     }
 
-    private static SignatureRefusedException malformed(String message) {
-        return new SignatureRefusedException(SignatureFault.QUERY_MALFORMED, message);
+    private static SignatureRejectedException malformed(String message) {
+        return new SignatureRejectedException(SignatureFault.QUERY_MALFORMED, message);
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
  */
 record Version4Claim(
         WireRequest request,
-        Carrier carrier,
+        Location location,
         Credential credential,
         List<String> signedHeaders,
         Signature signature,

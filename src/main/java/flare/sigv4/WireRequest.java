@@ -27,14 +27,14 @@ public record WireRequest(
     }
 
     public WireRequest {
-        if (!rawPath.startsWith("/") || !isOneWord(method + rawPath + rawQuery + hostBucket.orElse(""))) {
+        if (!rawPath.startsWith("/") || !isVisibleAscii(method + rawPath + rawQuery + hostBucket.orElse(""))) {
             throw new IllegalArgumentException(
                     "Invalid method, path or query: '" + method + "', '" + rawPath + "', '" + rawQuery + "'");
         }
         headers = Map.copyOf(headers);
         headers.forEach((name, values) -> {
-            boolean lines = values.stream().anyMatch(value -> value.indexOf('\n') >= 0);
-            if (values.isEmpty() || lines || !name.equals(name.toLowerCase(Locale.ROOT))) {
+            boolean hasLineBreak = values.stream().anyMatch(value -> value.indexOf('\n') >= 0);
+            if (values.isEmpty() || hasLineBreak || !name.equals(name.toLowerCase(Locale.ROOT))) {
                 throw new IllegalArgumentException("Header '" + name
                         + "' must have a lower-case name and at least one value, without line breaks");
             }
@@ -42,7 +42,7 @@ public record WireRequest(
     }
 
     /** The canonical request is line-based, so its parts must not contain line breaks or other whitespace. */
-    private static boolean isOneWord(String text) {
+    private static boolean isVisibleAscii(String text) {
         return text.chars().allMatch(c -> c > ' ' && c < 0x7F);
     }
 

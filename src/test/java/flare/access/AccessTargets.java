@@ -70,9 +70,9 @@ public final class AccessTargets {
     /** Checks that a policy that was parsed can evaluate every request without failing. */
     private static void judged(Policy policy, Caller caller) {
         policy.isPublic();
-        policy.asksForTags();
-        for (RequestContext facts : List.of(
-                RequestContext.NONE,
+        policy.usesObjectTags();
+        for (RequestContext context : List.of(
+                RequestContext.EMPTY,
                 Policies.facts(
                         "s3:prefix",
                         "a/alice",
@@ -92,10 +92,10 @@ public final class AccessTargets {
                         "A",
                         "aws:Referer",
                         "x"))) {
-            AccessRequest question =
-                    new AccessRequest(caller, "s3:GetObject", "arn:aws:s3:::photos/a/aaaaaaaaab", facts);
-            policy.of(question);
-            PolicyEvaluator.of(question, Policies.bucket(Policies.BOB, Optional.of(policy)), Optional.empty());
+            AccessRequest request =
+                    new AccessRequest(caller, "s3:GetObject", "arn:aws:s3:::photos/a/aaaaaaaaab", context);
+            policy.evaluate(request);
+            PolicyEvaluator.evaluate(request, Policies.bucket(Policies.BOB, Optional.of(policy)), Optional.empty());
         }
     }
 

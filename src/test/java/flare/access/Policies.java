@@ -41,11 +41,11 @@ final class Policies {
     }
 
     static RequestContext facts(String... keysAndValues) {
-        RequestContext.Builder facts = RequestContext.builder();
+        RequestContext.Builder context = RequestContext.builder();
         for (int i = 0; i < keysAndValues.length; i += 2) {
-            facts.put(keysAndValues[i], keysAndValues[i + 1]);
+            context.put(keysAndValues[i], keysAndValues[i + 1]);
         }
-        return facts.build();
+        return context.build();
     }
 
     static AccessRequest get(Caller caller, String key, String... keysAndValues) {

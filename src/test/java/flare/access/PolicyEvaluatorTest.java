@@ -2,7 +2,7 @@ package flare.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flare.access.PolicyEvaluator.Verdict;
+import flare.access.PolicyEvaluator.Decision;
 import flare.testing.Seed;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,11 +45,11 @@ class PolicyEvaluatorTest {
         return all;
     }
 
-    private static Verdict verdict(List<String> ofUser, List<String> ofBucket, String key, String action) {
+    private static Decision verdict(List<String> ofUser, List<String> ofBucket, String key, String action) {
         Caller caller = Policies.user("alice", Policies.ofUser(String.join(",", ofUser)));
-        AccessRequest question = new AccessRequest(caller, action, "arn:aws:s3:::photos/" + key, RequestContext.NONE);
+        AccessRequest request = new AccessRequest(caller, action, "arn:aws:s3:::photos/" + key, RequestContext.EMPTY);
         BucketAccess bucket = Policies.bucket(Policies.BOB, Optional.of(Policies.ofBucket(String.join(",", ofBucket))));
-        return PolicyEvaluator.of(question, bucket, Optional.empty());
+        return PolicyEvaluator.evaluate(request, bucket, Optional.empty());
     }
 
     @Test
@@ -62,7 +62,7 @@ class PolicyEvaluatorTest {
             String key = one(KEYS, random);
             String action = one(ACTIONS.subList(0, 3), random);
             String where = "seed " + seed + " round " + round;
-            Verdict before = verdict(ofUser, ofBucket, key, action);
+            Decision before = verdict(ofUser, ofBucket, key, action);
 
             List<String> shuffled = new ArrayList<>(ofBucket);
             Collections.shuffle(shuffled, random);
@@ -71,8 +71,8 @@ class PolicyEvaluatorTest {
 
             List<String> more = new ArrayList<>(ofUser);
             more.add(random.nextInt(more.size()), statement(random, "Allow", false));
-            Verdict after = verdict(more, ofBucket, key, action);
-            assertThat(before == Verdict.ALLOWED && after != Verdict.ALLOWED)
+            Decision after = verdict(more, ofBucket, key, action);
+            assertThat(before == Decision.ALLOWED && after != Decision.ALLOWED)
                     .as(where)
                     .isFalse();
 
@@ -84,7 +84,7 @@ class PolicyEvaluatorTest {
                             + "', 'Resource': 'arn:aws:s3:::photos/" + key + "'}");
             assertThat(ofBuckets ? verdict(ofUser, denying, key, action) : verdict(denying, ofBucket, key, action))
                     .as(where)
-                    .isEqualTo(Verdict.DENIED);
+                    .isEqualTo(Decision.DENIED);
         }
     }
 
@@ -102,16 +102,17 @@ class PolicyEvaluatorTest {
                 Optional.of(Ownership.BUCKET_OWNER_ENFORCED),
                 Optional.empty(),
                 Acl.DEFAULT);
-        assertThat(PolicyEvaluator.of(Policies.get(none, "a", account), enforced))
-                .isEqualTo(Verdict.DENIED);
-        assertThat(PolicyEvaluator.of(Policies.get(owner, "a", account), alices))
-                .isEqualTo(Verdict.ALLOWED);
-        assertThat(PolicyEvaluator.of(Policies.get(owner, "a", other), enforced))
-                .isEqualTo(Verdict.DENIED);
-        assertThat(PolicyEvaluator.of(Policies.get(owner, "a"), enforced)).isEqualTo(Verdict.DENIED);
-        assertThat(PolicyEvaluator.of(Policies.get(Caller.ANONYMOUS, "a"), enforced))
-                .isEqualTo(Verdict.DENIED);
-        assertThat(PolicyEvaluator.of(Policies.get(Caller.ROOT, "a"), enforced)).isEqualTo(Verdict.ALLOWED);
+        assertThat(PolicyEvaluator.evaluate(Policies.get(none, "a", account), enforced))
+                .isEqualTo(Decision.DENIED);
+        assertThat(PolicyEvaluator.evaluate(Policies.get(owner, "a", account), alices))
+                .isEqualTo(Decision.ALLOWED);
+        assertThat(PolicyEvaluator.evaluate(Policies.get(owner, "a", other), enforced))
+                .isEqualTo(Decision.DENIED);
+        assertThat(PolicyEvaluator.evaluate(Policies.get(owner, "a"), enforced)).isEqualTo(Decision.DENIED);
+        assertThat(PolicyEvaluator.evaluate(Policies.get(Caller.ANONYMOUS, "a"), enforced))
+                .isEqualTo(Decision.DENIED);
+        assertThat(PolicyEvaluator.evaluate(Policies.get(Caller.ROOT, "a"), enforced))
+                .isEqualTo(Decision.ALLOWED);
     }
 
     @Test
@@ -119,13 +120,14 @@ class PolicyEvaluatorTest {
         Policy policy = Policies.ofBucket("{'Effect': 'Deny', 'Principal': '*', 'Action': 's3:GetObject', 'Resource':"
                 + " 'arn:aws:s3:::photos/*', 'Condition': {'StringEquals': {'s3:ExistingObjectTag/Secret': 'yes'}}}");
         BucketAccess bucket = Policies.bucket(Policies.BOB, Optional.of(policy));
-        AccessRequest question =
+        AccessRequest request =
                 Policies.get(Policies.user("alice", Policy.ofUser(Policies.json(BuiltinPolicy.READONLY.json()))), "a");
-        assertThat(PolicyEvaluator.of(question, bucket)).isEqualTo(Verdict.OBJECT_NEEDED);
+        assertThat(PolicyEvaluator.evaluate(request, bucket)).isEqualTo(Decision.OBJECT_NEEDED);
         ObjectAccess secret = new ObjectAccess("", Acl.DEFAULT, Map.of("Secret", "yes"));
         ObjectAccess open = new ObjectAccess("", Acl.DEFAULT, Map.of("secret", "yes"));
-        assertThat(PolicyEvaluator.of(question, bucket, Optional.of(secret))).isEqualTo(Verdict.DENIED);
-        assertThat(PolicyEvaluator.of(question, bucket, Optional.of(open))).isEqualTo(Verdict.ALLOWED);
+        assertThat(PolicyEvaluator.evaluate(request, bucket, Optional.of(secret)))
+                .isEqualTo(Decision.DENIED);
+        assertThat(PolicyEvaluator.evaluate(request, bucket, Optional.of(open))).isEqualTo(Decision.ALLOWED);
     }
 
     @ParameterizedTest
@@ -141,12 +143,13 @@ class PolicyEvaluatorTest {
                 Policies.ofBucket("{'Effect': 'Deny', 'Principal': '*', 'Action': 's3:GetObject', " + where + "}");
         BucketAccess bucket = Policies.bucket(Policies.BOB, Optional.of(policy));
         Caller alice = Policies.user("alice", Policy.ofUser(Policies.json(BuiltinPolicy.READONLY.json())));
-        AccessRequest question = Policies.get(alice, "a", "aws:username", "alice");
-        assertThat(PolicyEvaluator.of(question, bucket)).isEqualTo(Verdict.OBJECT_NEEDED);
+        AccessRequest request = Policies.get(alice, "a", "aws:username", "alice");
+        assertThat(PolicyEvaluator.evaluate(request, bucket)).isEqualTo(Decision.OBJECT_NEEDED);
         ObjectAccess hers = new ObjectAccess("", Acl.DEFAULT, Map.of("reader", "alice", "open", "a"));
         ObjectAccess another = new ObjectAccess("", Acl.DEFAULT, Map.of("reader", "bob", "locked", "a"));
-        assertThat(PolicyEvaluator.of(question, bucket, Optional.of(hers))).isEqualTo(Verdict.ALLOWED);
-        assertThat(PolicyEvaluator.of(question, bucket, Optional.of(another))).isEqualTo(Verdict.DENIED);
+        assertThat(PolicyEvaluator.evaluate(request, bucket, Optional.of(hers))).isEqualTo(Decision.ALLOWED);
+        assertThat(PolicyEvaluator.evaluate(request, bucket, Optional.of(another)))
+                .isEqualTo(Decision.DENIED);
     }
 
     @Test
@@ -175,7 +178,7 @@ class PolicyEvaluatorTest {
                     expect(as, ownership.hasAcls(), Policies.get(bob, "a"), bucket, object);
                     boolean writes = canned == CannedAcl.PUBLIC_READ_WRITE && counts;
                     AccessRequest put = Policies.get(Caller.ANONYMOUS, "a")
-                            .with("s3:PutObject", "arn:aws:s3:::photos/a", RequestContext.NONE);
+                            .with("s3:PutObject", "arn:aws:s3:::photos/a", RequestContext.EMPTY);
                     expect(as, writes, put, bucket, object);
                 }
             }
@@ -183,10 +186,10 @@ class PolicyEvaluatorTest {
     }
 
     private static void expect(
-            String as, boolean allowed, AccessRequest question, BucketAccess bucket, Optional<ObjectAccess> object) {
-        assertThat(PolicyEvaluator.of(question, bucket, object))
-                .as(as + " " + question)
-                .isEqualTo(allowed ? Verdict.ALLOWED : Verdict.DENIED);
+            String as, boolean allowed, AccessRequest request, BucketAccess bucket, Optional<ObjectAccess> object) {
+        assertThat(PolicyEvaluator.evaluate(request, bucket, object))
+                .as(as + " " + request)
+                .isEqualTo(allowed ? Decision.ALLOWED : Decision.DENIED);
     }
 
     @Test

@@ -26,9 +26,12 @@ class PolicyInputTest {
                         "Flare has no action 'admin:*', so allowing it grants nothing",
                         "Flare has no action 'kms:*', so allowing it grants nothing");
         assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
-        assertThat(policy.of(new AccessRequest(
-                        Caller.ANONYMOUS, PolicyEvaluator.ADMINISTER, AccessRequest.EVERYTHING, RequestContext.NONE)))
-                .isEqualTo(Effect.NOTHING);
+        assertThat(policy.evaluate(new AccessRequest(
+                        Caller.ANONYMOUS,
+                        PolicyEvaluator.ADMINISTER,
+                        AccessRequest.ALL_RESOURCES,
+                        RequestContext.EMPTY)))
+                .isEqualTo(Effect.NO_MATCH);
     }
 
     @ParameterizedTest
@@ -48,7 +51,7 @@ class PolicyInputTest {
 
         assertThat(policy.warnings()).singleElement().asString().contains(action);
         assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
-        assertThat(effect(policy, "s3:DeleteObject")).isEqualTo(Effect.NOTHING);
+        assertThat(effect(policy, "s3:DeleteObject")).isEqualTo(Effect.NO_MATCH);
         rejected(document("{'Effect': 'Deny" + rest), "'" + action + "' in a Deny");
     }
 
@@ -59,7 +62,7 @@ class PolicyInputTest {
                 + " {'Effect': 'Allow', 'Action': 's3:*', 'Resource': ['arn:aws:kms:*:*:key/*', 'arn:*']}"));
 
         assertThat(policy.warnings()).hasSize(3);
-        assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.NOTHING);
+        assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.NO_MATCH);
     }
 
     @ParameterizedTest
@@ -75,7 +78,7 @@ class PolicyInputTest {
                 .singleElement()
                 .asString()
                 .contains(name);
-        assertThat(effect(Policy.ofUser(deny), "s3:DeleteObject")).isEqualTo(Effect.NOTHING);
+        assertThat(effect(Policy.ofUser(deny), "s3:DeleteObject")).isEqualTo(Effect.NO_MATCH);
     }
 
     @ParameterizedTest
@@ -110,7 +113,7 @@ class PolicyInputTest {
         assertThat(Policy.ofUserToPut(document(statement.formatted("Deny", "StringEqualsIgnoreCase", key, value)))
                         .warnings())
                 .isEmpty();
-        assertThat(effect(Policy.ofUser(deny), "s3:PutObject")).isEqualTo(Effect.NOTHING);
+        assertThat(effect(Policy.ofUser(deny), "s3:PutObject")).isEqualTo(Effect.NO_MATCH);
     }
 
     @Test
@@ -119,18 +122,18 @@ class PolicyInputTest {
                 document("{'Effect': 'Allow', 'NotAction': ['iam:*', 's3:DeleteObject'], 'Resource': '*'}"));
 
         assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
-        assertThat(effect(policy, "s3:DeleteObject")).isEqualTo(Effect.NOTHING);
+        assertThat(effect(policy, "s3:DeleteObject")).isEqualTo(Effect.NO_MATCH);
     }
 
     @Test
     void aBucketPolicyMayAllowMiniosActions() {
-        Policy policy = Policy.ofBucketToPut(
+        Policy policy = Policy.ofNewBucketPolicy(
                 document("{'Effect': 'Allow', 'Principal': '*', 'Resource': 'arn:aws:s3:::photos/*',"
                         + " 'Action': ['s3:GetObject', 's3:ListenBucketNotification']}"),
                 Policies.BUCKET);
 
         assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
-        assertThat(effect(policy, "s3:PutObject")).isEqualTo(Effect.NOTHING);
+        assertThat(effect(policy, "s3:PutObject")).isEqualTo(Effect.NO_MATCH);
     }
 
     @Test
@@ -141,10 +144,10 @@ class PolicyInputTest {
 
         assertThat(policy.warnings()).isEmpty();
         assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
-        assertThat(effect(policy, "s3:PutObject")).isEqualTo(Effect.NOTHING);
-        assertThat(policy.of(new AccessRequest(
-                        Caller.ANONYMOUS, "s3:GetObject", "arn:aws:s3:::other/a", RequestContext.NONE)))
-                .isEqualTo(Effect.NOTHING);
+        assertThat(effect(policy, "s3:PutObject")).isEqualTo(Effect.NO_MATCH);
+        assertThat(policy.evaluate(new AccessRequest(
+                        Caller.ANONYMOUS, "s3:GetObject", "arn:aws:s3:::other/a", RequestContext.EMPTY)))
+                .isEqualTo(Effect.NO_MATCH);
     }
 
     @ParameterizedTest
@@ -244,7 +247,8 @@ class PolicyInputTest {
     }
 
     private static Effect effect(Policy policy, String action) {
-        return policy.of(new AccessRequest(Caller.ANONYMOUS, action, "arn:aws:s3:::photos/a", RequestContext.NONE));
+        return policy.evaluate(
+                new AccessRequest(Caller.ANONYMOUS, action, "arn:aws:s3:::photos/a", RequestContext.EMPTY));
     }
 
     private static void rejected(byte[] json, String... messageParts) {

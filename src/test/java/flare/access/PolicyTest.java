@@ -17,9 +17,9 @@ class PolicyTest {
     private static final String ALLOW_ALL =
             "'Effect': 'Allow', 'Principal': '*', 'Action': 's3:*', 'Resource': 'arn:aws:s3:::photos/*'";
 
-    private static Effect effect(String condition, String... facts) {
+    private static Effect effect(String condition, String... context) {
         Policy policy = Policies.ofBucket("{" + ALLOW_ALL + ", 'Condition': {" + condition + "}}");
-        return policy.of(Policies.get(Caller.ANONYMOUS, "a", facts));
+        return policy.evaluate(Policies.get(Caller.ANONYMOUS, "a", context));
     }
 
     @ParameterizedTest
@@ -73,13 +73,13 @@ class PolicyTest {
     void denyAppliesWhenVariableHasNoValue() {
         Policy policy = Policies.ofBucket("{" + ALLOW_ALL.replace("Allow", "Deny")
                 + ", 'Condition': {'StringNotEquals': {'s3:prefix': '${aws:username}'}}}");
-        assertThat(policy.of(Policies.get(Caller.ANONYMOUS, "a", "s3:prefix", "x")))
+        assertThat(policy.evaluate(Policies.get(Caller.ANONYMOUS, "a", "s3:prefix", "x")))
                 .isEqualTo(Effect.DENY);
     }
 
     @Test
     void distinguishesForAnyValueFromForAllValues() {
-        RequestContext facts = RequestContext.builder()
+        RequestContext context = RequestContext.builder()
                 .put("s3:RequestObjectTagKeys", List.of("a", "b"))
                 .build();
         for (String[] row : new String[][] {
@@ -92,15 +92,15 @@ class PolicyTest {
         }) {
             Policy policy = Policies.ofBucket("{" + ALLOW_ALL + ", 'Condition': {'" + row[0]
                     + "': {'s3:RequestObjectTagKeys': " + row[1] + "}}}");
-            assertThat(policy.of(
-                            Policies.get(Caller.ANONYMOUS, "a").with("s3:PutObject", "arn:aws:s3:::photos/a", facts)))
+            assertThat(policy.evaluate(
+                            Policies.get(Caller.ANONYMOUS, "a").with("s3:PutObject", "arn:aws:s3:::photos/a", context)))
                     .as(row[0] + row[1])
                     .isEqualTo(Effect.valueOf(row[2]));
         }
         assertThat(effect("'ForAllValues:StringEquals': {'s3:RequestObjectTagKeys': 'a'}"))
                 .isEqualTo(Effect.ALLOW);
         assertThat(effect("'ForAnyValue:StringEquals': {'s3:RequestObjectTagKeys': 'a'}"))
-                .isEqualTo(Effect.NOTHING);
+                .isEqualTo(Effect.NO_MATCH);
     }
 
     @ParameterizedTest
@@ -170,9 +170,9 @@ class PolicyTest {
                     + "', 'Principal': '*', 'Action': " + actions + ", 'Resource': " + resources + "}}");
             assertThat(Policy.ofBucket(policy, Policies.BUCKET)).isNotNull();
             if (applies) {
-                assertThat(Policy.ofBucketToPut(policy, Policies.BUCKET)).isNotNull();
+                assertThat(Policy.ofNewBucketPolicy(policy, Policies.BUCKET)).isNotNull();
             } else {
-                assertThatThrownBy(() -> Policy.ofBucketToPut(policy, Policies.BUCKET))
+                assertThatThrownBy(() -> Policy.ofNewBucketPolicy(policy, Policies.BUCKET))
                         .isInstanceOf(FlareException.class)
                         .hasMessageContaining("does not apply to any resource");
             }
@@ -197,17 +197,17 @@ class PolicyTest {
     void variablesMatchLiterallyAndIsolateHomeFolders() {
         Policy policy = Policies.ofUser(
                 "{'Effect': 'Allow', 'Action': 's3:GetObject', 'Resource': 'arn:aws:s3:::photos/${aws:username}/*'}");
-        assertThat(policy.of(Policies.get(Caller.ANONYMOUS, "alice/x", "aws:username", "alice")))
+        assertThat(policy.evaluate(Policies.get(Caller.ANONYMOUS, "alice/x", "aws:username", "alice")))
                 .isEqualTo(Effect.ALLOW);
-        assertThat(policy.of(Policies.get(Caller.ANONYMOUS, "bob/x", "aws:username", "alice")))
-                .isEqualTo(Effect.NOTHING);
-        assertThat(policy.of(Policies.get(Caller.ANONYMOUS, "bob/x", "aws:username", "*")))
-                .isEqualTo(Effect.NOTHING);
-        assertThat(policy.of(Policies.get(Caller.ANONYMOUS, "/x"))).isEqualTo(Effect.NOTHING);
+        assertThat(policy.evaluate(Policies.get(Caller.ANONYMOUS, "bob/x", "aws:username", "alice")))
+                .isEqualTo(Effect.NO_MATCH);
+        assertThat(policy.evaluate(Policies.get(Caller.ANONYMOUS, "bob/x", "aws:username", "*")))
+                .isEqualTo(Effect.NO_MATCH);
+        assertThat(policy.evaluate(Policies.get(Caller.ANONYMOUS, "/x"))).isEqualTo(Effect.NO_MATCH);
         Policy allBut = Policies.ofUser(
                 "{'Effect': 'Allow', 'Action': 's3:GetObject', 'NotResource': 'arn:aws:s3:::photos/${aws:username}/*'}");
-        assertThat(allBut.of(Policies.get(Caller.ANONYMOUS, "x"))).isEqualTo(Effect.NOTHING);
-        assertThat(allBut.of(Policies.get(Caller.ANONYMOUS, "x", "aws:username", "bob")))
+        assertThat(allBut.evaluate(Policies.get(Caller.ANONYMOUS, "x"))).isEqualTo(Effect.NO_MATCH);
+        assertThat(allBut.evaluate(Policies.get(Caller.ANONYMOUS, "x", "aws:username", "bob")))
                 .isEqualTo(Effect.ALLOW);
     }
 
@@ -216,9 +216,10 @@ class PolicyTest {
         Policy policy = Policy.ofUser(
                 Policies.json(
                         "{'Statement': {'Effect': 'Allow', 'Action': '*', 'Resource': 'arn:aws:s3:::photos/${aws:username}'}}"));
-        assertThat(policy.of(Policies.get(Caller.ANONYMOUS, "alice", "aws:username", "alice")))
-                .isEqualTo(Effect.NOTHING);
-        assertThat(policy.of(Policies.get(Caller.ANONYMOUS, "${aws:username}"))).isEqualTo(Effect.ALLOW);
+        assertThat(policy.evaluate(Policies.get(Caller.ANONYMOUS, "alice", "aws:username", "alice")))
+                .isEqualTo(Effect.NO_MATCH);
+        assertThat(policy.evaluate(Policies.get(Caller.ANONYMOUS, "${aws:username}")))
+                .isEqualTo(Effect.ALLOW);
     }
 
     @ParameterizedTest
@@ -274,10 +275,10 @@ class PolicyTest {
             })
     void administerMustBeAllowedByName(String statement, Effect expected) {
         Policy policy = Policies.ofUser("{'Effect': " + statement + ", 'Resource': '*'}");
-        AccessRequest question = new AccessRequest(
-                Policies.user("alice"), PolicyEvaluator.ADMINISTER, AccessRequest.EVERYTHING, Policies.facts());
+        AccessRequest request = new AccessRequest(
+                Policies.user("alice"), PolicyEvaluator.ADMINISTER, AccessRequest.ALL_RESOURCES, Policies.facts());
 
-        assertThat(policy.of(question)).isEqualTo(expected);
+        assertThat(policy.evaluate(request)).isEqualTo(expected);
     }
 
     @Test
@@ -301,9 +302,9 @@ class PolicyTest {
         Policy policy = Policies.ofBucket(
                 "{'Effect': 'Deny', 'Principal': '*', 'Action': '*', 'Resource': [" + resources + "]}");
         String key = "a".repeat(1024);
-        policy.of(Policies.get(Caller.ANONYMOUS, key));
+        policy.evaluate(Policies.get(Caller.ANONYMOUS, key));
         long start = System.nanoTime();
-        assertThat(policy.of(Policies.get(Caller.ANONYMOUS, key))).isEqualTo(Effect.NOTHING);
+        assertThat(policy.evaluate(Policies.get(Caller.ANONYMOUS, key))).isEqualTo(Effect.NO_MATCH);
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(1));
     }
 }

@@ -21,14 +21,14 @@ class LoginsTest {
     }
 
     private Login begun() {
-        return logins.begin("root@example.com", SECRET)
+        return logins.logIn("root@example.com", SECRET)
                 .toCompletableFuture()
                 .join()
                 .orElseThrow();
     }
 
     private static Optional<Login> read(Logins by, String token) {
-        return by.read(token).toCompletableFuture().join();
+        return by.verifyToken(token).toCompletableFuture().join();
     }
 
     @Test
@@ -52,20 +52,20 @@ class LoginsTest {
     void expiresIdleLoginAfterAnHour() {
         String token = logins.token(begun());
 
-        clock.set(SetClock.START.plus(Logins.IDLE).minusSeconds(1));
+        clock.set(SetClock.START.plus(Logins.IDLE_TIMEOUT).minusSeconds(1));
         assertThat(read(logins, token)).isPresent();
-        clock.set(SetClock.START.plus(Logins.IDLE));
+        clock.set(SetClock.START.plus(Logins.IDLE_TIMEOUT));
         assertThat(read(logins, token)).isEmpty();
     }
 
     @Test
     void renewsActiveLoginUpToMaxLifetime() {
         Login login = begun();
-        assertThat(logins.renewed(login)).isEmpty();
+        assertThat(logins.renew(login)).isEmpty();
         Duration used = Duration.ZERO;
-        while (used.compareTo(Logins.LONGEST) < 0) {
+        while (used.compareTo(Logins.MAX_LIFETIME) < 0) {
             assertThat(read(logins, logins.token(login))).as("after %s", used).isPresent();
-            login = logins.renewed(login).orElse(login);
+            login = logins.renew(login).orElse(login);
             used = used.plusMinutes(30);
             clock.set(SetClock.START.plus(used));
         }
@@ -88,11 +88,11 @@ class LoginsTest {
 
     @Test
     void requiresCorrectAccessKeyAndSecretKey() {
-        assertThat(logins.begin("root@example.com", "the root secre")
+        assertThat(logins.logIn("root@example.com", "the root secre")
                         .toCompletableFuture()
                         .join())
                 .isEmpty();
-        assertThat(logins.begin("root", SECRET).toCompletableFuture().join()).isEmpty();
-        assertThat(logins.begin("", "").toCompletableFuture().join()).isEmpty();
+        assertThat(logins.logIn("root", SECRET).toCompletableFuture().join()).isEmpty();
+        assertThat(logins.logIn("", "").toCompletableFuture().join()).isEmpty();
     }
 }

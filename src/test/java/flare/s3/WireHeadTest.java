@@ -10,7 +10,7 @@ import flare.s3.wire.RequestBody;
 import flare.s3.wire.S3Request;
 import flare.sigv4.ChunkedBody;
 import flare.sigv4.SecretKey;
-import flare.sigv4.SignatureRefusedException;
+import flare.sigv4.SignatureRejectedException;
 import flare.sigv4.SignedRequests;
 import flare.sigv4.SignedRequests.Signed;
 import flare.sigv4.VerifiedRequest;
@@ -94,7 +94,7 @@ class WireHeadTest {
                 assertThat(ChunkedBody.of(verified).decodedBytes()).isNotNegative();
             }
             verdicts.add(verified.accessKey().text());
-        } catch (SignatureRefusedException e) {
+        } catch (SignatureRejectedException e) {
             verdicts.add(e.fault() + ": " + e.getMessage());
         }
         throw new flare.model.FlareException(flare.model.Fault.ACCESS_DENIED, "the test is over");

@@ -64,17 +64,17 @@ class AwsChunkedParserTest {
         "\u0661, 0"
     })
     void rejectsWhatIsNoSize(String size, int ignored) {
-        SignatureRefusedException refusal = refusal(unsigned(), size + "\r\n");
-        assertThat(refusal.fault()).isEqualTo(SignatureFault.MALFORMED_CHUNK);
-        assertThat(refusal).hasMessageContaining("at byte " + (size.length() + 1));
+        SignatureRejectedException error = refusal(unsigned(), size + "\r\n");
+        assertThat(error.fault()).isEqualTo(SignatureFault.MALFORMED_CHUNK);
+        assertThat(error).hasMessageContaining("at byte " + (size.length() + 1));
     }
 
     @Test
     void rejectsEndlessLineWithoutBufferingIt() {
         AwsChunkedParser parser = unsigned();
-        SignatureRefusedException refusal = refusal(parser, "10;" + "x".repeat(1 << 20));
-        assertThat(refusal.fault()).isEqualTo(SignatureFault.MALFORMED_CHUNK);
-        assertThat(refusal).hasMessageContaining("at byte " + AwsChunkedParser.MAX_CHUNK_LINE_BYTES);
+        SignatureRejectedException error = refusal(parser, "10;" + "x".repeat(1 << 20));
+        assertThat(error.fault()).isEqualTo(SignatureFault.MALFORMED_CHUNK);
+        assertThat(error).hasMessageContaining("at byte " + AwsChunkedParser.MAX_CHUNK_LINE_BYTES);
         String trailer = "10\r\n0123456789abcdef\r\n0\r\na:" + "x".repeat(AwsChunkedParser.MAX_TRAILER_LINE_BYTES);
         assertThat(refusal(unsigned(), trailer).fault()).isEqualTo(SignatureFault.MALFORMED_TRAILER);
     }
@@ -137,9 +137,9 @@ class AwsChunkedParserTest {
         for (int length = 0; length < body.length(); length++) {
             AwsChunkedParser cut = unsigned();
             cut.parse(ByteBuffer.wrap(body.substring(0, length).getBytes(StandardCharsets.US_ASCII)), event -> {});
-            SignatureRefusedException refusal = catchThrowableOfType(SignatureRefusedException.class, cut::finish);
-            assertThat(refusal.fault()).isEqualTo(SignatureFault.INCOMPLETE_CHUNKS);
-            assertThat(refusal).hasMessageContaining("at byte " + length);
+            SignatureRejectedException error = catchThrowableOfType(SignatureRejectedException.class, cut::finish);
+            assertThat(error.fault()).isEqualTo(SignatureFault.INCOMPLETE_CHUNKS);
+            assertThat(error).hasMessageContaining("at byte " + length);
         }
     }
 
@@ -168,17 +168,17 @@ class AwsChunkedParserTest {
             String transcript = transcript(parser, body, pieceBytes);
             parser.finish();
             return transcript;
-        } catch (SignatureRefusedException refused) {
+        } catch (SignatureRejectedException refused) {
             return refused.fault() + ": " + refused.getMessage();
         }
     }
 
-    private static SignatureRefusedException refusal(AwsChunkedParser parser, String body) {
-        SignatureRefusedException refusal = catchThrowableOfType(
-                SignatureRefusedException.class,
+    private static SignatureRejectedException refusal(AwsChunkedParser parser, String body) {
+        SignatureRejectedException error = catchThrowableOfType(
+                SignatureRejectedException.class,
                 () -> parser.parse(ByteBuffer.wrap(body.getBytes(StandardCharsets.ISO_8859_1)), event -> {}));
-        assertThat(refusal).as("expected exception for %s", body).isNotNull();
-        return refusal;
+        assertThat(error).as("expected exception for %s", body).isNotNull();
+        return error;
     }
 
     private static String transcript(AwsChunkedParser parser, String body, int pieceBytes) {

@@ -144,7 +144,7 @@ class ChunkedBodyTest {
                 .replaceAll("chunk-signature=.", "chunk-signature=x")
                 .getBytes(StandardCharsets.ISO_8859_1);
         ChunkedBody decoder =
-                ChunkedBody.ofAnyone(new ChunkedFraming(PayloadMode.SIGNED_CHUNKS, OBJECT.length, Set.of()));
+                ChunkedBody.unverified(new ChunkedFraming(PayloadMode.SIGNED_CHUNKS, OBJECT.length, Set.of()));
         assertThat(collected(decoder, forged, 5)).isEqualTo(OBJECT);
     }
 
@@ -207,7 +207,7 @@ class ChunkedBodyTest {
         try {
             decoded(upload, 4096);
             return true;
-        } catch (SignatureRefusedException refused) {
+        } catch (SignatureRejectedException refused) {
             return false;
         }
     }

@@ -60,7 +60,7 @@ class ConstantTimeTest {
         long start = THREADS.getCurrentThreadCpuTime();
         try {
             verdict.run();
-        } catch (SignatureRefusedException refused) {
+        } catch (SignatureRejectedException refused) {
             return THREADS.getCurrentThreadCpuTime() - start;
         }
         throw new AssertionError("A forged request was accepted");

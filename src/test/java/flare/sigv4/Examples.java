@@ -62,14 +62,14 @@ final class Examples {
         return verifier.verify(verifier.claim(request).orElseThrow(), SECRET, now);
     }
 
-    static SignatureRefusedException refusalOf(ThrowingCallable refused) {
-        SignatureRefusedException refusal = catchThrowableOfType(SignatureRefusedException.class, refused);
-        assertThat(refusal).as("expected exception").isNotNull();
-        return refusal;
+    static SignatureRejectedException errorOf(ThrowingCallable refused) {
+        SignatureRejectedException error = catchThrowableOfType(SignatureRejectedException.class, refused);
+        assertThat(error).as("expected exception").isNotNull();
+        return error;
     }
 
     static SignatureFault faultOf(ThrowingCallable refused) {
-        return refusalOf(refused).fault();
+        return errorOf(refused).fault();
     }
 
     static SignatureFault claimFault(WireRequest request) {

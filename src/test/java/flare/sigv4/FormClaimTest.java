@@ -102,7 +102,7 @@ class FormClaimTest {
             try {
                 verified(form);
                 assertThat(changed).as("seed %d: %s", seed, form).isFalse();
-            } catch (SignatureRefusedException refused) {
+            } catch (SignatureRejectedException refused) {
                 assertThat(changed).as("seed %d: %s", seed, form).isTrue();
             }
         }

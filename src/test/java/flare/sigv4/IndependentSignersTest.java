@@ -61,7 +61,7 @@ class IndependentSignersTest {
     private static VerifiedRequest verified(Signed signed) {
         try {
             return Examples.verify(signed.request(), signed.time());
-        } catch (SignatureRefusedException e) {
+        } catch (SignatureRejectedException e) {
             throw new AssertionError(signed.name() + ": " + e.fault() + " of " + signed.request(), e);
         }
     }

@@ -41,7 +41,7 @@ final class Mutation {
             return VERIFIER.claim(request)
                     .map(claim -> VERIFIER.verify(claim, secretOf(claim.accessKey()), now))
                     .isPresent();
-        } catch (SignatureRefusedException refused) {
+        } catch (SignatureRejectedException refused) {
             return false;
         }
     }

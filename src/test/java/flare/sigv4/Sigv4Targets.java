@@ -19,7 +19,7 @@ import java.util.Set;
 /** Fuzz targets for the parsers of signatures and aws-chunked bodies. */
 public final class Sigv4Targets {
 
-    private static final Set<Class<? extends Exception>> REFUSALS = Set.of(SignatureRefusedException.class);
+    private static final Set<Class<? extends Exception>> REFUSALS = Set.of(SignatureRejectedException.class);
 
     private Sigv4Targets() {}
 
@@ -154,7 +154,7 @@ public final class Sigv4Targets {
     private static String decoded(ChunkedFraming framing, byte[] body, int pieceBytes) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         String end;
-        ChunkedBody decoder = ChunkedBody.ofAnyone(framing);
+        ChunkedBody decoder = ChunkedBody.unverified(framing);
         int decoded = 0;
         try {
             for (int at = 0; at < body.length; at += pieceBytes) {
@@ -166,7 +166,7 @@ public final class Sigv4Targets {
             }
             end = "trailers " + decoder.finish();
             Target.require(decoded == framing.decodedBytes(), "a valid body must have its declared length");
-        } catch (SignatureRefusedException refused) {
+        } catch (SignatureRejectedException refused) {
             // The output before an error depends on the piece size and is discarded anyway.
             return "refused: " + refused.fault();
         }

@@ -6,8 +6,8 @@ import static flare.sigv4.Examples.SECRET;
 import static flare.sigv4.Examples.SIGNER;
 import static flare.sigv4.Examples.TIME;
 import static flare.sigv4.Examples.claimFault;
+import static flare.sigv4.Examples.errorOf;
 import static flare.sigv4.Examples.faultOf;
-import static flare.sigv4.Examples.refusalOf;
 import static flare.sigv4.Examples.request;
 import static flare.sigv4.Examples.verifier;
 import static flare.sigv4.Examples.verify;
@@ -34,8 +34,8 @@ class VerifierTest {
     void identifiesTheSigner() {
         VerifiedRequest verified = verify(SIGNED, TIME);
         assertThat(verified.accessKey()).isEqualTo(Examples.ACCESS_KEY);
-        assertThat(verified.carrier()).isEqualTo(SignatureClaim.Carrier.HEADER);
-        assertThat(verify(PRESIGNED, TIME).carrier()).isEqualTo(SignatureClaim.Carrier.QUERY);
+        assertThat(verified.location()).isEqualTo(SignatureClaim.Location.HEADER);
+        assertThat(verify(PRESIGNED, TIME).location()).isEqualTo(SignatureClaim.Location.QUERY);
     }
 
     @Test
@@ -71,9 +71,9 @@ class VerifierTest {
     @ParameterizedTest
     @ValueSource(strings = {"Bearer token", "Basic eDp5", "\u0007"})
     void rejectsNonAwsSchemesWithoutEchoingPasswords(String value) {
-        SignatureRefusedException refusal = refusalOf(() -> verifier().claim(with(SIGNED, "authorization", value)));
-        assertThat(refusal.fault()).isEqualTo(SignatureFault.NO_SIGNATURE);
-        assertThat(refusal.details())
+        SignatureRejectedException error = errorOf(() -> verifier().claim(with(SIGNED, "authorization", value)));
+        assertThat(error.fault()).isEqualTo(SignatureFault.NO_SIGNATURE);
+        assertThat(error.details())
                 .containsEntry("ArgumentName", "Authorization")
                 .containsEntry("ArgumentValue", value.contains(" ") ? value.split(" ", 2)[0] : "REDACTED");
     }
@@ -178,7 +178,7 @@ class VerifierTest {
                 .get(0);
         SignatureClaim forged = new Version4Claim(
                 SIGNED,
-                claim.carrier(),
+                claim.location(),
                 new Credential(Examples.ACCESS_KEY, yesterday),
                 claim.signedHeaders(),
                 new SigningKey(SECRET, yesterday).signRequest(TIME, canonical),
@@ -287,9 +287,9 @@ class VerifierTest {
     void rejectsTwoSignatures() {
         WireRequest both =
                 with(PRESIGNED, "authorization", SIGNED.values("authorization").get(0));
-        assertThat(claimFault(both)).isEqualTo(SignatureFault.SEVERAL_CARRIERS);
+        assertThat(claimFault(both)).isEqualTo(SignatureFault.MULTIPLE_SIGNATURES);
         WireRequest old = withTarget(SIGNED, "GET", "/k", "AWSAccessKeyId=x&Signature=y&Expires=1");
-        assertThat(claimFault(old)).isEqualTo(SignatureFault.SEVERAL_CARRIERS);
+        assertThat(claimFault(old)).isEqualTo(SignatureFault.MULTIPLE_SIGNATURES);
     }
 
     @Test
@@ -348,7 +348,7 @@ class VerifierTest {
                                                 withTarget(odd, "GET", "/", garbled("a=b", random)),
                                                 "authorization",
                                                 garbled(authorization, random)));
-            } catch (SignatureRefusedException refused) {
+            } catch (SignatureRejectedException refused) {
                 assertThat(refused.fault()).isNotNull();
             } catch (IllegalArgumentException notSent) {
                 assertThat(notSent)

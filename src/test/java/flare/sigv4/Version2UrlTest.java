@@ -54,7 +54,7 @@ class Version2UrlTest {
     void acceptsWhatBoto3Signs(WireRequest request) {
         VerifiedRequest verified = Examples.verify(request, EXPIRES);
         assertThat(verified.accessKey()).isEqualTo(Examples.ACCESS_KEY);
-        assertThat(verified.carrier()).isEqualTo(SignatureClaim.Carrier.QUERY);
+        assertThat(verified.location()).isEqualTo(SignatureClaim.Location.QUERY);
         assertThat(verified.payload()).isEqualTo(Payload.UNSIGNED);
     }
 
@@ -165,7 +165,7 @@ class Version2UrlTest {
     @Test
     void rejectsAdditionalSignature() {
         WireRequest both = asked("GET", GET.rawPath() + "?" + GET.rawQuery() + "&X-Amz-Signature=s");
-        assertThat(faultOf(() -> Examples.verifier().claim(both))).isEqualTo(SignatureFault.SEVERAL_CARRIERS);
+        assertThat(faultOf(() -> Examples.verifier().claim(both))).isEqualTo(SignatureFault.MULTIPLE_SIGNATURES);
     }
 
     @Test

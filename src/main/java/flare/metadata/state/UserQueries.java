@@ -53,7 +53,7 @@ final class UserQueries {
         for (CanonicalId id : ids) {
             UserRow user = row(Keys.name(id.value()));
             if (user != null) {
-                names.put(id, UserCodec.decode(user.getProfile()).shownName());
+                names.put(id, UserCodec.decode(user.getProfile()).effectiveDisplayName());
             }
         }
         return names;

@@ -21,7 +21,7 @@ public final class AccessCredentials {
     public AccessCredentials(String accessKey, String secret) {
         this.accessKey = Objects.requireNonNull(accessKey);
         this.secret = Objects.requireNonNull(secret);
-        if (!NameText.isOf(accessKey, MAX_ACCESS_KEY_LENGTH) || accessKey.indexOf(',') >= 0) {
+        if (!NameText.isValid(accessKey, MAX_ACCESS_KEY_LENGTH) || accessKey.indexOf(',') >= 0) {
             throw new IllegalArgumentException("Invalid access key '" + accessKey + "': use 1 to "
                     + MAX_ACCESS_KEY_LENGTH + " letters, digits and + = . @ _ -");
         }

@@ -3,12 +3,12 @@ package flare.model.user;
 /** Validation of names that appear unescaped in paths and headers. */
 final class NameText {
 
-    static final String SIGNS = "+ = , . @ _ -";
+    static final String SYMBOLS = "+ = , . @ _ -";
     private static final String ALLOWED = "+=,.@_-";
 
     private NameText() {}
 
-    static boolean isOf(String text, int maxLength) {
+    static boolean isValid(String text, int maxLength) {
         return !text.isEmpty()
                 && text.length() <= maxLength
                 && text.chars().allMatch(c -> isLetter(c) || (c >= '0' && c <= '9') || ALLOWED.indexOf(c) >= 0)

@@ -6,9 +6,9 @@ public record PolicyName(String value) implements Comparable<PolicyName> {
     public static final int MAX_LENGTH = 128;
 
     public PolicyName {
-        if (!NameText.isOf(value, MAX_LENGTH)) {
+        if (!NameText.isValid(value, MAX_LENGTH)) {
             throw new IllegalArgumentException("Invalid policy name '" + value + "': use 1 to " + MAX_LENGTH
-                    + " letters, digits and " + NameText.SIGNS);
+                    + " letters, digits and " + NameText.SYMBOLS);
         }
     }
 

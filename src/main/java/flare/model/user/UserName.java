@@ -6,9 +6,9 @@ public record UserName(String value) implements Comparable<UserName> {
     public static final int MAX_LENGTH = 64;
 
     public UserName {
-        if (!NameText.isOf(value, MAX_LENGTH)) {
+        if (!NameText.isValid(value, MAX_LENGTH)) {
             throw new IllegalArgumentException("Invalid user name '" + value + "': use 1 to " + MAX_LENGTH
-                    + " letters, digits and " + NameText.SIGNS);
+                    + " letters, digits and " + NameText.SYMBOLS);
         }
     }
 

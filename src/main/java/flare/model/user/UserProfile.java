@@ -21,14 +21,14 @@ public record UserProfile(CanonicalId id, UserName name, Optional<String> displa
         email.ifPresent(text -> check("email address", text));
     }
 
-    private static void check(String what, String text) {
+    private static void check(String field, String text) {
         if (text.isBlank() || text.length() > MAX_TEXT_LENGTH || text.chars().anyMatch(c -> c < ' ' || c == 0x7f)) {
-            throw new IllegalArgumentException("Invalid " + what + " '" + text + "': use 1 to " + MAX_TEXT_LENGTH
+            throw new IllegalArgumentException("Invalid " + field + " '" + text + "': use 1 to " + MAX_TEXT_LENGTH
                     + " characters and no control characters");
         }
     }
 
-    public String shownName() {
+    public String effectiveDisplayName() {
         return displayName.orElse(name.value());
     }
 }

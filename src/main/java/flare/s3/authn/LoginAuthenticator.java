@@ -5,7 +5,7 @@ import flare.s3.route.Operation;
 import flare.s3.wire.RequestBody;
 import flare.s3.wire.S3Request;
 import flare.s3.wire.SignatureErrors;
-import flare.sigv4.SignatureRefusedException;
+import flare.sigv4.SignatureRejectedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -23,7 +23,7 @@ public final class LoginAuthenticator implements Authenticator {
         try {
             return CompletableFuture.completedFuture(
                     new AuthenticatedRequest(principal, head, OpenAuthenticator.content(head, body)));
-        } catch (SignatureRefusedException refusal) {
+        } catch (SignatureRejectedException refusal) {
             throw SignatureErrors.translate(refusal);
         }
     }

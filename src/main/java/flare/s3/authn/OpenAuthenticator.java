@@ -10,7 +10,7 @@ import flare.sigv4.ChunkedBody;
 import flare.sigv4.ChunkedFraming;
 import flare.sigv4.Payload;
 import flare.sigv4.PayloadMode;
-import flare.sigv4.SignatureRefusedException;
+import flare.sigv4.SignatureRejectedException;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +29,7 @@ public final class OpenAuthenticator implements Authenticator {
         try {
             return CompletableFuture.completedFuture(new AuthenticatedRequest(
                     signs ? Principal.ROOT : Principal.ANONYMOUS, head.withSignedParameters(), content(head, body)));
-        } catch (SignatureRefusedException refusal) {
+        } catch (SignatureRejectedException refusal) {
             throw SignatureErrors.translate(refusal);
         }
     }
@@ -44,7 +44,7 @@ public final class OpenAuthenticator implements Authenticator {
         PayloadMode mode = payload.mode();
         if (mode.isChunked()) {
             ChunkedFraming framing = ChunkedFraming.of(mode, WireHead.of(head, body));
-            return RequestContent.chunked(body, ChunkedBody.ofAnyone(framing));
+            return RequestContent.chunked(body, ChunkedBody.unverified(framing));
         }
         return mode == PayloadMode.HASHED
                 ? RequestContent.hashed(body, HexFormat.of().parseHex(payload.text()))

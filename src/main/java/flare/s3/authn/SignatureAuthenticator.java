@@ -11,7 +11,7 @@ import flare.s3.wire.S3Request;
 import flare.s3.wire.SignatureErrors;
 import flare.sigv4.ChunkedBody;
 import flare.sigv4.SignatureClaim;
-import flare.sigv4.SignatureRefusedException;
+import flare.sigv4.SignatureRejectedException;
 import flare.sigv4.VerifiedRequest;
 import flare.sigv4.Verifier;
 import java.time.Clock;
@@ -52,7 +52,7 @@ public final class SignatureAuthenticator implements Authenticator {
                     ? unsigned.authenticate(operation, head, body)
                     : accounts.find(claim.get().accessKey())
                             .thenApply(account -> verified(claim.get(), account, head, body));
-        } catch (SignatureRefusedException refusal) {
+        } catch (SignatureRejectedException refusal) {
             throw SignatureErrors.translate(refusal);
         }
     }
@@ -62,9 +62,9 @@ public final class SignatureAuthenticator implements Authenticator {
         try {
             VerifiedRequest verified =
                     verifier.verify(claim, account.map(Account::secret).orElse(null), clock.instant());
-            Principal principal = account.orElseThrow().unbarred();
+            Principal principal = account.orElseThrow().requireEnabled();
             return new AuthenticatedRequest(principal, head.withSignedParameters(), content(verified, body));
-        } catch (SignatureRefusedException refusal) {
+        } catch (SignatureRejectedException refusal) {
             throw SignatureErrors.translate(refusal);
         }
     }

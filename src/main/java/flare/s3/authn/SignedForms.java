@@ -7,7 +7,7 @@ import flare.model.BucketName;
 import flare.s3.authn.PostPolicy.AllowedLength;
 import flare.s3.wire.SignatureErrors;
 import flare.sigv4.FormClaim;
-import flare.sigv4.SignatureRefusedException;
+import flare.sigv4.SignatureRejectedException;
 import flare.sigv4.Verifier;
 import java.time.Clock;
 import java.util.Map;
@@ -36,7 +36,7 @@ public final class SignedForms implements Forms {
                     ? CompletableFuture.completedFuture(new Signed(sender, AllowedLength.ANY, Optional.empty()))
                     : accounts.find(claim.get().accessKey())
                             .thenApply(signer -> verified(claim.get(), signer, bucket, fields));
-        } catch (SignatureRefusedException refusal) {
+        } catch (SignatureRejectedException refusal) {
             throw SignatureErrors.translate(refusal);
         }
     }
@@ -45,10 +45,10 @@ public final class SignedForms implements Forms {
         try {
             String policy =
                     verifier.verifyForm(claim, signer.map(Account::secret).orElse(null));
-            Principal principal = signer.orElseThrow().unbarred();
+            Principal principal = signer.orElseThrow().requireEnabled();
             AllowedLength length = PostPolicyParser.parse(policy).check(fields, bucket, clock.instant());
             return new Signed(principal, length, Optional.of(claim.algorithm()));
-        } catch (SignatureRefusedException refusal) {
+        } catch (SignatureRejectedException refusal) {
             throw SignatureErrors.translate(refusal);
         }
     }

@@ -6,7 +6,7 @@ import flare.access.Caller;
 import flare.access.ParsedPolicies;
 import flare.access.Policy;
 import flare.access.PolicyEvaluator;
-import flare.access.PolicyEvaluator.Verdict;
+import flare.access.PolicyEvaluator.Decision;
 import flare.access.RequestContext;
 import flare.config.S3Settings;
 import flare.http.Headers;
@@ -74,7 +74,7 @@ public final class Authorization implements Authorizer {
         RequestContext facts =
                 RequestContexts.of(who, what, head, account(who.owner().orElse("")), clock.instant());
         AccessRequest listing =
-                new AccessRequest(caller, what.route().rule().action(), AccessRequest.EVERYTHING, facts);
+                new AccessRequest(caller, what.route().rule().action(), AccessRequest.ALL_RESOURCES, facts);
         VisibleBuckets visible =
                 VisibleBuckets.of(listing, this::account).orElseThrow(() -> denied(who, listing, Optional.empty()));
         return CompletableFuture.completedFuture(Rights.ALL.withVisibleBuckets(visible));
@@ -96,8 +96,8 @@ public final class Authorization implements Authorizer {
         }
         Consumer<String> ask = action -> {
             AccessRequest question = new AccessRequest(
-                    caller, action, AccessRequest.bucket(what.bucket().value()), facts);
-            if (PolicyEvaluator.of(question) != Verdict.ALLOWED) {
+                    caller, action, AccessRequest.bucketArn(what.bucket().value()), facts);
+            if (PolicyEvaluator.evaluate(question) != Decision.ALLOWED) {
                 throw denied(who, question, Optional.empty());
             }
         };

@@ -5,7 +5,7 @@ import flare.access.BucketAccess;
 import flare.access.Caller;
 import flare.access.ObjectAccess;
 import flare.access.PolicyEvaluator;
-import flare.access.PolicyEvaluator.Verdict;
+import flare.access.PolicyEvaluator.Decision;
 import flare.access.RequestContext;
 import flare.iam.Principal;
 import flare.model.BucketInfo;
@@ -142,8 +142,8 @@ final class BucketRights {
             return CompletableFuture.completedFuture(rights.with(true, Rights.Tagging.ANY, this::permitDelete));
         }
         String action = what.route().rule().action();
-        AccessRequest question = question(action, AccessRequest.bucket(name()), facts);
-        require(PolicyEvaluator.of(question, access), question);
+        AccessRequest question = question(action, AccessRequest.bucketArn(name()), facts);
+        require(PolicyEvaluator.evaluate(question, access), question);
         return CompletableFuture.completedFuture(rights);
     }
 
@@ -216,7 +216,7 @@ final class BucketRights {
         return caller.isRoot()
                 ? CompletableFuture.completedFuture(null)
                 : judge(
-                                question(action, resource(key.text()), facts).comingWithWrite(),
+                                question(action, resource(key.text()), facts).asPartOfWrite(),
                                 new VersionRef(BucketRef.of(bucket), key, Optional.empty()))
                         .thenAccept(allowed -> {});
     }
@@ -235,8 +235,8 @@ final class BucketRights {
      */
     private CompletionStage<Consumer<ObjectInfo>> judge(AccessRequest question, VersionRef object) {
         try {
-            Verdict verdict = PolicyEvaluator.of(question, access);
-            if (verdict == Verdict.OBJECT_NEEDED) {
+            Decision verdict = PolicyEvaluator.evaluate(question, access);
+            if (verdict == Decision.OBJECT_NEEDED) {
                 return look(object).thenApply(found -> {
                     require(question, found);
                     return read -> require(question, Optional.of(read));
@@ -274,15 +274,16 @@ final class BucketRights {
                 .put("s3:max-keys", List.of())
                 .build();
         AccessRequest question = question(action, resource(key), ofObject);
-        Verdict verdict = PolicyEvaluator.of(question, access);
-        return (verdict == Verdict.OBJECT_NEEDED && object.isPresent())
-                ? PolicyEvaluator.of(question, access, object.map(ObjectAccess::of)) == Verdict.ALLOWED
-                : verdict == Verdict.ALLOWED;
+        Decision verdict = PolicyEvaluator.evaluate(question, access);
+        return (verdict == Decision.OBJECT_NEEDED && object.isPresent())
+                ? PolicyEvaluator.evaluate(question, access, object.map(ObjectAccess::of)) == Decision.ALLOWED
+                : verdict == Decision.ALLOWED;
     }
 
     boolean mayList(ObjectKey key) {
         RequestContext listing = facts.more().put("s3:prefix", key.text()).build();
-        return PolicyEvaluator.of(question(LIST, AccessRequest.bucket(name()), listing), access) == Verdict.ALLOWED;
+        return PolicyEvaluator.evaluate(question(LIST, AccessRequest.bucketArn(name()), listing), access)
+                == Decision.ALLOWED;
     }
 
     private AccessRequest question(String action, String resource, RequestContext of) {
@@ -290,7 +291,7 @@ final class BucketRights {
     }
 
     private String resource(String key) {
-        return AccessRequest.object(name(), key);
+        return AccessRequest.objectArn(name(), key);
     }
 
     private String name() {
@@ -298,11 +299,11 @@ final class BucketRights {
     }
 
     private void require(AccessRequest question, Optional<ObjectInfo> object) {
-        require(PolicyEvaluator.of(question, access, object.map(ObjectAccess::of)), question);
+        require(PolicyEvaluator.evaluate(question, access, object.map(ObjectAccess::of)), question);
     }
 
-    private void require(Verdict verdict, AccessRequest question) {
-        if (verdict != Verdict.ALLOWED) {
+    private void require(Decision verdict, AccessRequest question) {
+        if (verdict != Decision.ALLOWED) {
             throw Authorization.denied(who, question, Optional.of(access));
         }
     }

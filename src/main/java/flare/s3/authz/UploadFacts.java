@@ -9,7 +9,7 @@ import flare.access.Grant;
 import flare.access.Grantee;
 import flare.access.Permission;
 import flare.access.PolicyEvaluator;
-import flare.access.PolicyEvaluator.Verdict;
+import flare.access.PolicyEvaluator.Decision;
 import flare.access.RequestContext;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.DocumentKind;
@@ -78,7 +78,7 @@ final class UploadFacts {
         AccessRequest question = new AccessRequest(
                 caller,
                 what.route().rule().action(),
-                AccessRequest.object(bucket.name().value(), key.text()),
+                AccessRequest.objectArn(bucket.name().value(), key.text()),
                 facts);
         return services.uploads()
                 .find(new UploadRef(bucket.id(), key, id))
@@ -110,12 +110,12 @@ final class UploadFacts {
                     if (error.fault() != Fault.NO_SUCH_KEY) {
                         throw error;
                     }
-                    return question.facts();
+                    return question.context();
                 });
     }
 
     private RequestContext inherit(AccessRequest question, Settings settings) {
-        List<RequestContext> candidates = candidates(question.facts(), settings);
+        List<RequestContext> candidates = candidates(question.context(), settings);
         return candidates.stream()
                 .filter(facts -> isAllowed(question, facts))
                 .findFirst()
@@ -123,9 +123,9 @@ final class UploadFacts {
     }
 
     private boolean isAllowed(AccessRequest question, RequestContext facts) {
-        return PolicyEvaluator.of(
+        return PolicyEvaluator.evaluate(
                         question.with(question.action(), question.resource(), facts), access, Optional.empty())
-                == Verdict.ALLOWED;
+                == Decision.ALLOWED;
     }
 
     /** Returns the context of every CreateMultipartUpload request that would result in these settings. */

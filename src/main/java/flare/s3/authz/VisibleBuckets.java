@@ -3,7 +3,7 @@ package flare.s3.authz;
 import flare.access.AccessRequest;
 import flare.access.Caller;
 import flare.access.PolicyEvaluator;
-import flare.access.PolicyEvaluator.Verdict;
+import flare.access.PolicyEvaluator.Decision;
 import flare.access.RequestContext;
 import flare.model.BucketInfo;
 import flare.object.BucketService;
@@ -44,7 +44,7 @@ public final class VisibleBuckets {
      * @param account maps the stored owner of a bucket to its canonical id
      */
     static Optional<VisibleBuckets> of(AccessRequest listAll, UnaryOperator<String> account) {
-        boolean allowed = PolicyEvaluator.of(listAll) == Verdict.ALLOWED;
+        boolean allowed = PolicyEvaluator.evaluate(listAll) == Decision.ALLOWED;
         Caller user = listAll.caller();
         if (user.isRoot() || user.isAnonymous()) {
             return allowed ? Optional.of(ALL) : Optional.empty();
@@ -80,13 +80,13 @@ public final class VisibleBuckets {
 
     /** Tries the top level and the prefixes that the policies name. */
     private static boolean mayList(Caller user, AccessRequest listAll, BucketInfo bucket, String account) {
-        RequestContext facts = listAll.facts()
+        RequestContext facts = listAll.context()
                 .more()
                 .put("s3:ResourceAccount", account)
                 .put("aws:ResourceAccount", account)
                 .build();
         AccessRequest listing =
-                listAll.with(LIST_BUCKET, AccessRequest.bucket(bucket.name().value()), facts);
+                listAll.with(LIST_BUCKET, AccessRequest.bucketArn(bucket.name().value()), facts);
         return mayListPrefix(listing, "")
                 || PolicyEvaluator.namedPrefixes(user, listing)
                         .distinct()
@@ -97,9 +97,10 @@ public final class VisibleBuckets {
     /** A policy may allow only recursive listings, or only listings by folder. */
     private static boolean mayListPrefix(AccessRequest listing, String prefix) {
         RequestContext recursive =
-                listing.facts().more().put("s3:prefix", prefix).build();
+                listing.context().more().put("s3:prefix", prefix).build();
         RequestContext byFolder = recursive.more().put("s3:delimiter", "/").build();
-        return PolicyEvaluator.of(listing.with(LIST_BUCKET, listing.resource(), recursive)) == Verdict.ALLOWED
-                || PolicyEvaluator.of(listing.with(LIST_BUCKET, listing.resource(), byFolder)) == Verdict.ALLOWED;
+        return PolicyEvaluator.evaluate(listing.with(LIST_BUCKET, listing.resource(), recursive)) == Decision.ALLOWED
+                || PolicyEvaluator.evaluate(listing.with(LIST_BUCKET, listing.resource(), byFolder))
+                        == Decision.ALLOWED;
     }
 }

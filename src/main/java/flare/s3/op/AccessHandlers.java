@@ -73,11 +73,11 @@ public final class AccessHandlers {
     public CompletionStage<HttpResponse> putPolicy(BucketRef name, AuthorizedRequest request) {
         return readBody(request)
                 .thenCompose(json -> buckets.withBucket(name, bucket -> {
-                    Policy policy = Policy.ofBucketToPut(json, bucket.name());
+                    Policy policy = Policy.ofNewBucketPolicy(json, bucket.name());
                     if (policy.isPublic()
                             && BucketAccess.of(bucket, EnumSet.of(DocumentKind.PUBLIC_ACCESS_BLOCK))
                                     .blockOrNone()
-                                    .policy()) {
+                                    .blockPublicPolicy()) {
                         throw new FlareException(
                                 Fault.ACCESS_DENIED,
                                 "Access denied: the policy is public, and BlockPublicPolicy is enabled for bucket "
@@ -164,7 +164,7 @@ public final class AccessHandlers {
             return CompletableFuture.completedFuture(Responses.xml(200, XmlWriter.document(out -> {
                 out.root("PublicAccessBlockConfiguration");
                 for (String part : PublicAccessBlock.NAMES) {
-                    out.element(part, Boolean.toString(block.is(part)));
+                    out.element(part, Boolean.toString(block.isEnabled(part)));
                 }
             })));
         });

@@ -149,7 +149,7 @@ public final class BucketHandlers {
 
     private static HttpHeader arn(BucketRef bucket) {
         return RawHeader.create(
-                "x-amz-bucket-arn", AccessRequest.bucket(bucket.name().value()));
+                "x-amz-bucket-arn", AccessRequest.bucketArn(bucket.name().value()));
     }
 
     private CompletionStage<Void> createBucket(

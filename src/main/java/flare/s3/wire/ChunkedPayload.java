@@ -1,7 +1,7 @@
 package flare.s3.wire;
 
 import flare.sigv4.ChunkedBody;
-import flare.sigv4.SignatureRefusedException;
+import flare.sigv4.SignatureRejectedException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +66,7 @@ final class ChunkedPayload {
             }
             trailers = Optional.of(decoder.finish());
             return List.of();
-        } catch (SignatureRefusedException error) {
+        } catch (SignatureRejectedException error) {
             throw SignatureErrors.translate(error);
         }
     }

@@ -35,7 +35,7 @@ public final class Owners {
         return principal instanceof Principal.User user
                 ? new Owner(
                         user.info().id().value(),
-                        Optional.of(user.info().profile().shownName()))
+                        Optional.of(user.info().profile().effectiveDisplayName()))
                 : root;
     }
 

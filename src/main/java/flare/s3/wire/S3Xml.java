@@ -58,7 +58,8 @@ public final class S3Xml {
                 out.element("CreationDate", XmlWriter.iso(bucket.created()));
                 if (page.region().isPresent()) {
                     out.element("BucketRegion", page.region().get());
-                    out.element("BucketArn", AccessRequest.bucket(bucket.name().value()));
+                    out.element(
+                            "BucketArn", AccessRequest.bucketArn(bucket.name().value()));
                 }
                 out.close();
             }

@@ -3,14 +3,14 @@ package flare.s3.wire;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.sigv4.SignatureFault;
-import flare.sigv4.SignatureRefusedException;
+import flare.sigv4.SignatureRejectedException;
 
 /** Translates the errors of {@code flare.sigv4} to the faults that the S3 endpoint returns. */
 public final class SignatureErrors {
 
     private SignatureErrors() {}
 
-    public static FlareException translate(SignatureRefusedException error) {
+    public static FlareException translate(SignatureRejectedException error) {
         FlareException translated = new FlareException(fault(error.fault()), String.valueOf(error.getMessage()), error);
         error.details().forEach(translated::with);
         return translated;
@@ -20,7 +20,7 @@ public final class SignatureErrors {
         return switch (fault) {
             case NOT_SIGNED, NO_DATE, HEADERS_NOT_SIGNED, EXPIRED, NOT_YET_VALID -> Fault.ACCESS_DENIED;
             case UNSUPPORTED_SCHEME, NO_PAYLOAD_HASH, MALFORMED_CHUNK -> Fault.INVALID_REQUEST;
-            case NO_SIGNATURE, SEVERAL_CARRIERS, FORM_MALFORMED, UNKNOWN_PAYLOAD_HASH, BAD_DECODED_LENGTH ->
+            case NO_SIGNATURE, MULTIPLE_SIGNATURES, FORM_MALFORMED, UNKNOWN_PAYLOAD_HASH, BAD_DECODED_LENGTH ->
                 Fault.INVALID_ARGUMENT;
             case HEADER_MALFORMED -> Fault.MALFORMED_AUTHORIZATION;
             case QUERY_MALFORMED -> Fault.MALFORMED_PRESIGNED_URL;

@@ -133,7 +133,7 @@ final class ModelUsers {
             return all.values().stream()
                     .filter(user -> names.ids().contains(user.id()))
                     .collect(Collectors.toMap(
-                            UserInfo::id, user -> user.profile().shownName()));
+                            UserInfo::id, user -> user.profile().effectiveDisplayName()));
         }
         if (query instanceof Query.FindUserNames known) {
             return all.values().stream()

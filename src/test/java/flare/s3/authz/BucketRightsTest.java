@@ -22,7 +22,7 @@ class BucketRightsTest {
     }
 
     private static void isKnown(String action) {
-        assertThatCode(() -> new AccessRequest(Caller.ANONYMOUS, action, "arn:aws:s3:::b", RequestContext.NONE))
+        assertThatCode(() -> new AccessRequest(Caller.ANONYMOUS, action, "arn:aws:s3:::b", RequestContext.EMPTY))
                 .doesNotThrowAnyException();
     }
 }

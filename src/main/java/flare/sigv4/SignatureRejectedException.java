@@ -9,25 +9,25 @@ import org.jspecify.annotations.Nullable;
  * Reports a rejected signature, with details for the S3 error document. It never contains a secret or the expected
  * signature.
  */
-public final class SignatureRefusedException extends RuntimeException {
+public final class SignatureRejectedException extends RuntimeException {
 
     private final SignatureFault fault;
     private final Supplier<Map<String, String>> details;
 
-    SignatureRefusedException(SignatureFault fault, String message) {
+    SignatureRejectedException(SignatureFault fault, String message) {
         this(fault, message, Map::of);
     }
 
-    SignatureRefusedException(SignatureFault fault, String message, @Nullable Throwable cause) {
+    SignatureRejectedException(SignatureFault fault, String message, @Nullable Throwable cause) {
         this(fault, message, cause, Map::of);
     }
 
     /** @param details computed lazily, so that the time to reject a request does not depend on them */
-    SignatureRefusedException(SignatureFault fault, String message, Supplier<Map<String, String>> details) {
+    SignatureRejectedException(SignatureFault fault, String message, Supplier<Map<String, String>> details) {
         this(fault, message, null, details);
     }
 
-    private SignatureRefusedException(
+    private SignatureRejectedException(
             SignatureFault fault, String message, @Nullable Throwable cause, Supplier<Map<String, String>> details) {
         super(message, cause);
         this.fault = Objects.requireNonNull(fault);

@@ -13,16 +13,16 @@ import java.util.Map;
  * <p>All values are built from the {@linkplain Redaction redacted} request. That includes the hash in the string to
  * sign, which would otherwise allow a password to be guessed offline.
  */
-final class Compared {
+final class MismatchDetails {
 
     private static final HexFormat BYTES = HexFormat.ofDelimiter(" ");
 
-    private Compared() {}
+    private MismatchDetails() {}
 
     static Map<String, String> of(Version4Claim claim) {
         String canonical = CanonicalRequest.candidates(new Version4Claim(
                         Redaction.apply(claim.request()),
-                        claim.carrier(),
+                        claim.location(),
                         claim.credential(),
                         claim.signedHeaders(),
                         claim.signature(),
