@@ -1,60 +1,52 @@
 package flare.admin;
 
 import flare.admin.json.DiskComparison;
-import flare.admin.json.LifecycleStatus;
 import flare.admin.json.RebalanceStatus;
 import flare.admin.json.ReclaimResult;
 import flare.admin.json.RepairStatus;
 import flare.admin.json.ScrubStatus;
 import flare.admin.json.WorkerStatus;
-import flare.metadata.Command.WorkerAction;
 import flare.model.NodeId;
 import java.net.URI;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
-/** The workers that repair and reclaim, as the admin port needs them. */
+/** Controls the background workers. Pauses and other requests are stored in the metadata and survive a leader change. */
 public interface BackgroundWork {
+    /** A worker that is served at {@code /admin/{name}}. All three operations return the worker's status record. */
+    record Pausable(
+            String name,
+            Supplier<CompletionStage<?>> status,
+            Supplier<CompletionStage<?>> pause,
+            Supplier<CompletionStage<?>> resume) {}
 
-    /** How far each worker is; empty in a process where none runs. */
+    List<Pausable> pausable();
+
+    /** Returns the progress of the workers of this process, or an empty list if none has run here. */
     List<WorkerStatus> workers();
 
-    /** Reclaims now, on the whole cluster, and completes when nothing more can be. UNAVAILABLE without a leader. */
+    /** Reclaims space in the whole cluster until nothing more can be freed. Fails with UNAVAILABLE without a leader. */
     CompletionStage<ReclaimResult> reclaimNow();
 
-    /** Takes the data node at the URL into the node map, after asking it who it is. */
+    /** Asks the data node at the URL for its identity and adds it to the node map. */
     CompletionStage<NodeId> addNode(URI url, String zone, double weight);
 
     CompletionStage<RebalanceStatus> rebalance();
 
-    /** Starts it, or calls it off until it is started again. */
-    CompletionStage<RebalanceStatus> setRebalance(boolean wanted);
+    /** Starts rebalancing, or cancels it until it is started again. */
+    CompletionStage<RebalanceStatus> setRebalance(boolean enabled);
 
-    /** What is left, and whether it is paused, wherever it runs. */
-    CompletionStage<RepairStatus> repairing();
+    /** Resumes repair and a stopped orphan sweep, whose next run may delete any number of orphans. */
+    CompletionStage<RepairStatus> resumeWithOrphanSweep();
 
-    CompletionStage<RepairStatus> pauseRepair();
-
-    /** @param orphans whether a stopped orphan sweep goes on, too, and takes any number this once */
-    CompletionStage<RepairStatus> resumeRepair(boolean orphans);
+    CompletionStage<ScrubStatus> startScrub();
 
     /**
-     * Compares the records with the disks, from this process, a step a line; blocks whoever reads it.
+     * Compares the chunk records with the disks. Each call of {@code next} blocks while it performs one step.
      *
-     * @param repair whether copies that are missing are made again
+     * @param repair whether to recreate missing copies
      */
     Iterator<DiskComparison> compareDisks(boolean repair);
-
-    /** How far scrubbing is, wherever it runs. */
-    CompletionStage<ScrubStatus> scrubbing();
-
-    /** Orders it about, wherever it runs, and answers as {@link #scrubbing}. */
-    CompletionStage<ScrubStatus> orderScrubbing(WorkerAction order);
-
-    /** How far buckets' lifecycle rules have been acted on. */
-    CompletionStage<LifecycleStatus> lifecycle();
-
-    /** Whether nothing expires by them until it is resumed; the order is kept, whoever leads. */
-    CompletionStage<LifecycleStatus> pauseLifecycle(boolean paused);
 }

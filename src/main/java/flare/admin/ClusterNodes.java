@@ -2,6 +2,7 @@ package flare.admin;
 
 import flare.admin.json.NodeHealth;
 import flare.admin.json.NodeStatus;
+import flare.metadata.ClusterSettings;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.Metadata;
@@ -15,6 +16,7 @@ import flare.object.Quorum;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The data nodes as recorded and as this process's probes find them, and what moves them between states. An order that is rather a
  * mistake is refused here unless it is forced: a command of the metadata must have the same outcome in all versions.
  */
-final class ClusterNodes {
+public final class ClusterNodes {
 
     private final Metadata metadata;
     private final MetadataReader reader;
@@ -35,8 +37,8 @@ final class ClusterNodes {
     private final int writeQuorum;
 
     /** @param writeQuorum the setting; 0 for a majority of the wanted copies */
-    ClusterNodes(Metadata metadata, MetadataReader reader, Supplier<List<NodeHealth>> health, int writeQuorum) {
-        this.metadata = metadata;
+    public ClusterNodes(MetadataReader reader, Supplier<List<NodeHealth>> health, int writeQuorum) {
+        this.metadata = reader.metadata();
         this.reader = reader;
         this.health = health;
         this.writeQuorum = writeQuorum;
@@ -64,7 +66,7 @@ final class ClusterNodes {
     }
 
     /** NO_SUCH_NODE. */
-    CompletionStage<NodeStatus> find(NodeId node) {
+    public CompletionStage<NodeStatus> find(NodeId node) {
         return list().thenApply(nodes -> nodes.stream()
                 .filter(status -> status.id() == node.value())
                 .findFirst()
@@ -72,7 +74,7 @@ final class ClusterNodes {
     }
 
     /** CONFLICT if what the node holds forbids it or, unless forced, if copies or writes would be lost by it without need. */
-    CompletionStage<NodeStatus> move(NodeId node, NodeState state, boolean forced) {
+    public CompletionStage<NodeStatus> setState(NodeId node, NodeState state, boolean forced) {
         Command<Command.Done> order = state == NodeState.LOST && !forced
                 ? new Command.MarkLost(node, OptionalLong.empty())
                 : new Command.SetNodeState(node, state);
@@ -81,6 +83,26 @@ final class ClusterNodes {
                 : recorded().thenAccept(recorded -> refuseMistake(recorded, node, state));
         return judged.thenCompose(allowed -> CommitLimit.submitAdmin(metadata, order))
                 .thenCompose(done -> find(node));
+    }
+
+    public CompletionStage<NodeStatus> place(NodeId node, Optional<String> zone, Optional<Double> weight) {
+        return CommitLimit.submitAdmin(metadata, new Command.PlaceNode(node, zone, weight))
+                .thenCompose(done -> find(node));
+    }
+
+    /** Returns the reason why writes cannot reach their quorum, or empty if enough nodes are usable. */
+    Optional<String> tooFewUsable(ClusterSettings settings) {
+        int needed = Quorum.of(settings.wantedCopies(), writeQuorum);
+        List<NodeHealth> nodes = health.get();
+        long usable = nodes.stream().filter(NodeHealth::usable).count();
+        if (usable >= needed) {
+            return Optional.empty();
+        }
+        String others = nodes.stream()
+                .filter(node -> !node.usable())
+                .map(node -> "; node " + node.node() + ": " + node.reason())
+                .collect(Collectors.joining());
+        return Optional.of("a write needs " + needed + " usable data nodes and there are " + usable + others);
     }
 
     private void refuseMistake(Recorded recorded, NodeId id, NodeState state) {

@@ -1,19 +1,41 @@
 package flare.admin;
 
 import flare.admin.json.LocatedObject;
+import flare.admin.json.NodeHealth;
 import flare.model.BucketName;
 import flare.model.ChunkRecord;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import flare.object.service.ObjectLocator;
 import flare.object.service.ObjectLocator.Check;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Where an object's bytes are, as the admin port answers it. */
 public final class Locations {
 
-    private Locations() {}
+    private final Function<ObjectLocator.Question, CompletionStage<ObjectLocator.Page>> locator;
+    private final Supplier<List<NodeHealth>> health;
+
+    public Locations(
+            Function<ObjectLocator.Question, CompletionStage<ObjectLocator.Page>> locator,
+            Supplier<List<NodeHealth>> health) {
+        this.locator = locator;
+        this.health = health;
+    }
+
+    /** Returns one page of an object's chunks, with the locations of their copies. */
+    public CompletionStage<LocatedObject> locate(ObjectLocator.Question question) {
+        Map<NodeId, String> unread = health.get().stream()
+                .filter(node -> !node.readable())
+                .collect(Collectors.toMap(NodeHealth::node, NodeHealth::reason));
+        return locator.apply(question).thenApply(page -> of(question.bucket(), page, unread));
+    }
 
     /** @param unread why copies on these nodes can't be read now; not said of LOST ones, whose state says it */
     public static LocatedObject of(BucketName bucket, ObjectLocator.Page page, Map<NodeId, String> unread) {

@@ -1,9 +1,28 @@
 package flare.admin;
 
+import flare.metadata.Metadata;
 import flare.metadata.Query;
+import flare.model.Durations;
+import flare.model.Fault;
+import flare.model.FlareException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
-/** Asks the metadata, within a limit of time. */
-interface MetadataReader {
-    <R> CompletableFuture<R> read(Query<R> query);
+/** Reads the metadata with a timeout, so that health checks and the status respond even if the metadata does not. */
+public record MetadataReader(Metadata metadata, Duration timeout) {
+    /** Fails with UNAVAILABLE after the timeout. Only a copy of the stage times out, because the query keeps running. */
+    <R> CompletableFuture<R> read(Query<R> query) {
+        return metadata.read(query)
+                .toCompletableFuture()
+                .copy()
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedStage(
+                        failure instanceof TimeoutException
+                                ? new FlareException(
+                                        Fault.UNAVAILABLE,
+                                        "The metadata did not respond within " + Durations.format(timeout))
+                                : failure));
+    }
 }

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** The multipart uploads that are open, in the order of buckets and keys: shown, and aborted. */
-final class OpenUploads {
+public final class OpenUploads {
 
     /** Rows asked for at once. */
     private static final int PAGE = 1_000;
@@ -66,7 +66,7 @@ final class OpenUploads {
         }
     }
 
-    CompletionStage<UploadList> list(UploadFilter filter) {
+    public CompletionStage<UploadList> list(UploadFilter filter) {
         return search(filter).thenCompose(search -> {
             CompletionStage<List<UploadStatus>> statuses = CompletableFuture.completedStage(new ArrayList<>());
             for (Found found : search.wanted()) {
@@ -80,7 +80,7 @@ final class OpenUploads {
     }
 
     /** Refuses with INVALID_ARGUMENT to abort whatever there is. */
-    CompletionStage<AbortedUploads> abort(UploadFilter filter) {
+    public CompletionStage<AbortedUploads> abort(UploadFilter filter) {
         if (filter.id().isEmpty() && filter.olderThan().isEmpty()) {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT,

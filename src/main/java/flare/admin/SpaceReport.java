@@ -1,12 +1,19 @@
 package flare.admin;
 
+import flare.admin.json.BucketQuota;
 import flare.admin.json.NodeStatus;
 import flare.admin.json.SpaceStatus;
+import flare.metadata.Command;
 import flare.metadata.Command.FreedCopy;
+import flare.metadata.CommitLimit;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
+import flare.model.BucketName;
 import flare.model.ByteSize;
+import flare.model.Fault;
+import flare.model.FlareException;
 import flare.model.NodeId;
+import flare.model.Quota;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,20 +24,30 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /** Puts together what is told of space: what the metadata counts, what the nodes say, and what holds back the rest. */
-final class SpaceReport {
+public final class SpaceReport {
 
     /** Copies that wait to be deleted are looked at up to so many of a node: why the first wait is why the others do. */
     private static final int FREED_LOOKED_AT = 1_000;
 
     private final MetadataReader metadata;
-    private final CompletableFuture<List<NodeStatus>> nodes;
+    private final ClusterNodes dataNodes;
 
-    SpaceReport(MetadataReader metadata, CompletableFuture<List<NodeStatus>> nodes) {
+    SpaceReport(MetadataReader metadata, ClusterNodes dataNodes) {
         this.metadata = metadata;
-        this.nodes = nodes;
+        this.dataNodes = dataNodes;
     }
 
-    CompletionStage<SpaceStatus> of(Query.ListBucketSpace list) {
+    /** Fails with NO_SUCH_BUCKET. */
+    public CompletionStage<BucketQuota> setQuota(BucketName bucket, Quota quota) {
+        return metadata.read(new Query.FindBucket(bucket))
+                .thenApply(id -> id.orElseThrow(
+                        () -> new FlareException(Fault.NO_SUCH_BUCKET, "there is no bucket '" + bucket + "'")))
+                .thenCompose(id -> CommitLimit.submitAdmin(metadata.metadata(), new Command.SetQuota(id, quota)))
+                .thenApply(done -> BucketQuota.of(bucket.value(), quota));
+    }
+
+    public CompletionStage<SpaceStatus> report(Query.ListBucketSpace list) {
+        CompletableFuture<List<NodeStatus>> nodes = dataNodes.list();
         CompletableFuture<Query.BucketSpacePage> buckets = metadata.read(list);
         CompletableFuture<Integer> copies = metadata.read(new Query.GetCluster())
                 .thenApply(cluster ->
@@ -39,7 +56,7 @@ final class SpaceReport {
         CompletableFuture<Boolean> restored =
                 metadata.read(new Query.GetWorker(WorkerCursor.RECLAIM)).thenApply(Query.WorkerState::paused);
         CompletableFuture<List<String>> waiting =
-                restored.thenCompose(kept -> space.thenCompose(all -> waiting(all, kept)));
+                restored.thenCompose(kept -> space.thenCompose(all -> waiting(all, kept, nodes)));
         return CompletableFuture.allOf(buckets, copies, nodes, waiting)
                 .thenApply(done -> new SpaceStatus(
                         SpaceSums.of(space.join(), nodes.join(), copies.join()),
@@ -72,7 +89,8 @@ final class SpaceReport {
     }
 
     /** @param restored whether nothing is deleted before an operator's word */
-    private CompletableFuture<List<String>> waiting(Query.Space space, boolean restored) {
+    private CompletableFuture<List<String>> waiting(
+            Query.Space space, boolean restored, CompletableFuture<List<NodeStatus>> nodes) {
         CompletableFuture<Query.Sessions> sessions = metadata.read(new Query.ListSessions());
         List<CompletableFuture<String>> ofNodes = space.freed().stream()
                 .map(freed -> metadata.read(new Query.ListFreed(freed.node(), Optional.empty(), FREED_LOOKED_AT))

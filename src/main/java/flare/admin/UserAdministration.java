@@ -50,13 +50,13 @@ public final class UserAdministration {
 
     public CompletionStage<IssuedKey> add(UserName name, NewUser wanted) {
         String wantedId = wanted.id();
-        CanonicalId id = wantedId == null ? random.id() : named(() -> new CanonicalId(wantedId));
+        CanonicalId id = wantedId == null ? random.id() : validated(() -> new CanonicalId(wantedId));
         if (id.value().equals(root.rootId())) {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT, "canonical id " + id + " is that of the root: choose another");
         }
         AccessCredentials pair = pair(wanted.accessKey(), wanted.secretKey());
-        UserProfile profile = named(() -> new UserProfile(
+        UserProfile profile = validated(() -> new UserProfile(
                 id, name, Optional.ofNullable(wanted.displayName()), Optional.ofNullable(wanted.email())));
         return users.create(profile, Optional.of(pair)).thenApply(done -> issued(name, id, pair));
     }
@@ -131,7 +131,7 @@ public final class UserAdministration {
                     Fault.ACCESS_KEY_ALREADY_EXISTS,
                     "access key " + accessKey + " is that of the root: choose another");
         }
-        return named(() -> new AccessCredentials(accessKey, secretKey));
+        return validated(() -> new AccessCredentials(accessKey, secretKey));
     }
 
     private static IssuedKey issued(UserName name, CanonicalId id, AccessCredentials pair) {
@@ -139,7 +139,7 @@ public final class UserAdministration {
     }
 
     /** What a value's constructor refuses, as a refusal. */
-    public static <T> T named(Supplier<T> value) {
+    public static <T> T validated(Supplier<T> value) {
         try {
             return value.get();
         } catch (IllegalArgumentException e) {

@@ -1,9 +1,11 @@
 package flare.node;
 
-import flare.admin.AdminOperations;
+import flare.admin.ApiProcess;
+import flare.admin.LocalProcess;
 import flare.admin.PeerCalls;
 import flare.admin.doctor.Doctor;
 import flare.admin.http.AdminAccess;
+import flare.admin.http.AdminBody;
 import flare.admin.http.AdminPort;
 import flare.admin.http.ClusterAnswers;
 import flare.admin.http.Scrape;
@@ -67,10 +69,10 @@ final class AdminServer {
     }
 
     /** @param certificate with it the port speaks HTTPS as well */
-    URI open(AdminOperations operations, Doctor doctor, LocalDisks disks, Optional<ServedCertificate> certificate) {
+    URI open(LocalProcess process, Doctor doctor, LocalDisks disks, Optional<ServedCertificate> certificate) {
         // One for good: a metric is what it was registered as first.
         scrape = new Scrape(metrics, settings.admin().bucketMetrics(), disks::status);
-        serve(operations, doctor);
+        port.set(new AdminPort(system, access(), process, doctor, scrape));
         String bind = settings.node().bind();
         HttpServer bound = ListenPort.ADMIN.bound(
                 settings.admin().port(),
@@ -95,15 +97,13 @@ final class AdminServer {
     }
 
     /** From now on the port tells of these. */
-    void serve(AdminOperations operations, Doctor doctor) {
-        port.set(new AdminPort(
-                system,
-                new AdminAccess(
-                        settings.admin().token(),
-                        Hosts.isLoopback(settings.node().bind())),
-                operations,
-                doctor::examine,
-                Objects.requireNonNull(scrape)));
+    void serve(ApiProcess api, Doctor doctor) {
+        port.set(new AdminPort(system, access(), api, doctor, Objects.requireNonNull(scrape)));
+    }
+
+    private AdminAccess access() {
+        return new AdminAccess(
+                settings.admin().token(), Hosts.isLoopback(settings.node().bind()));
     }
 
     /** From now on the port has the console, too, unless that is switched off. */
@@ -130,9 +130,11 @@ final class AdminServer {
         PeerCalls peers = others;
         if (peers != null && PeerCalls.isOne(request)) {
             Optional<HttpResponse> refusal = peers.refusal(request);
-            return refusal.isPresent()
-                    ? CompletableFuture.completedStage(refusal.get())
-                    : routes().handleAllowed(request);
+            if (refusal.isEmpty()) {
+                return routes().handleAuthorized(request);
+            }
+            AdminBody.discard(request, system);
+            return CompletableFuture.completedStage(refusal.get());
         }
         Console open = console;
         if (open == null && settings.console().enabled() && settings.node().isApi() && Console.isAsked(request)) {

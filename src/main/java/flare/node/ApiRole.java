@@ -2,8 +2,12 @@ package flare.node;
 
 import flare.admin.ApiProcess;
 import flare.admin.BucketDocuments;
+import flare.admin.ClusterNodes;
+import flare.admin.ClusterStatus;
 import flare.admin.DiskLossRisk;
 import flare.admin.KeyAdministration;
+import flare.admin.Locations;
+import flare.admin.MetadataReader;
 import flare.admin.PeerCalls;
 import flare.admin.UserAdministration;
 import flare.admin.doctor.CheckedDirectory;
@@ -119,8 +123,8 @@ final class ApiRole {
 
         /** Of what works and is at risk: said once at the start, and in each status. */
         void warn() {
-            List<String> warnings =
-                    Await.started("status", admin.status(), START_LIMIT).warnings();
+            List<String> warnings = Await.started("status", admin.status().status(), START_LIMIT)
+                    .warnings();
             if (warnings != null) {
                 // A single disk is the default setup, so only the status reports that risk.
                 warnings.stream()
@@ -130,7 +134,7 @@ final class ApiRole {
         }
 
         private List<String> obstacles() {
-            List<String> obstacles = Await.started("readiness", admin.obstacles(), START_LIMIT);
+            List<String> obstacles = Await.started("readiness", admin.status().notReadyReasons(), START_LIMIT);
             return obstacles.isEmpty() && !level.getAsBoolean()
                     ? List.of("the new store has not got its feature level yet")
                     : obstacles;
@@ -180,15 +184,15 @@ final class ApiRole {
                 users,
                 new S3Documents(LocalClient.forOperator(system, port)),
                 new KeyAdministration(objects.keys(), secret.secret()),
-                objects.locator());
-        admin.alsoReport(local.disks()::packsNotReady);
+                objects.locator(),
+                local.disks()::packsNotReady);
         Doctor doctor = DoctorFactory.ofCluster(
                 system,
                 settings,
                 secret,
                 nodesTls,
                 local,
-                admin,
+                admin.status(),
                 new DoctorFactory.Reach(
                         metadata, opened.raft().renamesDurable(), nodes.map(), nodes.connected(), objects.keys()));
         return new Started(
@@ -321,17 +325,19 @@ final class ApiRole {
             UserService users,
             BucketDocuments buckets,
             KeyAdministration keys,
-            ObjectLocator locator) {
+            ObjectLocator locator,
+            Supplier<List<String>> localReasons) {
+        MetadataReader reader = new MetadataReader(metadata, settings.raft().readTimeout());
+        ClusterNodes nodes = new ClusterNodes(reader, health, settings.object().writeQuorum());
+        RepairAdmin work = new RepairAdmin(repair, system);
         return new ApiProcess(
-                metadata,
-                settings.object().writeQuorum(),
-                settings.raft().readTimeout(),
-                health,
-                new RepairAdmin(repair, system),
-                https::status,
+                reader,
+                new ClusterStatus(reader, nodes, work, keys, https::status, localReasons),
+                nodes,
+                work,
+                new Locations(locator::page, health),
                 new UserAdministration(users, settings.s3()),
                 buckets,
-                keys,
-                locator::page);
+                keys);
     }
 }

@@ -1,6 +1,6 @@
 package flare.node;
 
-import flare.admin.AdminOperations;
+import flare.admin.ProcessStatus;
 import flare.admin.doctor.ApiClocksCheck;
 import flare.admin.doctor.Check;
 import flare.admin.doctor.CheckedDirectory;
@@ -59,8 +59,8 @@ final class DoctorFactory {
             Secrets.Loaded secret,
             NodesTls tls,
             DataRole data,
-            AdminOperations operations) {
-        return new Doctor(machine(system, settings, secret, tls, data.places(), operations), CHECK_LIMIT);
+            ProcessStatus process) {
+        return new Doctor(machine(system, settings, secret, tls, data.places(), process), CHECK_LIMIT);
     }
 
     static Doctor ofCluster(
@@ -69,7 +69,7 @@ final class DoctorFactory {
             Secrets.Loaded secret,
             NodesTls tls,
             DataRole data,
-            AdminOperations operations,
+            ProcessStatus process,
             Reach reach) {
         List<CheckedDirectory> places = new ArrayList<>();
         places.add(new CheckedDirectory(
@@ -78,7 +78,7 @@ final class DoctorFactory {
                 "flare.raft.reserve",
                 settings.raft().reserve()));
         places.addAll(data.places());
-        List<Check> checks = machine(system, settings, secret, tls, places, operations);
+        List<Check> checks = machine(system, settings, secret, tls, places, process);
         checks.add(new RaftCheck(
                 reach.metadata(), reach.renamesDurable(), settings.raft().foundsAlone()));
         checks.add(new NodesCheck(
@@ -106,9 +106,9 @@ final class DoctorFactory {
             Secrets.Loaded secret,
             NodesTls tls,
             List<CheckedDirectory> places,
-            AdminOperations operations) {
+            ProcessStatus process) {
         List<Check> checks = new ArrayList<>();
-        checks.add(new ReadyCheck(operations::obstacles));
+        checks.add(new ReadyCheck(process::notReadyReasons));
         checks.add(new DiskCheck(places, system.dispatchers().lookup(DispatcherSelector.blocking())));
         checks.add(new OpenFilesCheck(SELF, files(settings)));
         checks.add(new SecretCheck(secret.secret(), secret.file()));

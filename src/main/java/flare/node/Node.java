@@ -2,7 +2,6 @@ package flare.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import flare.admin.AdminOperations;
 import flare.admin.LocalProcess;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.RequiredFilesCheck;
@@ -99,16 +98,16 @@ public final class Node implements AutoCloseable {
         RequiredFilesCheck files = RequiredFiles.start(system, metrics, closing);
         RequiredFiles.add(files, settings, secret, data);
         if (!settings.node().isApi()) {
-            AdminOperations operations = LocalProcess.ofChunks(data.disks()::obstacles);
-            Doctor doctor = DoctorFactory.ofProcess(system, settings, secret, tls, data, operations)
+            LocalProcess process = LocalProcess.ofChunks(data.disks()::obstacles);
+            Doctor doctor = DoctorFactory.ofProcess(system, settings, secret, tls, data, process)
                     .with(files);
-            URI adminPort = admin.open(operations, doctor, data.disks(), Optional.empty());
+            URI adminPort = admin.open(process, doctor, data.disks(), Optional.empty());
             closing.add("readiness", admin::stopping);
             return new Node(closing, Optional.empty(), adminPort, data.urls(), files);
         }
         ApiRole api = new ApiRole(system, settings, metrics, tls, closing);
         AtomicBoolean warming = new AtomicBoolean();
-        AdminOperations starting = LocalProcess.starting(() -> warming.get() ? "warms up" : api.step());
+        LocalProcess starting = LocalProcess.starting(() -> warming.get() ? "warms up" : api.step());
         URI adminPort = admin.open(
                 starting,
                 DoctorFactory.ofProcess(system, settings, secret, tls, data, starting),

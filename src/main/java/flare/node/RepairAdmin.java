@@ -34,6 +34,26 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
     private static final Duration RECLAIM_LIMIT = Duration.ofMinutes(5);
 
     @Override
+    public List<Pausable> pausable() {
+        return List.of(
+                new Pausable(
+                        "repair",
+                        () -> repair.orders().report().thenApply(this::shown),
+                        () -> repair.orders().pause().thenApply(this::shown),
+                        () -> repair.orders().resume(false).thenApply(this::shown)),
+                new Pausable(
+                        "scrub",
+                        () -> repair.scrub().report().thenApply(ScrubAnswer::of),
+                        () -> controlScrub(WorkerAction.PAUSE),
+                        () -> controlScrub(WorkerAction.RESUME)),
+                new Pausable(
+                        "lifecycle",
+                        () -> repair.lifecycle().report().thenApply(RepairAdmin::shown),
+                        () -> repair.lifecycle().pause(true).thenApply(RepairAdmin::shown),
+                        () -> repair.lifecycle().pause(false).thenApply(RepairAdmin::shown)));
+    }
+
+    @Override
     public List<WorkerStatus> workers() {
         return repair.progress().stream().map(RepairAdmin::worker).toList();
     }
@@ -78,18 +98,8 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
     }
 
     @Override
-    public CompletionStage<RepairStatus> repairing() {
-        return repair.orders().report().thenApply(this::shown);
-    }
-
-    @Override
-    public CompletionStage<RepairStatus> pauseRepair() {
-        return repair.orders().pause().thenApply(this::shown);
-    }
-
-    @Override
-    public CompletionStage<RepairStatus> resumeRepair(boolean orphans) {
-        return repair.orders().resume(orphans).thenApply(this::shown);
+    public CompletionStage<RepairStatus> resumeWithOrphanSweep() {
+        return repair.orders().resume(true).thenApply(this::shown);
     }
 
     private RepairStatus shown(RepairOrders.Report report) {
@@ -104,23 +114,12 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
     }
 
     @Override
-    public CompletionStage<ScrubStatus> scrubbing() {
-        return repair.scrub().report().thenApply(ScrubAnswer::of);
+    public CompletionStage<ScrubStatus> startScrub() {
+        return controlScrub(WorkerAction.START);
     }
 
-    @Override
-    public CompletionStage<ScrubStatus> orderScrubbing(WorkerAction order) {
-        return repair.scrub().order(order).thenApply(ScrubAnswer::of);
-    }
-
-    @Override
-    public CompletionStage<LifecycleStatus> lifecycle() {
-        return repair.lifecycle().report().thenApply(RepairAdmin::shown);
-    }
-
-    @Override
-    public CompletionStage<LifecycleStatus> pauseLifecycle(boolean paused) {
-        return repair.lifecycle().pause(paused).thenApply(RepairAdmin::shown);
+    private CompletionStage<ScrubStatus> controlScrub(WorkerAction action) {
+        return repair.scrub().order(action).thenApply(ScrubAnswer::of);
     }
 
     private static LifecycleStatus shown(LifecycleReport report) {

@@ -16,7 +16,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,14 +68,9 @@ class MetadataTimeTest {
     }
 
     private static TimeReset reset(Metadata metadata, Instant clock) {
-        MetadataReader reader = new MetadataReader() {
-            @Override
-            public <R> CompletableFuture<R> read(Query<R> query) {
-                return metadata.read(query).toCompletableFuture();
-            }
-        };
-        return new MetadataTime(metadata, reader, Clock.fixed(clock, ZoneOffset.UTC))
-                .reset()
+        return new MetadataAdministration(
+                        new MetadataReader(metadata, Duration.ofSeconds(5)), Clock.fixed(clock, ZoneOffset.UTC))
+                .resetTime()
                 .toCompletableFuture()
                 .join();
     }

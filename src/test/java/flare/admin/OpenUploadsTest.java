@@ -33,8 +33,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class OpenUploadsTest {
 
@@ -79,7 +77,13 @@ class OpenUploadsTest {
         for (int i = 0; i < namesAndValues.length; i += 2) {
             parameters.put(namesAndValues[i], namesAndValues[i + 1]);
         }
-        return UploadFilter.parse(parameters);
+        return new UploadFilter(
+                Optional.ofNullable(parameters.get("id")).map(UploadId::parse),
+                Optional.ofNullable(parameters.get("bucket")).map(BucketName::new),
+                Optional.ofNullable(parameters.get("older-than"))
+                        .map(Long::valueOf)
+                        .map(Duration::ofSeconds),
+                Integer.parseInt(parameters.getOrDefault("limit", "1000")));
     }
 
     private List<String> ids(String... namesAndValues) {
@@ -163,24 +167,5 @@ class OpenUploadsTest {
         assertThatThrownBy(() -> uploads().abort(filter("bucket", "object")))
                 .isInstanceOf(FlareException.class)
                 .hasMessageContaining("an upload's id or an age (older-than) is needed");
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "limit | 0 | limit = 0 is not allowed: 1 to 10000 is",
-                "limit | 10001 | limit = 10001 is not allowed: 1 to 10000 is",
-                "limit | x | limit = x is not allowed: 1 to 10000 is",
-                "older-than | 1d | older-than = 1d is not allowed: a number of seconds is",
-                "older-than | -1 | older-than = -1 is not allowed: a number of seconds is",
-                "id | nonsense | there is no upload",
-                "bucket | NO | Invalid bucket name",
-                "key | k | there is no parameter",
-            })
-    void refusesParametersThatSayNothing(String name, String value, String sentence) {
-        assertThatThrownBy(() -> filter(name, value))
-                .isInstanceOf(FlareException.class)
-                .hasMessageContaining(sentence);
     }
 }

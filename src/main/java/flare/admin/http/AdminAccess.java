@@ -16,7 +16,7 @@ public final class AdminAccess {
 
     enum Verdict {
         GRANTED,
-        TOKEN_WANTED,
+        TOKEN_REQUIRED,
         /** Bound beyond loopback without a token: nobody may, so that a forgotten setting opens nothing. */
         CLOSED,
         WEB_PAGE
@@ -33,7 +33,7 @@ public final class AdminAccess {
         this.loopback = loopback;
     }
 
-    Verdict judge(HttpRequest request) {
+    Verdict check(HttpRequest request) {
         if (token.isEmpty()) {
             return !loopback ? Verdict.CLOSED : isFromWebPage(request) ? Verdict.WEB_PAGE : Verdict.GRANTED;
         }
@@ -44,7 +44,7 @@ public final class AdminAccess {
                         SecretFile.clean(value.substring("Bearer ".length())).getBytes(StandardCharsets.UTF_8))
                 .filter(candidate -> MessageDigest.isEqual(candidate, token.get()))
                 .isPresent();
-        return shown ? Verdict.GRANTED : Verdict.TOKEN_WANTED;
+        return shown ? Verdict.GRANTED : Verdict.TOKEN_REQUIRED;
     }
 
     /** This port has no page of its own. What a user types into the browser comes from none either. */

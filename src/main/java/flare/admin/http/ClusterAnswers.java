@@ -53,9 +53,9 @@ public final class ClusterAnswers {
         return switch (request.method().value() + " " + request.getUri().path()) {
             case "GET " + STATUS -> status(request);
             case "GET /admin/figures" -> figures(request);
-            case "GET /admin/repair" -> fromLeader(request, ANSWER_LIMIT);
-            case "POST /admin/reclaim" -> fromLeader(request, WORK_LIMIT);
-            default -> port.handleAllowed(request);
+            case "GET /admin/repair" -> fromLeader(AdminBody.discard(request, system), ANSWER_LIMIT);
+            case "POST /admin/reclaim" -> fromLeader(AdminBody.discard(request, system), WORK_LIMIT);
+            default -> port.handleAuthorized(request);
         };
     }
 
@@ -74,14 +74,14 @@ public final class ClusterAnswers {
         return own(HttpRequest.GET(STATUS))
                 .thenCompose(
                         answer -> ask(answer.status(), request.method().value(), path, limit, ClusterAnswers::json))
-                .exceptionallyCompose(failure -> port.handleAllowed(request));
+                .exceptionallyCompose(failure -> port.handleAuthorized(request));
     }
 
     /** Those of all API processes that answer, as one. */
     private CompletionStage<HttpResponse> figures(HttpRequest request) {
         String path = request.getUri().path()
                 + request.getUri().rawQueryString().map(query -> "?" + query).orElse("");
-        return port.handleAllowed(request)
+        return port.handleAuthorized(request)
                 .thenCompose(response -> response.status().intValue() != 200
                         ? CompletableFuture.completedStage(response)
                         : data(response)
@@ -131,7 +131,7 @@ public final class ClusterAnswers {
     private record Own(byte[] json, Status status) {}
 
     private CompletionStage<Own> own(HttpRequest request) {
-        return port.handleAllowed(request)
+        return port.handleAuthorized(request)
                 .thenCompose(this::data)
                 .thenApply(json -> new Own(json, read(json, Status.class)));
     }

@@ -1,97 +1,87 @@
 package flare.admin.http;
 
-import flare.admin.AdminOperations;
+import flare.admin.BackgroundWork;
+import flare.admin.ClusterNodes;
+import flare.admin.ProcessStatus;
 import flare.admin.json.NodeStatus;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.model.NodeState;
 import java.net.URI;
-import java.util.Arrays;
-import java.util.Locale;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import org.apache.pekko.http.javadsl.model.Query;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.server.PathMatchers;
+import org.apache.pekko.http.javadsl.server.Route;
 
-/**
- * Orders about data nodes: {@code POST /admin/nodes/add?url=…&zone=…&weight=…}, {@code /admin/nodes/{id}/place?zone=…&weight=…},
- * {@code /admin/nodes/{id}/{state}?force=true}.
- */
-final class NodeRoutes {
+/** Data nodes: list them, add one, and change a node's zone, weight or state. */
+final class NodeRoutes extends AdminRoutes {
+    private static final Pattern NODE_ID = Pattern.compile("^[1-9][0-9]{0,8}$");
+    private static final String EXPECTED_URL = "a URL with a port, such as http://10.0.0.7:9000";
 
-    static final String NODES = "/admin/nodes";
+    private final ClusterNodes nodes;
+    private final ProcessStatus process;
+    private final BackgroundWork work;
 
-    private static final String ADD = NODES + "/add";
-    private static final String PLACE = "place";
-
-    private NodeRoutes() {}
-
-    /** Empty where the path is none of these. */
-    static Optional<Supplier<CompletionStage<NodeStatus>>> order(String path, Query query, AdminOperations operations) {
-        Optional<String> zone = query.get("zone");
-        if (path.equals(ADD)) {
-            return Optional.of(() -> operations.addNode(
-                    url(query.get("url").orElse("")),
-                    zone.orElse(""),
-                    weight(query).orElse(1.0)));
-        }
-        String[] parts = path.startsWith(NODES + "/")
-                ? path.substring(NODES.length() + 1).split("/", -1)
-                : new String[0];
-        if (parts.length != 2 || !parts[0].matches("[1-9][0-9]{0,8}")) {
-            return Optional.empty();
-        }
-        NodeId node = new NodeId(Integer.parseInt(parts[0]));
-        if (parts[1].equals(PLACE)) {
-            return Optional.of(() -> place(node, zone, weight(query), operations));
-        }
-        return Arrays.stream(NodeState.values())
-                .filter(state -> state.name().toLowerCase(Locale.ROOT).equals(parts[1]))
-                .findFirst()
-                .map(state -> () -> operations.moveNode(node, state, isForced(query)));
+    NodeRoutes(ClusterNodes nodes, ProcessStatus process, BackgroundWork work) {
+        this.nodes = nodes;
+        this.process = process;
+        this.work = work;
     }
 
-    private static boolean isForced(Query query) {
-        return query.get("force").filter("true"::equals).isPresent();
+    @Override
+    Route route() {
+        return concat(
+                getJson("/admin/nodes", this::list),
+                postJson("/admin/nodes/add", this::add),
+                under("/admin/nodes", () -> pathPrefix(PathMatchers.segment(NODE_ID), this::node)));
     }
 
-    private static CompletionStage<NodeStatus> place(
-            NodeId node, Optional<String> zone, Optional<Double> weight, AdminOperations operations) {
-        if (zone.isEmpty() && weight.isEmpty()) {
-            throw refusal("neither a zone nor a weight is given: at least one is to be set");
-        }
-        return operations.placeNode(node, zone, weight);
+    private Route node(String id) {
+        NodeId node = new NodeId(Integer.parseInt(id));
+        return concat(
+                postJson("/place", query -> place(node, query)),
+                setState("/active", node, NodeState.ACTIVE),
+                setState("/draining", node, NodeState.DRAINING),
+                setState("/lost", node, NodeState.LOST),
+                setState("/removed", node, NodeState.REMOVED));
     }
 
-    private static URI url(String text) {
-        try {
-            URI url = URI.create(text);
-            boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-            if (http && url.getHost() != null && url.getPort() > 0) {
-                return url;
+    private Route setState(String path, NodeId node, NodeState state) {
+        return postJson(path, query -> nodes.setState(node, state, query.isTrue("force")));
+    }
+
+    private CompletionStage<List<NodeStatus>> list() {
+        return process.status().thenApply(status -> {
+            String problem = status.problem();
+            if (problem != null) {
+                throw new FlareException(Fault.UNAVAILABLE, problem);
             }
-        } catch (IllegalArgumentException e) {
-            throw refusal("url '" + text + "' is not allowed: one such as http://10.0.0.7:9000 is", e);
-        }
-        throw refusal("url '" + text + "' is not allowed: one such as http://10.0.0.7:9000 is");
-    }
-
-    private static Optional<Double> weight(Query query) {
-        return query.get("weight").map(text -> {
-            try {
-                return Double.valueOf(text);
-            } catch (NumberFormatException e) {
-                throw refusal("weight '" + text + "' is not allowed: a number above 0 is", e);
-            }
+            return status.nodes();
         });
     }
 
-    private static FlareException refusal(String why) {
-        return new FlareException(Fault.INVALID_ARGUMENT, why);
+    private CompletionStage<NodeStatus> add(QueryParameters query) {
+        URI url = query.parse("url", URI::create, EXPECTED_URL)
+                .filter(uri -> "http".equals(uri.getScheme()) || "https".equals(uri.getScheme()))
+                .filter(uri -> uri.getHost() != null && uri.getPort() > 0)
+                .orElseThrow(() -> query.invalid("url", EXPECTED_URL));
+        return work.addNode(url, query.get("zone").orElse(""), weight(query).orElse(1.0))
+                .thenCompose(nodes::find);
     }
 
-    private static FlareException refusal(String why, Throwable cause) {
-        return new FlareException(Fault.INVALID_ARGUMENT, why, cause);
+    private CompletionStage<NodeStatus> place(NodeId node, QueryParameters query) {
+        Optional<String> zone = query.get("zone");
+        Optional<Double> weight = weight(query);
+        if (zone.isEmpty() && weight.isEmpty()) {
+            throw new FlareException(Fault.INVALID_ARGUMENT, "Nothing to change: specify a zone, a weight or both");
+        }
+        return nodes.place(node, zone, weight);
+    }
+
+    private static Optional<Double> weight(QueryParameters query) {
+        return query.parse("weight", Double::valueOf, "a number greater than 0");
     }
 }

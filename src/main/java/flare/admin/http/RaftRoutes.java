@@ -1,35 +1,48 @@
 package flare.admin.http;
 
+import flare.admin.RaftAdministration;
 import flare.metadata.RaftChange;
 import flare.model.Fault;
 import flare.model.FlareException;
 import java.util.List;
-import java.util.Optional;
-import org.apache.pekko.http.javadsl.model.Query;
+import org.apache.pekko.http.javadsl.server.Route;
 
-/** {@code POST /admin/raft/{add|remove|transfer}?peer=…}: an order to the Raft group, read from its query. */
-final class RaftRoutes {
+/** The members of the Raft group: list, add and remove them, and transfer the leadership. */
+final class RaftRoutes extends AdminRoutes {
+    private final RaftAdministration raft;
 
-    static final String RAFT = "/admin/raft";
-
-    private RaftRoutes() {}
-
-    /** Empty where the path is none of these. */
-    static Optional<RaftChange> change(String path, Query query) {
-        List<String> peers = query.toMultiMap().getOrDefault("peer", List.of());
-        boolean even = query.get("even").filter("true"::equals).isPresent();
-        return switch (path) {
-            case RAFT + "/add" -> Optional.of(new RaftChange.Add(peers, query.get("replace"), even));
-            case RAFT + "/remove" -> Optional.of(new RaftChange.Remove(peers, even));
-            case RAFT + "/transfer" -> Optional.of(new RaftChange.Transfer(one(peers)));
-            default -> Optional.empty();
-        };
+    RaftRoutes(RaftAdministration raft) {
+        this.raft = raft;
     }
 
-    private static Optional<String> one(List<String> peers) {
+    @Override
+    Route route() {
+        return concat(
+                getJson("/admin/raft", raft::list),
+                at("/admin/raft/add", () -> withQuery(this::add)),
+                at("/admin/raft/remove", () -> withQuery(this::remove)),
+                at("/admin/raft/transfer", () -> withQuery(this::transfer)));
+    }
+
+    private Route add(QueryParameters query) {
+        return submit(new RaftChange.Add(query.getAll("peer"), query.get("replace"), query.isTrue("even")));
+    }
+
+    private Route remove(QueryParameters query) {
+        return submit(new RaftChange.Remove(query.getAll("peer"), query.isTrue("even")));
+    }
+
+    private Route transfer(QueryParameters query) {
+        List<String> peers = query.getAll("peer");
         if (peers.size() > 1) {
-            throw new FlareException(Fault.INVALID_ARGUMENT, "one peer leads: " + peers + " are several");
+            throw new FlareException(
+                    Fault.INVALID_ARGUMENT,
+                    "Cannot transfer the leadership to several peers: " + String.join(", ", peers));
         }
-        return peers.stream().findFirst();
+        return submit(new RaftChange.Transfer(query.get("peer")));
+    }
+
+    private Route submit(RaftChange change) {
+        return post(() -> json(raft.change(change)));
     }
 }

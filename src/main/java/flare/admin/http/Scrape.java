@@ -1,15 +1,11 @@
 package flare.admin.http;
 
-import flare.admin.AdminOperations;
+import flare.admin.ProcessStatus;
 import flare.admin.json.DiskStatus;
 import flare.admin.json.Status;
 import flare.metadata.Query;
-import flare.model.Fault;
-import flare.model.FlareException;
 import flare.telemetry.Metrics;
 import flare.telemetry.MetricsHistory;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,32 +36,21 @@ public final class Scrape {
         this.diskMetrics = new DiskMetrics(metrics);
     }
 
-    /** @param since a time such as 2026-01-31T12:00:00Z; empty: all that is known. Throws {@link FlareException} for what is none. */
-    MetricsHistory.Told history(Optional<String> since) {
-        try {
-            return metrics.history().since(since.map(Instant::parse).orElse(Instant.MIN));
-        } catch (DateTimeParseException e) {
-            throw new FlareException(
-                    Fault.INVALID_ARGUMENT,
-                    "since = " + since.orElse("") + " is no time: one such as 2026-01-31T12:00:00Z is",
-                    e);
-        }
+    MetricsHistory history() {
+        return metrics.history();
     }
 
-    CompletionStage<String> with(AdminOperations operations) {
-        return operations
-                .status()
-                .thenCompose(status -> buckets(operations, status)
-                        .thenCombine(disks.get(), (told, own) -> scraped(status, told, own)));
+    CompletionStage<String> collect(ProcessStatus process) {
+        return process.status()
+                .thenCompose(status ->
+                        buckets(process, status).thenCombine(disks.get(), (told, own) -> scraped(status, told, own)));
     }
 
     /** Empty where they can't be known now. */
-    private CompletionStage<Optional<Query.BucketSpacePage>> buckets(AdminOperations operations, Status status) {
+    private CompletionStage<Optional<Query.BucketSpacePage>> buckets(ProcessStatus process, Status status) {
         return buckets == 0 || status.space() == null
                 ? CompletableFuture.completedStage(Optional.empty())
-                : operations
-                        .bucketSpace(new Query.ListBucketSpace("", buckets))
-                        .handle((page, failure) -> Optional.ofNullable(page));
+                : process.bucketSpace(buckets).handle((page, failure) -> Optional.ofNullable(page));
     }
 
     private synchronized String scraped(Status status, Optional<Query.BucketSpacePage> told, List<DiskStatus> own) {

@@ -1,58 +1,48 @@
 package flare.admin.http;
 
-import flare.admin.AdminOperations;
+import flare.admin.SettingsAdministration;
 import flare.admin.json.Status;
-import flare.metadata.Command.SetClusterSettings;
+import flare.metadata.Command;
 import flare.model.Fault;
 import flare.model.FlareException;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.Query;
+import org.apache.pekko.http.javadsl.model.HttpMethod;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.server.Route;
 
-/**
- * {@code POST /admin/settings?copies=…&strategy=…} or {@code ?feature-level=…}: a change of what is chosen for the whole
- * cluster, read from its query.
- */
-final class SettingsRoutes {
+/** The cluster-wide settings: number of copies, placement strategy and feature level. */
+final class SettingsRoutes extends AdminRoutes {
+    private final SettingsAdministration settings;
 
-    static final String SETTINGS = "/admin/settings";
-
-    private static final String COPIES = "copies";
-    private static final String STRATEGY = "strategy";
-    private static final String FEATURE_LEVEL = "feature-level";
-
-    private SettingsRoutes() {}
-
-    /** INVALID_ARGUMENT for a name that is none, and for no change at all. */
-    static CompletionStage<Status.Cluster> change(Query query, AdminOperations operations) {
-        Map<String, String> values = query.toMap();
-        Set<String> unknown = new TreeSet<>(values.keySet());
-        unknown.removeAll(Set.of(COPIES, STRATEGY, FEATURE_LEVEL));
-        if (!unknown.isEmpty() || values.isEmpty()) {
-            throw new FlareException(
-                    Fault.INVALID_ARGUMENT,
-                    (values.isEmpty() ? "nothing" : unknown)
-                            + " can't be set for a cluster: copies, strategy and feature-level can");
-        }
-        Optional<Integer> level = number(values, FEATURE_LEVEL);
-        if (level.isPresent() && values.size() > 1) {
-            throw new FlareException(Fault.INVALID_ARGUMENT, "feature-level ends an upgrade and is set by itself");
-        }
-        return level.isPresent()
-                ? operations.raiseFeatureLevel(level.get())
-                : operations.changeSettings(
-                        new SetClusterSettings(number(values, COPIES), Optional.ofNullable(values.get(STRATEGY))));
+    SettingsRoutes(SettingsAdministration settings) {
+        this.settings = settings;
     }
 
-    private static Optional<Integer> number(Map<String, String> values, String name) {
-        String text = values.get(name);
-        try {
-            return Optional.ofNullable(text).map(Integer::parseInt);
-        } catch (NumberFormatException e) {
-            throw new FlareException(Fault.INVALID_ARGUMENT, name + " = " + text + " is no number", e);
+    @Override
+    Route route() {
+        return at("/admin/settings", () -> extractMethod(this::showOrChange));
+    }
+
+    private Route showOrChange(HttpMethod method) {
+        return method.equals(HttpMethods.POST)
+                ? withQuery(query -> json(change(query.allowOnly("copies", "strategy", "feature-level"))))
+                : getOrHead(() -> json(settings.get()));
+    }
+
+    private CompletionStage<Status.Cluster> change(QueryParameters query) {
+        Optional<Integer> level = query.parse("feature-level", Integer::valueOf, "an integer");
+        Optional<Integer> copies = query.parse("copies", Integer::valueOf, "an integer");
+        Optional<String> strategy = query.get("strategy");
+        if (copies.isEmpty() && strategy.isEmpty()) {
+            return settings.raiseFeatureLevel(level.orElseThrow(() -> new FlareException(
+                    Fault.INVALID_ARGUMENT, "Nothing to change: specify copies, strategy or feature-level")));
         }
+        if (level.isPresent()) {
+            throw new FlareException(
+                    Fault.INVALID_ARGUMENT,
+                    "Setting feature-level completes an upgrade and cannot be combined with other settings");
+        }
+        return settings.change(new Command.SetClusterSettings(copies, strategy));
     }
 }

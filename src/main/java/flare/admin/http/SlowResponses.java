@@ -1,5 +1,6 @@
 package flare.admin.http;
 
+import flare.admin.json.AdminJson;
 import flare.admin.json.Refusal;
 import flare.http.Timeouts;
 import java.time.Duration;
@@ -9,6 +10,8 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.Directives;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -26,6 +29,14 @@ final class SlowResponses {
     SlowResponses(Duration patience, ActorSystem system) {
         this.patience = patience;
         this.system = system;
+    }
+
+    /** Responds with the result as JSON, and keeps the connection alive while it waits. */
+    Route complete(CompletionStage<?> result) {
+        CompletionStage<HttpResponse> ok = result.thenApply(
+                value -> HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, AdminJson.bytes(value)));
+        return Directives.extractUri(uri -> Directives.completeWithFuture(
+                answer(ok.exceptionally(failure -> ErrorResponses.of(uri.path(), failure)))));
     }
 
     /** @param work never fails, and its entity is in memory */

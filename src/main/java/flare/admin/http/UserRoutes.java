@@ -1,151 +1,99 @@
 package flare.admin.http;
 
-import static flare.admin.UserAdministration.named;
-
 import flare.admin.UserAdministration;
-import flare.admin.json.AdminJson;
 import flare.admin.json.NewKey;
 import flare.admin.json.NewUser;
-import flare.model.Fault;
-import flare.model.FlareException;
 import flare.model.user.PolicyName;
 import flare.model.user.UserName;
-import java.io.IOException;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * What the admin port does below {@code /admin/users}, method and path to answer.
+ * Users, their access keys and their policies.
  *
- * <pre>
- *   GET    /admin/users                                    ?after=
- *   GET    /admin/users/{name}          PUT (NewUser)      DELETE
- *   PUT    /admin/users/{name}/enable   PUT …/disable
- *   POST   /admin/users/{name}/keys     (NewKey)
- *   DELETE /admin/users/{name}/keys/{key}                  PUT …/enable   PUT …/disable
- *   GET    /admin/users/{name}/policies/{policy}           PUT (the policy; nothing: the built-in one)   DELETE
- * </pre>
- *
- * No page in somebody's browser can order anything here: browsers ask before they send such methods elsewhere, and a POST
- * must say that it brings JSON, before which they ask, too.
+ * <p>A web page cannot forge these requests. A browser sends a CORS preflight before a cross-origin PUT or DELETE, and
+ * the only POST requires a JSON content type, which also causes a preflight.
  */
-final class UserRoutes {
-
-    static final String PATH = "/admin/users";
-
+final class UserRoutes extends AdminRoutes {
     private final UserAdministration users;
 
     UserRoutes(UserAdministration users) {
         this.users = users;
     }
 
-    /** @param after of a listing's query */
-    record Order(String method, String path, Optional<String> after, Optional<String> contentType, byte[] body) {
-
-        boolean is(String wanted) {
-            return method.equals(wanted) || (method.equals("HEAD") && wanted.equals("GET"));
-        }
-
-        private <T> T json(Class<T> type) {
-            if (contentType.filter(text -> text.startsWith("application/json")).isEmpty()) {
-                throw new FlareException(
-                        Fault.INVALID_REQUEST,
-                        "the body must be JSON and be said to be: Content-Type: application/json");
-            }
-            try {
-                return AdminJson.readStrictly(body, type);
-            } catch (IOException e) {
-                // Its message might quote a secret.
-                throw new FlareException(
-                        Fault.INVALID_REQUEST,
-                        "the body is not a JSON object with "
-                                + Arrays.stream(type.getRecordComponents())
-                                        .map(component -> component.getName())
-                                        .toList()
-                                + ", all of them texts that may be missing");
-            }
-        }
+    @Override
+    Route route() {
+        Route listing = pathEndOrSingleSlash(() -> getOrHead(() -> withQuery(this::list)));
+        return under("/admin/users", () -> withoutAllowHeader(() -> withBody(body -> concat(listing, user(body)))));
     }
 
-    /** Empty: there is nothing at that path; METHOD_NOT_ALLOWED: not by that method. The answer is JSON, or to become it. */
-    Optional<CompletionStage<?>> answer(Order order) {
-        List<String> parts = List.of(
-                order.path().substring(PATH.length()).replaceFirst("^/", "").split("/", -1));
-        if (parts.size() == 1 && parts.get(0).isEmpty()) {
-            require(order, "GET");
-            return Optional.of(users.list(order.after().orElse("")));
-        }
-        UserName name = named(() -> new UserName(parts.get(0)));
-        return switch (parts.size()) {
-            case 1 -> Optional.of(ofUser(name, order));
-            case 2 -> ofUserAnd(name, parts.get(1), order);
-            case 3 -> ofThird(name, parts.get(1), parts.get(2), order);
-            case 4 ->
-                parts.get(1).equals("keys") ? enableKey(name, parts.get(2), parts.get(3), order) : Optional.empty();
-            default -> Optional.empty();
-        };
+    private Route list(QueryParameters query) {
+        return json(users.list(query.get("after").orElse("")));
     }
 
-    private CompletionStage<?> ofUser(UserName name, Order order) {
-        require(order, "GET", "PUT", "DELETE");
-        return switch (order.method()) {
-            case "PUT" -> users.add(name, order.json(NewUser.class));
-            case "DELETE" -> users.remove(name);
-            default -> users.show(name);
-        };
+    private Route user(AdminBody body) {
+        return extractUnmatchedPath(rest -> rest.equals("/") ? reject() : segment(name -> user(userName(name), body)));
     }
 
-    private Optional<CompletionStage<?>> ofUserAnd(UserName name, String what, Order order) {
-        switch (what) {
-            case "enable", "disable" -> {
-                require(order, "PUT");
-                return Optional.of(users.enable(name, what.equals("enable")));
-            }
-            case "keys" -> {
-                require(order, "POST");
-                return Optional.of(users.addKey(name, order.json(NewKey.class)));
-            }
-            default -> {
-                return Optional.empty();
-            }
-        }
+    private Route user(UserName user, AdminBody body) {
+        return concat(
+                pathEnd(() -> profile(user, body)),
+                enableOrDisable(enabled -> users.enable(user, enabled)),
+                postJson("/keys", () -> users.addKey(user, body.parse(NewKey.class))),
+                under("/keys", () -> segment(key -> accessKey(user, key))),
+                under("/policies", () -> segment(name -> pathEnd(() -> policy(user, policyName(name), body)))));
     }
 
-    private Optional<CompletionStage<?>> ofThird(UserName name, String what, String which, Order order) {
-        switch (what) {
-            case "keys" -> {
-                require(order, "DELETE");
-                return Optional.of(users.removeKey(name, which));
-            }
-            case "policies" -> {
-                PolicyName policy = named(() -> new PolicyName(which));
-                require(order, "GET", "PUT", "DELETE");
-                return Optional.of(
-                        switch (order.method()) {
-                            case "PUT" -> users.setPolicy(name, policy, order.body());
-                            case "DELETE" -> users.removePolicy(name, policy);
-                            default -> users.policy(name, policy);
-                        });
-            }
-            default -> {
-                return Optional.empty();
-            }
-        }
+    private Route profile(UserName user, AdminBody body) {
+        return concat(
+                getOrHead(() -> json(users.show(user))),
+                put(() -> json(users.add(user, body.parse(NewUser.class)))),
+                delete(() -> json(users.remove(user))));
     }
 
-    private Optional<CompletionStage<?>> enableKey(UserName name, String key, String what, Order order) {
-        if (!what.equals("enable") && !what.equals("disable")) {
-            return Optional.empty();
-        }
-        require(order, "PUT");
-        return Optional.of(users.enableKey(name, key, what.equals("enable")));
+    private Route accessKey(UserName user, String key) {
+        return concat(
+                pathEnd(() -> delete(() -> json(users.removeKey(user, key)))),
+                enableOrDisable(enabled -> users.enableKey(user, key, enabled)));
     }
 
-    private static void require(Order order, String... methods) {
-        if (Arrays.stream(methods).noneMatch(order::is)) {
-            throw new FlareException(Fault.METHOD_NOT_ALLOWED, "this path answers " + String.join(", ", methods));
-        }
+    /** A PUT without a body attaches the built-in policy of that name. */
+    private Route policy(UserName user, PolicyName policy, AdminBody body) {
+        return concat(
+                getOrHead(() -> onSuccess(users.policy(user, policy), this::storedJson)),
+                put(() -> json(users.setPolicy(user, policy, body.bytes()))),
+                delete(() -> json(users.removePolicy(user, policy))));
+    }
+
+    private Route storedJson(byte[] document) {
+        return complete(HttpEntities.create(ContentTypes.APPLICATION_JSON, document));
+    }
+
+    private Route enableOrDisable(Function<Boolean, CompletionStage<?>> setEnabled) {
+        return concat(
+                at("/enable", () -> put(() -> json(setEnabled.apply(true)))),
+                at("/disable", () -> put(() -> json(setEnabled.apply(false)))));
+    }
+
+    /** Extracts the next path segment. Unlike Pekko's matcher, it accepts an empty segment and does not decode. */
+    private Route segment(Function<String, Route> inner) {
+        return extractUnmatchedPath(rest -> {
+            if (!rest.startsWith("/")) {
+                return reject();
+            }
+            String segment = rest.split("/", -1)[1];
+            return mapUnmatchedPath(path -> path.substring(1 + segment.length()), () -> inner.apply(segment));
+        });
+    }
+
+    private static UserName userName(String name) {
+        return UserAdministration.validated(() -> new UserName(name));
+    }
+
+    private static PolicyName policyName(String name) {
+        return UserAdministration.validated(() -> new PolicyName(name));
     }
 }

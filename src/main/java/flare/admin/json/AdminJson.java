@@ -37,6 +37,11 @@ public final class AdminJson {
 
     private AdminJson() {}
 
+    /** Returns the shared mapper, which callers must not reconfigure. */
+    public static ObjectMapper mapper() {
+        return MAPPER;
+    }
+
     public static byte[] bytes(Object value) {
         try {
             return MAPPER.writeValueAsBytes(value);

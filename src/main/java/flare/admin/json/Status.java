@@ -37,6 +37,18 @@ public record Status(
         warnings = warnings == null ? List.of() : List.copyOf(warnings);
     }
 
+    /** Returns the status of a process that has no metadata or cannot read it. */
+    public static Status withoutMetadata(
+            String version,
+            @Nullable Raft raft,
+            List<WorkerStatus> workers,
+            @Nullable CertificateStatus certificate,
+            @Nullable String problem,
+            List<String> obstacles) {
+        return new Status(
+                version, null, raft, List.of(), null, null, null, workers, certificate, problem, obstacles, List.of());
+    }
+
     /** Identity and replicated choices. */
     public record Cluster(
             String id, int epoch, int featureLevel, int wantedCopies, int chunkBytes, String placementStrategy) {}

@@ -3,6 +3,12 @@ package flare.admin.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import flare.admin.ApiProcess;
+import flare.admin.BackgroundWork;
+import flare.admin.ClusterNodes;
+import flare.admin.ClusterStatus;
+import flare.admin.KeyAdministration;
+import flare.admin.Locations;
+import flare.admin.MetadataReader;
 import flare.admin.UserAdministration;
 import flare.admin.doctor.Doctor;
 import flare.admin.doctor.ReadyCheck;
@@ -66,19 +72,23 @@ abstract class AdminPortFixture {
     }
 
     AdminPort port(AdminAccess access) {
-        ApiProcess process = new ApiProcess(
-                metadata,
-                0,
-                Duration.ofMillis(200),
-                () -> List.copyOf(health),
-                new IdleWork(),
-                Optional::empty,
-                users,
+        return new AdminPort(kit.system(), access, process(users), doctor, scrape());
+    }
+
+    ApiProcess process(UserAdministration userAdministration) {
+        MetadataReader reader = new MetadataReader(metadata, Duration.ofMillis(200));
+        ClusterNodes nodes = new ClusterNodes(reader, () -> List.copyOf(health), 0);
+        BackgroundWork work = new IdleWork();
+        KeyAdministration keys = FixedKeys.administration();
+        return new ApiProcess(
+                reader,
+                new ClusterStatus(reader, nodes, work, keys, Optional::empty, () -> localObstacles),
+                nodes,
+                work,
+                new Locations(this::locate, () -> List.copyOf(health)),
+                userAdministration,
                 buckets,
-                FixedKeys.administration(),
-                this::locate);
-        process.alsoReport(() -> localObstacles);
-        return new AdminPort(kit.system(), access, process, doctor::examine, scrape());
+                keys);
     }
 
     /** No object is anywhere, unless a test has one. */

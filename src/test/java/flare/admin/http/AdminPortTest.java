@@ -2,11 +2,29 @@ package flare.admin.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.http.javadsl.model.headers.Accept;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +61,52 @@ class AdminPortTest extends AdminPortFixture {
         assertThat(response.status().intValue()).isEqualTo(status);
         assertThat(response.entity().getContentType().toString()).isEqualTo("application/json");
         assertThat(response.getHeader("Allow").isPresent()).isEqualTo(status == 405);
+    }
+
+    /** Sends a wrong method, so that no call is executed. An unknown path would return 404 instead of 405. */
+    @Test
+    void servesEveryDocumentedPath() throws IOException {
+        List<String> paths = Pattern.compile("`[A-Z]+ (/(?:admin|health|metrics)[^`]*)`")
+                .matcher(Files.readString(Path.of("docs/reference.md")))
+                .results()
+                .flatMap(match -> expand(match.group(1)))
+                .toList();
+        assertThat(paths).hasSizeGreaterThan(40);
+        AdminPort port = port(LOOPBACK);
+        for (String path : paths) {
+            HttpResponse response = await(port.handle(HttpRequest.OPTIONS(path + "?peer=a")));
+            assertThat(response.status().intValue()).as(path).isEqualTo(405);
+        }
+    }
+
+    /** Expands {@code {pause or resume}} to both paths, and replaces a variable such as {@code {id}} with 1. */
+    private static Stream<String> expand(String path) {
+        Matcher group = Pattern.compile("\\{([^}]*)}").matcher(path);
+        if (!group.find()) {
+            return Stream.of(path);
+        }
+        Stream<String> values = group.group(1).contains(" or ")
+                ? Pattern.compile(", | or ").splitAsStream(group.group(1))
+                : Stream.of("1");
+        return values.flatMap(value -> expand(group.replaceFirst(value)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/admin/scrub/pause, 200", "/admin/nothing, 404", "/metrics, 405", "/admin/nodes/add, 400"})
+    void consumesBodyThatNoRouteNeeds(String path, int status) {
+        CompletableFuture<Done> consumed = new CompletableFuture<>();
+        Source<ByteString, ?> body = Source.single(ByteString.fromString("unused"))
+                .alsoTo(Sink.onComplete(end -> consumed.complete(end.get())));
+        HttpRequest request =
+                HttpRequest.POST(path).withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, body));
+        assertThat(send(LOOPBACK, request).status().intValue()).isEqualTo(status);
+        assertThat(consumed).succeedsWithin(Duration.ofSeconds(5));
+    }
+
+    @Test
+    void ignoresAcceptHeader() {
+        HttpRequest request = HttpRequest.GET("/admin/status").addHeader(Accept.create(MediaTypes.TEXT_HTML.toRange()));
+        assertThat(send(LOOPBACK, request).status().intValue()).isEqualTo(200);
     }
 
     @ParameterizedTest

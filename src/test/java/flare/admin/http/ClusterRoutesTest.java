@@ -113,11 +113,11 @@ class ClusterRoutesTest extends AdminPortFixture {
 
     @ParameterizedTest
     @CsvSource({
-        "/admin/nodes/add, url '' is not allowed",
-        "/admin/nodes/add?url=h:9000, url 'h:9000' is not allowed: one such as http://10.0.0.7:9000 is",
-        "/admin/nodes/add?url=http://h, url 'http://h' is not allowed",
-        "/admin/nodes/add?url=http://h:9003&weight=much, weight 'much' is not allowed: a number above 0 is",
-        "/admin/nodes/2/place, neither a zone nor a weight is given"
+        "/admin/nodes/add, Invalid url ''",
+        "/admin/nodes/add?url=h:9000, Invalid url 'h:9000'; expected a URL with a port",
+        "/admin/nodes/add?url=http://h, Invalid url 'http://h'",
+        "/admin/nodes/add?url=http://h:9003&weight=much, Invalid weight 'much'; expected a number greater than 0",
+        "/admin/nodes/2/place, Nothing to change: specify a zone"
     })
     void refusesAPlaceThatIsNone(String target, String why) {
         HttpResponse refused = await(port(LOOPBACK).handle(HttpRequest.POST(target)));
@@ -158,8 +158,7 @@ class ClusterRoutesTest extends AdminPortFixture {
         assertThat(refused.status().intValue()).isEqualTo(409);
         assertThat(json(refused).path("error").asText())
                 .isEqualTo(
-                        "these voters do not run, or do not support feature level 2: api-2, api-3. Start them in a version"
-                                + " that does, or remove them");
+                        "Cannot raise the feature level to 2, because these voters are down or do not support it: api-2, api-3. Start them with a version that supports it, or remove them");
         assertThat(metadata.submitted).isEmpty();
 
         metadata.voters = Set.of("api-1");

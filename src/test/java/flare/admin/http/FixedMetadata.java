@@ -53,6 +53,7 @@ final class FixedMetadata implements Metadata {
 
     Set<String> voters = Set.of("api-1", "api-2", "api-3");
     final List<Command<?>> submitted = new ArrayList<>();
+    final List<RaftChange> raftChanges = new ArrayList<>();
     /** Of nodes that are not ACTIVE. */
     final Map<NodeId, NodeState> states = new HashMap<>();
 
@@ -89,6 +90,7 @@ final class FixedMetadata implements Metadata {
 
             @Override
             public CompletionStage<Void> change(RaftChange change) {
+                raftChanges.add(change);
                 return change instanceof RaftChange.Remove
                         ? CompletableFuture.failedStage(
                                 new FlareException(Fault.CONFLICT, "nobody would be left to vote"))

@@ -47,7 +47,7 @@ class HealthRoutesTest extends AdminPortFixture {
 
         assertThat(response.status().intValue()).isEqualTo(503);
         assertThat(json(response).path("reasons").get(0).asText())
-                .isEqualTo("the metadata can't be read: it gave no answer within 200 ms");
+                .isEqualTo("the metadata can't be read: The metadata did not respond within 200 ms");
     }
 
     @Test

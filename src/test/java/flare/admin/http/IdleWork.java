@@ -9,7 +9,6 @@ import flare.admin.json.ReclaimResult;
 import flare.admin.json.RepairStatus;
 import flare.admin.json.ScrubStatus;
 import flare.admin.json.WorkerStatus;
-import flare.metadata.Command;
 import flare.metadata.Referent;
 import flare.model.BucketName;
 import flare.model.Fault;
@@ -57,18 +56,20 @@ final class IdleWork implements BackgroundWork {
     }
 
     @Override
-    public CompletionStage<RepairStatus> repairing() {
-        return told("running", 5);
+    public List<Pausable> pausable() {
+        return List.of(
+                new Pausable("repair", () -> told("running", 5), () -> told("paused", 5), () -> told("running", 0)),
+                new Pausable("scrub", this::scrubbing, () -> scrub("pause"), () -> scrub("resume")),
+                new Pausable(
+                        "lifecycle",
+                        () -> lifecycle("waiting"),
+                        () -> lifecycle("paused"),
+                        () -> lifecycle("waiting")));
     }
 
     @Override
-    public CompletionStage<RepairStatus> pauseRepair() {
-        return told("paused", 5);
-    }
-
-    @Override
-    public CompletionStage<RepairStatus> resumeRepair(boolean orphans) {
-        return told("running", orphans ? 1 : 0);
+    public CompletionStage<RepairStatus> resumeWithOrphanSweep() {
+        return told("running", 1);
     }
 
     private static CompletionStage<RepairStatus> told(String state, long lacking) {
@@ -97,21 +98,14 @@ final class IdleWork implements BackgroundWork {
                 .iterator();
     }
 
-    @Override
-    public CompletionStage<ScrubStatus> scrubbing() {
+    private CompletionStage<ScrubStatus> scrubbing() {
         return CompletableFuture.completedStage(
                 new ScrubStatus("waiting", false, null, null, 7, 70, 100, "2026-01-01T00:00:00Z"));
     }
 
-    @Override
-    public CompletionStage<LifecycleStatus> lifecycle() {
-        return pauseLifecycle(false);
-    }
-
-    @Override
-    public CompletionStage<LifecycleStatus> pauseLifecycle(boolean paused) {
+    private static CompletionStage<LifecycleStatus> lifecycle(String state) {
         return CompletableFuture.completedStage(new LifecycleStatus(
-                paused ? "paused" : "waiting",
+                state,
                 3,
                 List.of("photos"),
                 "2026-01-02T00:00:00Z",
@@ -119,7 +113,11 @@ final class IdleWork implements BackgroundWork {
     }
 
     @Override
-    public CompletionStage<ScrubStatus> orderScrubbing(Command.WorkerAction order) {
-        return CompletableFuture.completedStage(new ScrubStatus(order.toString(), true, null, null, 7, 70, 100, null));
+    public CompletionStage<ScrubStatus> startScrub() {
+        return scrub("start");
+    }
+
+    private static CompletionStage<ScrubStatus> scrub(String state) {
+        return CompletableFuture.completedStage(new ScrubStatus(state, true, null, null, 7, 70, 100, null));
     }
 }

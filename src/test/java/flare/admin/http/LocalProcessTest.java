@@ -20,7 +20,7 @@ class LocalProcessTest extends AdminPortFixture {
                 kit.system(),
                 LOOPBACK,
                 LocalProcess.ofChunks(() -> CompletableFuture.completedStage(List.of("data-1: its disk failed"))),
-                doctor::examine,
+                doctor,
                 scrape());
 
         HttpResponse ready = await(port.handle(HttpRequest.GET("/health/ready")));
@@ -28,17 +28,13 @@ class LocalProcessTest extends AdminPortFixture {
 
         assertThat(ready.status().intValue()).isEqualTo(503);
         assertThat(reclaim.status().intValue()).isEqualTo(400);
-        assertThat(json(reclaim).path("error").asText()).contains("ask an API process");
+        assertThat(json(reclaim).path("error").asText()).contains("Send the request to an API process");
     }
 
     @Test
     void tellsWhatAStartWaitsFor() {
         AdminPort port = new AdminPort(
-                kit.system(),
-                LOOPBACK,
-                LocalProcess.starting(() -> "waits for the other founders"),
-                doctor::examine,
-                scrape());
+                kit.system(), LOOPBACK, LocalProcess.starting(() -> "waits for the other founders"), doctor, scrape());
 
         HttpResponse ready = await(port.handle(HttpRequest.GET("/health/ready")));
         HttpResponse status = await(port.handle(HttpRequest.GET("/admin/status")));
@@ -63,7 +59,7 @@ class LocalProcessTest extends AdminPortFixture {
                 kit.system(),
                 LOOPBACK,
                 LocalProcess.ofChunks(() -> CompletableFuture.completedStage(List.copyOf(obstacles))),
-                doctor::examine,
+                doctor,
                 scrape());
         JsonNode well = json(await(port.handle(HttpRequest.GET("/admin/status"))));
         obstacles.add("data-1: its disk failed");
@@ -75,7 +71,7 @@ class LocalProcessTest extends AdminPortFixture {
         for (String path : List.of("/admin/nodes", "/admin/space")) {
             HttpResponse elsewhere = await(port.handle(HttpRequest.GET(path)));
             assertThat(elsewhere.status().intValue()).as(path).isEqualTo(400);
-            assertThat(json(elsewhere).path("error").asText()).contains("ask an API process");
+            assertThat(json(elsewhere).path("error").asText()).contains("Send the request to an API process");
         }
     }
 }

@@ -123,20 +123,40 @@ class LocateRouteTest extends AdminPortFixture {
             quoteCharacter = '~',
             value = {
                 "bucket=photos&key=gone | 404 | there is no object with key gone",
-                "bucket=photos | 400 | the parameter 'key' is needed",
-                "key=a | 400 | the parameter 'bucket' is needed",
-                "bucket=P&key=a | 400 | 'P' is not a bucket name: 3 to 63 characters of a-z, 0-9, '.' and '-' are",
-                "bucket=photos&key=a&limit=257 | 400 | limit = 257 is not allowed: 1 to 256 is",
-                "bucket=photos&key=a&limit=0 | 400 | limit = 0 is not allowed: 1 to 256 is",
-                "bucket=photos&key=a&from=x | 400 | from = x is not allowed: a number is",
-                "bucket=photos&key=a&verify=x | 400 | verify = x is not allowed: true or false is",
-                "bucket=photos&key=a&version=x | 400 | 'x' is not a version id",
-                "bucket=photos&key=a&versoin=x | 400 | there is no parameter 'versoin' here",
+                "bucket=photos | 400 | Missing parameter 'key'",
+                "key=a | 400 | Missing parameter 'bucket'",
+                "bucket=P&key=a | 400 | Invalid bucket name 'P': use 3 to 63 characters from a-z, 0-9, '.' and '-'",
+                "bucket=photos&key=a&limit=257 | 400 | Invalid limit '257'; expected an integer from 1 to 256",
+                "bucket=photos&key=a&limit=0 | 400 | Invalid limit '0'; expected an integer from 1 to 256",
+                "bucket=photos&key=a&from=x | 400 | Invalid from 'x'; expected an integer of at least 0",
+                "bucket=photos&key=a&verify=x | 400 | Invalid verify 'x'; expected true or false",
+                "bucket=photos&key=a&version=x | 400 | Invalid version id 'x'",
+                "bucket=photos&key=a&versoin=x | 400 | Unknown parameter 'versoin'; expected one of bucket, key, version, from, limit, verify",
             })
     void refusesToLocateWhatIsNoObject(String query, int status, String sentence) {
         HttpResponse response = get(LOOPBACK, "/admin/objects/locate?" + query);
 
         assertThat(response.status().intValue()).isEqualTo(status);
         assertThat(json(response).path("error").asText()).isEqualTo(sentence);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '~',
+            value = {
+                "limit=0 | 400 | Invalid limit '0'; expected an integer from 1 to 10000",
+                "limit=10001 | 400 | Invalid limit '10001'; expected an integer from 1 to 10000",
+                "limit=x | 400 | Invalid limit 'x'; expected an integer from 1 to 10000",
+                "older-than=1d | 400 | Invalid older-than '1d'; expected an integer",
+                "older-than=-1 | 400 | Invalid older-than '-1'; expected an integer",
+                "id=nonsense | 404 | nonsense",
+                "bucket=NO | 400 | Invalid bucket name",
+                "key=k | 400 | Unknown parameter 'key'",
+            })
+    void rejectsInvalidUploadFilter(String query, int status, String message) {
+        HttpResponse response = get(LOOPBACK, "/admin/uploads?" + query);
+        assertThat(response.status().intValue()).isEqualTo(status);
+        assertThat(json(response).path("error").asText()).contains(message);
     }
 }

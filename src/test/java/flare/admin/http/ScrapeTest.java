@@ -56,7 +56,7 @@ class ScrapeTest extends AdminPortFixture {
                 kit.system(),
                 LOOPBACK,
                 LocalProcess.ofChunks(() -> CompletableFuture.completedStage(List.of())),
-                doctor::examine,
+                doctor,
                 scrape());
 
         String scraped = text(await(port.handle(HttpRequest.GET("/metrics"))));

@@ -4,65 +4,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import flare.admin.ApiProcess;
 import flare.admin.UserAdministration;
 import flare.config.Settings;
 import flare.metadata.InMemoryMetadata;
 import flare.model.user.UserName;
 import flare.object.UserService;
 import flare.object.service.MetadataUserService;
-import flare.telemetry.Metrics;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Users through the admin port. */
-class UserRoutesTest {
+class UserRoutesTest extends AdminPortFixture {
 
     private static final String SECRET = "a secret of anna";
-
-    private static final ActorTestKit KIT = ActorTestKit.create();
 
     private final UserService users = new MetadataUserService(new InMemoryMetadata(), Duration.ofSeconds(5));
     private final Settings settings =
             Settings.load("flare.s3 { root-access-key = ROOT, root-secret-key = rootsecret }");
-    private final Metrics metrics = new Metrics();
     private final AdminPort port = new AdminPort(
-            KIT.system(),
-            new AdminAccess(Optional.empty(), true),
-            new ApiProcess(
-                    new FixedMetadata(),
-                    0,
-                    Duration.ofMillis(200),
-                    List::of,
-                    new IdleWork(),
-                    Optional::empty,
-                    new UserAdministration(users, settings.s3()),
-                    new FixedBuckets(),
-                    FixedKeys.administration(),
-                    question -> CompletableFuture.failedStage(new UnsupportedOperationException())),
-            () -> CompletableFuture.failedStage(new UnsupportedOperationException()),
-            new Scrape(metrics, 0, () -> CompletableFuture.completedStage(List.of())));
-
+            kit.system(), LOOPBACK, process(new UserAdministration(users, settings.s3())), doctor, scrape());
     private int status;
-
-    @AfterAll
-    static void stop() {
-        KIT.shutdownTestKit();
-    }
 
     private JsonNode send(String method, String path, String body) throws Exception {
         return send(HttpRequest.create(path)
@@ -77,7 +47,7 @@ class UserRoutesTest {
         HttpResponse response = port.handle(request).toCompletableFuture().get(10, TimeUnit.SECONDS);
         status = response.status().intValue();
         byte[] bytes = response.entity()
-                .toStrict(5_000, KIT.system())
+                .toStrict(5_000, kit.system())
                 .toCompletableFuture()
                 .get(10, TimeUnit.SECONDS)
                 .getData()
@@ -137,13 +107,13 @@ class UserRoutesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{'id':'x'} | the canonical id 'x' is not allowed: 64 lower-case hexadecimal digits are",
+                "{'id':'x'} | Invalid canonical id 'x': expected 64 lower-case hexadecimal digits",
                 "{'accessKey':'A'} | access key A without a secret key is not allowed: both or neither are",
                 "{'secretKey':'a secret of anna'} | a secret key without an access key is not allowed",
                 "{'accessKey':'a b','secretKey':'a secret of anna'} | the access key 'a b' is not allowed",
                 "{'accessKey':'A','secretKey':'short'} | the secret key has 5 bytes: 8 to 128 are allowed",
-                "{'displayname':'a secret of anna'} | the body is not a JSON object with [id, displayName, email,",
-                "{'secretKey':['a secret of anna']} | the body is not a JSON object with [id, displayName, email,",
+                "{'displayname':'a secret of anna'} | The request body must be a JSON object with only these optional string fields: id, displayName, email,",
+                "{'secretKey':['a secret of anna']} | The request body must be a JSON object with only these optional string fields: id, displayName, email,",
                 "{'email':' '} | the e-mail address ' ' is not allowed",
             })
     void refusesWhatIsNoUser(String body, String saying) throws Exception {
@@ -240,7 +210,7 @@ class UserRoutesTest {
         assertThat(refused(405, send("POST", "/admin/users/anna", "{}"))).contains("GET, PUT, DELETE");
         assertThat(refused(405, send("POST", "/admin/users", "{}"))).contains("GET");
         assertThat(refused(405, send("GET", "/admin/users/anna/disable", ""))).contains("PUT");
-        assertThat(refused(404, send("GET", "/admin/users/anna/photos", ""))).contains("nothing at this path");
+        assertThat(refused(404, send("GET", "/admin/users/anna/photos", ""))).contains("no such path");
         assertThat(refused(400, send("GET", "/admin/users/anna%20b", ""))).contains("user name");
         assertThat(refused(400, send("PUT", "/admin/users/bob", "{\"email\":\"" + "x".repeat(70_000) + "\"}")))
                 .contains("longer than");

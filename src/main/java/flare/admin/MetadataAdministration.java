@@ -1,6 +1,8 @@
 package flare.admin;
 
+import flare.admin.json.FsckResult;
 import flare.admin.json.TimeReset;
+import flare.backup.BackupSource;
 import flare.metadata.Command;
 import flare.metadata.CommitLimit;
 import flare.metadata.Metadata;
@@ -14,23 +16,34 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sets the metadata's time back to the clocks at an operator's request. */
-final class MetadataTime {
+/** Exports and checks the metadata, and resets its log time. */
+public final class MetadataAdministration {
 
-    private static final Logger LOG = LoggerFactory.getLogger(MetadataTime.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataAdministration.class);
 
     private final Metadata metadata;
     private final MetadataReader reader;
     private final Clock clock;
 
-    MetadataTime(Metadata metadata, MetadataReader reader, Clock clock) {
-        this.metadata = metadata;
+    MetadataAdministration(MetadataReader reader, Clock clock) {
+        this.metadata = reader.metadata();
         this.reader = reader;
         this.clock = clock;
     }
 
+    /** Returns a backup, which the caller must read and close. */
+    public CompletionStage<BackupSource> export() {
+        return metadata.export();
+    }
+
+    /** Checks the rows of this process's metadata against each other. */
+    public CompletionStage<FsckResult> fsck() {
+        return metadata.fsck()
+                .thenApply(report -> new FsckResult(report.index(), report.rows(), report.problems(), report.first()));
+    }
+
     /** Changes nothing unless the time is ahead. Fails with CONFLICT if the other members' clocks keep it ahead. */
-    CompletionStage<TimeReset> reset() {
+    public CompletionStage<TimeReset> resetTime() {
         return reader.read(new Query.GetTime()).thenCompose(before -> {
             if (!isAhead(before)) {
                 return CompletableFuture.completedFuture(new TimeReset(false, before.toString(), before.toString()));

@@ -1,0 +1,179 @@
+package flare.admin;
+
+import flare.admin.json.CertificateStatus;
+import flare.admin.json.NodeStatus;
+import flare.admin.json.Status;
+import flare.metadata.ClusterState;
+import flare.metadata.Command;
+import flare.metadata.Metadata;
+import flare.metadata.Query;
+import flare.metadata.RaftStatus;
+import flare.model.FlareException;
+import flare.telemetry.BuildInfo;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** The readiness and status of an API process, from the metadata and from this process's probes of the data nodes. */
+public final class ClusterStatus implements ProcessStatus {
+    private static final String NOT_INITIALIZED = "the cluster is not initialized yet";
+
+    private final Metadata metadata;
+    private final MetadataReader reader;
+    private final ClusterNodes dataNodes;
+    private final BackgroundWork work;
+    private final KeyAdministration keys;
+    private final Supplier<Optional<CertificateStatus>> certificate;
+    private final Supplier<List<String>> localReasons;
+
+    /** @param localReasons the reasons why the data nodes in this process are not ready */
+    public ClusterStatus(
+            MetadataReader reader,
+            ClusterNodes dataNodes,
+            BackgroundWork work,
+            KeyAdministration keys,
+            Supplier<Optional<CertificateStatus>> certificate,
+            Supplier<List<String>> localReasons) {
+        this.metadata = reader.metadata();
+        this.reader = reader;
+        this.dataNodes = dataNodes;
+        this.work = work;
+        this.keys = keys;
+        this.certificate = certificate;
+        this.localReasons = localReasons;
+    }
+
+    @Override
+    public CompletionStage<List<String>> notReadyReasons() {
+        return reader.read(new Query.GetCluster())
+                .handle((cluster, failure) ->
+                        notReadyReasons(failure == null ? clusterProblem(cluster) : Optional.of(unreadable(failure))));
+    }
+
+    /** @param first what the metadata or the data nodes have against it */
+    private List<String> notReadyReasons(Optional<String> first) {
+        List<String> reasons = new ArrayList<>(first.stream().toList());
+        metadata.lostFiles().ifPresent(reasons::add);
+        if (!metadata.status().sessionLive()) {
+            reasons.add("this process has no live session with the metadata, so it can't write");
+        }
+        reasons.addAll(localReasons.get());
+        return List.copyOf(reasons);
+    }
+
+    private Optional<String> clusterProblem(Optional<ClusterState> cluster) {
+        return cluster.isEmpty()
+                ? Optional.of(NOT_INITIALIZED)
+                : dataNodes.tooFewUsable(cluster.get().settings());
+    }
+
+    @Override
+    public CompletionStage<Status> status() {
+        CompletableFuture<Optional<ClusterState>> cluster = reader.read(new Query.GetCluster());
+        CompletableFuture<List<NodeStatus>> nodes = dataNodes.list();
+        CompletableFuture<Query.Sessions> sessions = reader.read(new Query.ListSessions());
+        CompletableFuture<Query.Counts> counts = reader.read(new Query.GetCounts());
+        CompletableFuture<Query.Space> space = reader.read(new Query.GetSpace());
+        return CompletableFuture.allOf(cluster, nodes, sessions, counts, space)
+                .handle((done, failure) -> failure == null
+                        ? status(cluster.join(), nodes.join(), sessions.join(), counts.join(), space.join())
+                        : withoutMetadata(unreadable(failure)));
+    }
+
+    private Status status(
+            Optional<ClusterState> cluster,
+            List<NodeStatus> nodes,
+            Query.Sessions sessions,
+            Query.Counts counts,
+            Query.Space space) {
+        int copies = cluster.map(state -> state.settings().wantedCopies()).orElse(1);
+        return new Status(
+                BuildInfo.version(),
+                cluster.map(SettingsAdministration::toJson).orElse(null),
+                raft(metadata.status(), sessions.live()),
+                nodes,
+                sessions(sessions),
+                new Status.Counts(
+                        counts.objects(),
+                        counts.blobs(),
+                        counts.chunks(),
+                        counts.deadBlobs(),
+                        counts.freed(),
+                        counts.pending(),
+                        counts.repairs() + copiesOnLost(nodes)),
+                SpaceSums.of(space, nodes, copies),
+                work.workers(),
+                certificate.get().orElse(null),
+                cluster.isPresent() ? null : NOT_INITIALIZED,
+                notReadyReasons(clusterProblem(cluster)),
+                Warnings.of(metadata, cluster, nodes, keys));
+    }
+
+    /** Their chunks come to the repair queue only as healing gets to them. */
+    private static long copiesOnLost(List<NodeStatus> nodes) {
+        return nodes.stream()
+                .filter(node -> node.state().equals("lost"))
+                .mapToLong(NodeStatus::copies)
+                .sum();
+    }
+
+    private Status withoutMetadata(String problem) {
+        return Status.withoutMetadata(
+                BuildInfo.version(),
+                raft(metadata.status(), List.of()),
+                work.workers(),
+                certificate.get().orElse(null),
+                problem,
+                notReadyReasons(Optional.of(problem)));
+    }
+
+    @Override
+    public CompletionStage<Query.BucketSpacePage> bucketSpace(int limit) {
+        return reader.read(new Query.ListBucketSpace("", limit));
+    }
+
+    private static Status.Raft raft(RaftStatus status, List<Query.SessionInfo> live) {
+        Optional<String> leader =
+                status.leader().map(peer -> Command.OpenSession.processOf(peer).toString());
+        return new Status.Raft(
+                status.peer(),
+                status.leader().orElse(null),
+                status.term(),
+                status.leadingTerm().isPresent(),
+                status.appliedIndex(),
+                status.committedIndex(),
+                status.sessionLive(),
+                status.voters().size(),
+                live.stream()
+                        .filter(session ->
+                                leader.filter(session.process()::equals).isPresent())
+                        .flatMap(session -> session.url().stream())
+                        .map(URI::toString)
+                        .reduce((older, newer) -> newer)
+                        .orElse(null));
+    }
+
+    private static Status.Sessions sessions(Query.Sessions sessions) {
+        return new Status.Sessions(
+                sessions.live().stream()
+                        .map(session -> new Status.Session(
+                                session.id(),
+                                session.process(),
+                                session.writeMark(),
+                                session.readMark(),
+                                session.lastRenewed().toString(),
+                                session.url().map(URI::toString).orElse(null)))
+                        .toList(),
+                sessions.live().isEmpty() ? null : sessions.lowestReadMark());
+    }
+
+    private static String unreadable(Throwable failure) {
+        Throwable cause = FlareException.unwrap(failure);
+        return "the metadata can't be read: "
+                + (cause instanceof FlareException ? String.valueOf(cause.getMessage()) : cause.toString());
+    }
+}

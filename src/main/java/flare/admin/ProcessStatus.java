@@ -1,0 +1,18 @@
+package flare.admin;
+
+import flare.admin.json.Status;
+import flare.metadata.Query;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** The readiness and status that every process reports, whether or not it has the metadata. */
+public interface ProcessStatus {
+    /** Returns the reasons why the process cannot serve requests now, or an empty list. Never fails. */
+    CompletionStage<List<String>> notReadyReasons();
+
+    /** Returns the status. A missing Raft leader is reported in the status and is not a failure. */
+    CompletionStage<Status> status();
+
+    /** Returns the space used by the first buckets. Fails if the metadata is unavailable. */
+    CompletionStage<Query.BucketSpacePage> bucketSpace(int limit);
+}

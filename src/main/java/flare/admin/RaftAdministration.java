@@ -1,0 +1,42 @@
+package flare.admin;
+
+import flare.admin.json.RaftPeerStatus;
+import flare.metadata.Metadata;
+import flare.metadata.RaftChange;
+import flare.metadata.RaftPeerView;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Lists and changes the members of the metadata's Raft group. */
+public final class RaftAdministration {
+    private final Metadata metadata;
+
+    RaftAdministration(Metadata metadata) {
+        this.metadata = metadata;
+    }
+
+    /** Queries every member for its current state. */
+    public CompletionStage<List<RaftPeerStatus>> list() {
+        return metadata.peers()
+                .list()
+                .thenApply(
+                        peers -> peers.stream().map(RaftAdministration::toJson).toList());
+    }
+
+    /** Returns the members after the change. Fails with CONFLICT if the change would weaken the group. */
+    public CompletionStage<List<RaftPeerStatus>> change(RaftChange change) {
+        return metadata.peers().change(change).thenCompose(done -> list());
+    }
+
+    private static RaftPeerStatus toJson(RaftPeerView view) {
+        return new RaftPeerStatus(
+                view.id(),
+                view.address(),
+                view.role(),
+                view.voter(),
+                view.term(),
+                view.committedIndex(),
+                view.appliedIndex(),
+                view.lag());
+    }
+}

@@ -1,0 +1,86 @@
+package flare.admin.http;
+
+import flare.admin.json.AdminJson;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.marshallers.jackson.Jackson;
+import org.apache.pekko.http.javadsl.marshalling.Marshaller;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.RequestEntity;
+import org.apache.pekko.http.javadsl.model.StatusCode;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.AllDirectives;
+import org.apache.pekko.http.javadsl.server.PathMatcher0;
+import org.apache.pekko.http.javadsl.server.PathMatchers;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** The routes of one subject of the admin API, and the directives that all subjects share. */
+abstract class AdminRoutes extends AllDirectives {
+    /** The longest time for which a slow response sends nothing. */
+    static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(30);
+
+    private static final Marshaller<Object, RequestEntity> JSON = Jackson.marshaller(AdminJson.mapper());
+
+    abstract Route route();
+
+    /** Responds to GET and HEAD on the path with the service's result as JSON. */
+    final Route getJson(String path, Supplier<CompletionStage<?>> service) {
+        return at(path, () -> getOrHead(() -> json(service.get())));
+    }
+
+    final Route getJson(String path, Function<QueryParameters, CompletionStage<?>> service) {
+        return at(path, () -> getOrHead(() -> withQuery(query -> json(service.apply(query)))));
+    }
+
+    /** Responds to POST on the path with the service's result as JSON. */
+    final Route postJson(String path, Supplier<CompletionStage<?>> service) {
+        return at(path, () -> post(() -> json(service.get())));
+    }
+
+    final Route postJson(String path, Function<QueryParameters, CompletionStage<?>> service) {
+        return at(path, () -> post(() -> withQuery(query -> json(service.apply(query)))));
+    }
+
+    /** Matches the rest of the request's path against a literal such as {@code /admin/nodes}. */
+    final Route at(String path, Supplier<Route> inner) {
+        return rawPathPrefix(literal(path), () -> pathEnd(inner));
+    }
+
+    /** Matches the start of the request's path. */
+    final Route under(String prefix, Supplier<Route> inner) {
+        return rawPathPrefix(literal(prefix), inner);
+    }
+
+    private static PathMatcher0 literal(String path) {
+        return PathMatchers.separateOnSlashes(path);
+    }
+
+    final Route getOrHead(Supplier<Route> inner) {
+        return extractMethod(method -> method.equals(HttpMethods.HEAD) ? inner.get() : get(inner));
+    }
+
+    final Route withQuery(Function<QueryParameters, Route> inner) {
+        return extractUri(uri -> inner.apply(new QueryParameters(uri.query())));
+    }
+
+    /** Waits for the request body. Fails with INVALID_REQUEST if the body is incomplete or too long. */
+    final Route withBody(Function<AdminBody, Route> inner) {
+        return extractRequest(request -> onSuccess(AdminBody.of(request), inner));
+    }
+
+    /** Responds to a wrong method with a 405 that lists the allowed methods only in its body. */
+    final Route withoutAllowHeader(Supplier<Route> inner) {
+        return mapResponse(
+                response -> response.removeHeader("Allow"), () -> handleRejections(ErrorResponses.REJECTIONS, inner));
+    }
+
+    final Route json(CompletionStage<?> result) {
+        return onSuccess(result, value -> json(StatusCodes.OK, value));
+    }
+
+    final Route json(StatusCode status, Object value) {
+        return complete(status, value, JSON);
+    }
+}

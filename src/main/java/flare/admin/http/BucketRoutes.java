@@ -1,0 +1,62 @@
+package flare.admin.http;
+
+import flare.admin.BucketDocuments;
+import flare.admin.SpaceReport;
+import flare.admin.json.BucketQuota;
+import flare.admin.json.SpaceStatus;
+import flare.metadata.Query;
+import flare.model.BucketName;
+import flare.model.Quota;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** Buckets: their S3 configuration documents, their quotas and the space that they use. */
+final class BucketRoutes extends AdminRoutes {
+    private static final long DEFAULT_PAGE_SIZE = 1_000;
+    private static final long MAX_PAGE_SIZE = 10_000;
+
+    private final BucketDocuments documents;
+    private final SpaceReport space;
+
+    BucketRoutes(BucketDocuments documents, SpaceReport space) {
+        this.documents = documents;
+        this.space = space;
+    }
+
+    @Override
+    Route route() {
+        return concat(
+                at("/admin/buckets/settings", () -> withoutAllowHeader(() -> withBody(this::settings))),
+                postJson(
+                        "/admin/buckets/quota",
+                        query -> setQuota(query.allowOnly("bucket", "max-bytes", "max-objects"))),
+                getJson("/admin/space", query -> listSpace(query.allowOnly("after", "limit"))));
+    }
+
+    private Route settings(AdminBody body) {
+        return withQuery(query -> concat(
+                get(() -> json(documents.of(bucket(query)))),
+                put(() -> json(documents.put(bucket(query), query.require("setting"), body.bytes()))),
+                delete(() -> json(documents.remove(bucket(query), query.require("setting"))))));
+    }
+
+    /** Removes the quota if the query has neither limit. */
+    private CompletionStage<BucketQuota> setQuota(QueryParameters query) {
+        return space.setQuota(
+                bucket(query),
+                new Quota(
+                        query.getLong("max-bytes", 1, Long.MAX_VALUE),
+                        query.getLong("max-objects", 1, Long.MAX_VALUE)));
+    }
+
+    private CompletionStage<SpaceStatus> listSpace(QueryParameters query) {
+        int limit = query.getLong("limit", 1, MAX_PAGE_SIZE)
+                .orElse(DEFAULT_PAGE_SIZE)
+                .intValue();
+        return space.report(new Query.ListBucketSpace(query.get("after").orElse(""), limit));
+    }
+
+    private static BucketName bucket(QueryParameters query) {
+        return new BucketName(query.require("bucket"));
+    }
+}

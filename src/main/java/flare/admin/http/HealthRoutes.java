@@ -1,0 +1,52 @@
+package flare.admin.http;
+
+import flare.admin.ProcessStatus;
+import flare.admin.json.Readiness;
+import flare.model.FlareException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** Liveness and readiness. Both are open to everyone, but only administrators see the details of a reason. */
+final class HealthRoutes extends AdminRoutes {
+    private final ProcessStatus process;
+    private final Predicate<HttpRequest> isAdministrator;
+    private volatile boolean stopping;
+
+    HealthRoutes(ProcessStatus process, Predicate<HttpRequest> isAdministrator) {
+        this.process = process;
+        this.isAdministrator = isAdministrator;
+    }
+
+    void stopping() {
+        stopping = true;
+    }
+
+    @Override
+    Route route() {
+        return concat(
+                getJson("/health/live", () -> CompletableFuture.completedFuture(Map.of("live", true))),
+                at("/health/ready", () -> getOrHead(() -> extractRequest(this::ready))));
+    }
+
+    private Route ready(HttpRequest request) {
+        return onSuccess(
+                notReadyReasons().thenApply(Readiness::of),
+                readiness -> json(
+                        readiness.ready() ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE,
+                        isAdministrator.test(request) ? readiness : readiness.withoutDetails()));
+    }
+
+    private CompletionStage<List<String>> notReadyReasons() {
+        if (stopping) {
+            return CompletableFuture.completedFuture(List.of("this process is stopping"));
+        }
+        return process.notReadyReasons()
+                .exceptionally(failure -> List.of("the readiness check failed: " + FlareException.unwrap(failure)));
+    }
+}

@@ -1,0 +1,59 @@
+package flare.admin.http;
+
+import flare.admin.BackgroundWork;
+import flare.admin.MetadataAdministration;
+import flare.backup.BackupSource;
+import flare.model.Fault;
+import flare.model.FlareException;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpMethod;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** The metadata as a whole: export, log time, and consistency checks of its rows and against the disks. */
+final class MetadataRoutes extends AdminRoutes {
+    private final MetadataAdministration metadata;
+    private final BackgroundWork work;
+    private final SlowResponses slow;
+
+    MetadataRoutes(MetadataAdministration metadata, BackgroundWork work, SlowResponses slow) {
+        this.metadata = metadata;
+        this.work = work;
+        this.slow = slow;
+    }
+
+    @Override
+    Route route() {
+        return concat(
+                at("/admin/metadata/export", () -> concat(get(this::export), extractMethod(this::rejectHead))),
+                postJson("/admin/metadata/reset-time", metadata::resetTime),
+                at("/admin/fsck", () -> post(() -> slow.complete(metadata.fsck()))),
+                at("/admin/fsck/disks", () -> post(() -> compareDisks(false))),
+                at("/admin/fsck/disks/repair", () -> post(() -> compareDisks(true))));
+    }
+
+    /** Streams at the client's pace. A failure aborts the response, so a partial backup never looks complete. */
+    private Route export() {
+        return onSuccess(metadata.export(), backup -> {
+            Source<ByteString, NotUsed> bytes = Source.unfoldResource(
+                            () -> backup, BackupSource::next, BackupSource::close)
+                    .map(ByteString::fromArrayUnsafe);
+            return complete(HttpEntities.createChunked(ContentTypes.APPLICATION_OCTET_STREAM, bytes));
+        });
+    }
+
+    /** HEAD would start an export that is never read. */
+    private Route rejectHead(HttpMethod method) {
+        return method.equals(HttpMethods.HEAD)
+                ? failWith(new FlareException(Fault.METHOD_NOT_ALLOWED, "Use GET to export the metadata"))
+                : reject();
+    }
+
+    private Route compareDisks(boolean repair) {
+        return complete(JsonLines.of(work.compareDisks(repair), KEEP_ALIVE_INTERVAL));
+    }
+}

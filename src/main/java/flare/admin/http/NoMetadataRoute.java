@@ -1,0 +1,18 @@
+package flare.admin.http;
+
+import flare.admin.LocalProcess;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** Replaces all cluster routes in a process without metadata. Its error says why the process cannot serve them. */
+final class NoMetadataRoute extends AdminRoutes {
+    private final LocalProcess process;
+
+    NoMetadataRoute(LocalProcess process) {
+        this.process = process;
+    }
+
+    @Override
+    Route route() {
+        return under("/admin/", () -> failWith(process.noMetadata()));
+    }
+}

@@ -1,0 +1,52 @@
+package flare.admin.http;
+
+import flare.admin.ProcessStatus;
+import flare.admin.doctor.Doctor;
+import flare.telemetry.Metrics;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** Status, doctor and metrics, which every process serves whether or not it has the metadata. */
+final class ProcessRoutes extends AdminRoutes {
+    private final ProcessStatus process;
+    private final Doctor doctor;
+    private final Scrape scrape;
+
+    ProcessRoutes(ProcessStatus process, Doctor doctor, Scrape scrape) {
+        this.process = process;
+        this.doctor = doctor;
+        this.scrape = scrape;
+    }
+
+    ProcessStatus status() {
+        return process;
+    }
+
+    @Override
+    Route route() {
+        return concat(
+                at("/metrics", () -> getOrHead(this::metrics)),
+                getJson("/admin/status", process::status),
+                getJson("/admin/doctor", doctor::examine),
+                getJson("/admin/figures", this::history));
+    }
+
+    private Route metrics() {
+        ContentType type = ContentTypes.parse(Metrics.CONTENT_TYPE);
+        return onSuccess(
+                scrape.collect(process),
+                text -> complete(HttpResponse.create().withEntity(type, text.getBytes(StandardCharsets.UTF_8))));
+    }
+
+    private CompletionStage<?> history(QueryParameters query) {
+        Optional<Instant> since = query.parse("since", Instant::parse, "a time such as 2026-01-31T12:00:00Z");
+        return CompletableFuture.completedFuture(scrape.history().since(since.orElse(Instant.MIN)));
+    }
+}
