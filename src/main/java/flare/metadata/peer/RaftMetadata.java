@@ -86,6 +86,16 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
     private static final AtomicInteger INSTANCES = new AtomicInteger();
 
+    /** Queries that read only a few rows, so that running them on the caller's thread is cheaper than switching. */
+    private static final Set<Class<?>> LOOKUPS = Set.of(
+            Query.GetCluster.class,
+            Query.FindBucket.class,
+            Query.FindWriteTarget.class,
+            Query.GetBucket.class,
+            Query.CheckQuota.class,
+            Query.StatObject.class,
+            Query.OpenObject.class);
+
     private final RatisNode node;
     private final FullScans walks;
     private final LiveSession session;
@@ -271,7 +281,9 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             return CompletableFuture.failedFuture(Unavailable.because("The metadata state machine has failed"));
         }
         if (node.confirmed()) {
-            return isLookup(query) ? answer(query) : CompletableFuture.supplyAsync(() -> query(query), readers);
+            return LOOKUPS.contains(query.getClass())
+                    ? answer(query)
+                    : CompletableFuture.supplyAsync(() -> query(query), readers);
         }
         CompletableFuture<Void> confirmed = new CompletableFuture<>();
         reads.tell(new ReadActor.Confirm(confirmed));
@@ -412,17 +424,6 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    /** Returns true for queries that read only a few rows, which is cheaper than switching threads. */
-    private static boolean isLookup(Query<?> query) {
-        return query instanceof Query.GetCluster
-                || query instanceof Query.FindBucket
-                || query instanceof Query.FindWriteTarget
-                || query instanceof Query.GetBucket
-                || query instanceof Query.CheckQuota
-                || query instanceof Query.StatObject
-                || query instanceof Query.OpenObject;
     }
 
     private <R> CompletionStage<R> answer(Query<R> query) {

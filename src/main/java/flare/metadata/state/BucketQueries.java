@@ -27,6 +27,12 @@ import org.jspecify.annotations.Nullable;
 /** Runs queries about buckets on one snapshot. */
 final class BucketQueries {
 
+    static final HandlerTable<BucketQueries> HANDLERS = new HandlerTable<BucketQueries>()
+            .onQuery(Query.FindBucket.class, (queries, query) -> queries.find(query.name()))
+            .onQuery(Query.FindWriteTarget.class, (queries, query) -> queries.writeTarget(query.name()))
+            .onQuery(Query.GetBucket.class, (queries, query) -> queries.get(query.name()))
+            .onQuery(Query.ListBuckets.class, BucketQueries::list);
+
     private final RowReader rows;
 
     BucketQueries(RowReader rows) {

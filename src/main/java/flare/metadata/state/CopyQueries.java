@@ -31,34 +31,20 @@ import org.jspecify.annotations.Nullable;
 /** Runs queries about chunks and their copies on one snapshot. The cost of each is proportional to its result. */
 final class CopyQueries {
 
+    static final HandlerTable<CopyQueries> HANDLERS = new HandlerTable<CopyQueries>()
+            .onQuery(Query.ListChunks.class, CopyQueries::readableChunks)
+            .onQuery(Query.ScanChunks.class, CopyQueries::scan)
+            .onQuery(Query.ListDeadBlobs.class, (queries, query) -> queries.dead(query.limit()))
+            .onQuery(Query.ListFreed.class, CopyQueries::freed)
+            .onQuery(Query.FindFreed.class, CopyQueries::findFreed)
+            .onQuery(Query.ListPending.class, CopyQueries::pending)
+            .onQuery(Query.ListRepairs.class, CopyQueries::repairs)
+            .onQuery(Query.ExplainCopies.class, CopyQueries::explain);
+
     private final RowReader rows;
 
     CopyQueries(RowReader rows) {
         this.rows = rows;
-    }
-
-    Object ask(Query<?> query) {
-        if (query instanceof Query.ListChunks list) {
-            checkLimit(list.limit());
-            return readableChunks(list.blob(), list.fromOrdinal(), list.limit());
-        } else if (query instanceof Query.ListDeadBlobs list) {
-            return dead(list.limit());
-        } else if (query instanceof Query.ListFreed list) {
-            return freed(list);
-        } else if (query instanceof Query.FindFreed find) {
-            return freed(find);
-        } else if (query instanceof Query.ListPending list) {
-            return pending(list);
-        } else if (query instanceof Query.ListRepairs list) {
-            return repairs(list);
-        } else if (query instanceof Query.ExplainCopies explain) {
-            return explain(explain);
-        } else if (query instanceof Query.ScanChunks scan) {
-            checkLimit(scan.limit());
-            byte[] from = scan.after().map(Keys::chunk).map(Keys::after).orElse(Keys.FIRST);
-            return chunks(from, Keys.LAST, scan.limit());
-        }
-        throw new AssertionError("no answer to " + query.getClass());
     }
 
     static void checkLimit(int limit) {
@@ -75,10 +61,12 @@ final class CopyQueries {
      * Lists chunks, including the FREED copies that a pinned read may still use. A read of a large object fetches its
      * chunks page by page, and the blob may be deleted in the meantime.
      */
-    private List<ChunkRecord> readableChunks(BlobId blob, int fromOrdinal, int limit) {
+    private List<ChunkRecord> readableChunks(Query.ListChunks list) {
+        checkLimit(list.limit());
         List<ChunkRecord> chunks = new ArrayList<>();
-        try (RowScan scan = rows.scan(Family.CHUNK, Keys.chunk(blob, fromOrdinal), Keys.prefixEnd(Keys.blob(blob)))) {
-            while (chunks.size() < limit && scan.next()) {
+        try (RowScan scan = rows.scan(
+                Family.CHUNK, Keys.chunk(list.blob(), list.fromOrdinal()), Keys.prefixEnd(Keys.blob(list.blob())))) {
+            while (chunks.size() < list.limit() && scan.next()) {
                 ChunkRow row = chunk(scan.value());
                 List<Integer> nodes = row.getNodesCount() == 0 ? row.getFreedNodesList() : row.getNodesList();
                 chunks.add(new ChunkRecord(
@@ -86,6 +74,11 @@ final class CopyQueries {
             }
         }
         return chunks;
+    }
+
+    private List<ChunkRecord> scan(Query.ScanChunks scan) {
+        checkLimit(scan.limit());
+        return chunks(scan.after().map(Keys::chunk).map(Keys::after).orElse(Keys.FIRST), Keys.LAST, scan.limit());
     }
 
     private List<ChunkRecord> chunks(byte[] from, byte[] to, int limit) {
@@ -131,7 +124,7 @@ final class CopyQueries {
         return freed;
     }
 
-    private Optional<Command.FreedCopy> freed(Query.FindFreed find) {
+    private Optional<Command.FreedCopy> findFreed(Query.FindFreed find) {
         return Optional.ofNullable(rows.get(Family.FREED, Keys.copy(find.node(), find.chunk())))
                 .map(row -> new Command.FreedCopy(find.node(), find.chunk(), index(row, Family.FREED)));
     }

@@ -1,6 +1,7 @@
 package flare.metadata.state;
 
 import flare.metadata.Command;
+import flare.metadata.Query;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -8,43 +9,46 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Which method carries out which command: one for each. Every class of commands registers its own, and {@link EntryApplier} has
- * all of them.
+ * Maps each command or query type to its handler. The compiler checks that a handler returns the right result type.
  *
- * @param <T> what has the methods
+ * @param <T> the class that the handlers are called on
  */
 final class HandlerTable<T> {
 
-    private final Map<Class<?>, BiFunction<T, Command<?>, Object>> handlers = new HashMap<>();
+    private final Map<Class<?>, BiFunction<T, Object, Object>> handlers = new HashMap<>();
 
-    /** @param handler answers the command's result, or throws {@link flare.model.FlareException} before it writes anything */
-    <R, C extends Command<R>> HandlerTable<T> on(Class<C> command, BiFunction<T, C, R> handler) {
-        add(command, (target, one) -> handler.apply(target, command.cast(one)));
+    /** Adds a command's handler, which may throw {@link flare.model.FlareException} only before its first write. */
+    <R, C extends Command<R>> HandlerTable<T> on(Class<C> type, BiFunction<T, C, R> handler) {
+        return add(type, handler);
+    }
+
+    <R, Q extends Query<R>> HandlerTable<T> onQuery(Class<Q> type, BiFunction<T, Q, R> handler) {
+        return add(type, handler);
+    }
+
+    /** Adds all handlers of another table. They are called on the object that {@code part} returns. */
+    <U> HandlerTable<T> onAll(HandlerTable<U> other, Function<T, U> part) {
+        other.handlers.forEach(
+                (type, handler) -> add(type, (target, request) -> handler.apply(part.apply(target), request)));
         return this;
     }
 
-    /** @param part answers what has the others' methods */
-    <U> HandlerTable<T> onAll(HandlerTable<U> others, Function<T, U> part) {
-        others.handlers.forEach(
-                (command, handler) -> add(command, (target, one) -> handler.apply(part.apply(target), one)));
-        return this;
-    }
-
-    private void add(Class<?> command, BiFunction<T, Command<?>, Object> handler) {
-        if (handlers.put(command, handler) != null) {
-            throw new AssertionError("two effects of " + command);
+    private <M> HandlerTable<T> add(Class<M> type, BiFunction<T, M, ?> handler) {
+        if (handlers.put(type, (target, request) -> handler.apply(target, type.cast(request))) != null) {
+            throw new AssertionError("Duplicate handler for " + type);
         }
+        return this;
     }
 
     Set<Class<?>> types() {
         return handlers.keySet();
     }
 
-    Object handle(Command<?> command, T target) {
-        BiFunction<T, Command<?>, Object> handler = handlers.get(command.getClass());
+    Object handle(Object request, T target) {
+        BiFunction<T, Object, Object> handler = handlers.get(request.getClass());
         if (handler == null) {
-            throw new AssertionError("no effect of " + command.getClass());
+            throw new AssertionError("No handler for " + request.getClass());
         }
-        return handler.apply(target, command);
+        return handler.apply(target, request);
     }
 }

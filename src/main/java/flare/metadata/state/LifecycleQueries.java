@@ -23,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 /** Runs queries about lifecycle rules on one snapshot. */
 public final class LifecycleQueries {
 
+    static final HandlerTable<LifecycleQueries> HANDLERS = new HandlerTable<LifecycleQueries>()
+            .onQuery(Query.ListLifecycleBuckets.class, LifecycleQueries::buckets)
+            .onQuery(
+                    Query.ListDueVersions.class,
+                    (queries, query) -> new DueVersions(queries.rows, queries, query).page());
+
     private final RowReader rows;
     /** The decoded rules by bucket id, cached because one query checks many uploads of the same bucket. */
     private final Map<Long, Query.NumberedRules> read = new HashMap<>();

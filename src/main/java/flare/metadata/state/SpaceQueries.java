@@ -21,6 +21,10 @@ import java.util.Optional;
 /** Runs queries about space usage on one snapshot. */
 final class SpaceQueries {
 
+    static final HandlerTable<SpaceQueries> HANDLERS = new HandlerTable<SpaceQueries>()
+            .onQuery(Query.GetSpace.class, (queries, query) -> queries.space())
+            .onQuery(Query.ListBucketSpace.class, SpaceQueries::buckets);
+
     private final RowReader rows;
     private final CountersRow counters;
     private final boolean counted;

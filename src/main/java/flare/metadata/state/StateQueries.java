@@ -1,5 +1,7 @@
 package flare.metadata.state;
 
+import com.google.protobuf.Parser;
+import flare.metadata.ClusterState;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.metadata.codec.CommandCheck;
@@ -42,8 +44,35 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Answers about cluster, sessions, buckets and objects, from one snapshot. */
+/** Dispatches every query on one snapshot, and runs the queries about objects and the cluster itself. */
 final class StateQueries {
+
+    static final HandlerTable<StateQueries> HANDLERS = new HandlerTable<StateQueries>()
+            .onAll(BucketQueries.HANDLERS, queries -> queries.buckets)
+            .onAll(CopyQueries.HANDLERS, queries -> queries.copies)
+            .onAll(LifecycleQueries.HANDLERS, queries -> queries.lifecycles)
+            .onAll(SpaceQueries.HANDLERS, queries -> new SpaceQueries(queries.rows))
+            .onAll(UploadQueries.HANDLERS, queries -> new UploadQueries(queries.rows, queries.lifecycles))
+            .onAll(UserQueries.HANDLERS, queries -> new UserQueries(queries.rows))
+            .onQuery(
+                    Query.StatObject.class,
+                    (queries, query) -> queries.object(query.bucket(), query.key(), query.version()))
+            .onQuery(Query.OpenObject.class, StateQueries::open)
+            .onQuery(Query.ListObjects.class, StateQueries::listObjects)
+            .onQuery(Query.ListVersions.class, StateQueries::listVersions)
+            .onQuery(Query.ListObjectParts.class, StateQueries::parts)
+            .onQuery(Query.ListContentKeys.class, StateQueries::contentKeys)
+            .onQuery(Query.CheckQuota.class, StateQueries::checkQuota)
+            .onQuery(
+                    Query.GetLifecycle.class,
+                    (queries, query) -> queries.lifecycles.rules(queries.bucket(query.bucket())))
+            .onQuery(Query.GetCluster.class, (queries, query) -> queries.cluster())
+            .onQuery(Query.GetTime.class, (queries, query) -> TimeCommands.read(queries.rows))
+            .onQuery(Query.GetMasterKeys.class, (queries, query) -> KeyCommands.read(queries.rows))
+            .onQuery(Query.GetCounts.class, (queries, query) -> queries.counts())
+            .onQuery(Query.GetWorker.class, (queries, query) -> queries.worker(query.worker()))
+            .onQuery(Query.ListNodes.class, (queries, query) -> queries.nodes())
+            .onQuery(Query.ListSessions.class, (queries, query) -> queries.sessions());
 
     /** The number of chunks returned with an opened object, so that most reads need no second query. */
     static final int FIRST_CHUNKS = 64;
@@ -52,8 +81,6 @@ final class StateQueries {
     private final CopyQueries copies;
     private final BucketQueries buckets;
     private final VersionRows versions;
-    private final UploadQueries uploads;
-    private final UserQueries users;
     private final LifecycleQueries lifecycles;
 
     StateQueries(RowReader rows) {
@@ -62,106 +89,36 @@ final class StateQueries {
         this.buckets = new BucketQueries(rows);
         this.versions = new VersionRows(rows);
         this.lifecycles = new LifecycleQueries(rows);
-        this.uploads = new UploadQueries(rows, lifecycles);
-        this.users = new UserQueries(rows);
     }
 
-    /** What each query answers is its type parameter; the dispatch below is where that is held true. */
-    @SuppressWarnings("unchecked")
+    @SuppressWarnings("unchecked") // The table only accepts handlers that return the result type of their query.
     <R> R execute(Query<R> query) {
-        return (R) ask(query);
+        return (R) HANDLERS.handle(query, this);
     }
 
-    private Object ask(Query<?> query) {
-        if (query instanceof Query.StatObject stat) {
-            return object(stat.bucket(), stat.key(), stat.version());
-        } else if (query instanceof Query.OpenObject open) {
-            return open(open);
-        } else if (query instanceof Query.ListObjects list) {
-            bucket(list.bucket());
-            CopyQueries.checkLimit(list.limit());
-            return new ObjectListing(rows, list).page();
-        } else if (query instanceof Query.FindBucket find) {
-            return buckets.find(find.name());
-        } else if (query instanceof Query.CheckQuota check) {
-            return checkQuota(check);
-        } else if (query instanceof Query.FindWriteTarget find) {
-            return buckets.writeTarget(find.name());
-        } else if (query instanceof Query.GetBucket get) {
-            return buckets.get(get.name());
-        } else if (query instanceof Query.ListBuckets list) {
-            return buckets.list(list);
-        } else if (query instanceof Query.ListVersions list) {
-            bucket(list.bucket());
-            CopyQueries.checkLimit(list.limit());
-            return new VersionListing(rows, list).page();
-        } else if (query instanceof Query.ListObjectParts list) {
-            return parts(list);
-        } else if (query instanceof Query.ListContentKeys list) {
-            ObjectInfo info = object(list.bucket(), list.key(), list.version());
-            return new Query.ContentKeys(info.version(), Extents.keys(extents(info)));
-        } else if (query instanceof Query.StatUpload stat) {
-            return uploads.stat(stat.upload());
-        } else if (query instanceof Query.ListParts list) {
-            return uploads.parts(list);
-        } else if (query instanceof Query.ListUploads list) {
-            return uploads.list(list);
-        } else if (query instanceof Query.ListOldUploads list) {
-            return uploads.old(list);
-        }
-        return askUsers(query);
+    private Query.ObjectPage listObjects(Query.ListObjects list) {
+        bucket(list.bucket());
+        CopyQueries.checkLimit(list.limit());
+        return new ObjectListing(rows, list).page();
     }
 
-    private Object askUsers(Query<?> query) {
-        if (query instanceof Query.FindAccessKey find) {
-            return users.byAccessKey(find.accessKey());
-        } else if (query instanceof Query.GetUser get) {
-            return users.byId(get.id());
-        } else if (query instanceof Query.FindUser find) {
-            return users.byName(find.name());
-        } else if (query instanceof Query.GetDisplayNames name) {
-            return users.names(name.ids());
-        } else if (query instanceof Query.FindUserNames known) {
-            return users.known(known.names());
-        } else if (query instanceof Query.ListUsers list) {
-            return users.list(list);
-        }
-        return askCluster(query);
+    private Query.VersionPage listVersions(Query.ListVersions list) {
+        bucket(list.bucket());
+        CopyQueries.checkLimit(list.limit());
+        return new VersionListing(rows, list).page();
     }
 
-    private Object askCluster(Query<?> query) {
-        if (query instanceof Query.GetCluster) {
-            return Optional.ofNullable(read(Family.META, Keys.CLUSTER, ClusterValue.parser()))
-                    .map(ValueCodec::decode);
-        } else if (query instanceof Query.GetTime) {
-            return TimeCommands.read(rows);
-        } else if (query instanceof Query.ListNodes) {
-            return nodes();
-        } else if (query instanceof Query.ListSessions) {
-            return sessions();
-        } else if (query instanceof Query.GetCounts) {
-            return counts();
-        } else if (query instanceof Query.GetSpace) {
-            return new SpaceQueries(rows).space();
-        } else if (query instanceof Query.ListBucketSpace list) {
-            return new SpaceQueries(rows).buckets(list);
-        } else if (query instanceof Query.GetMasterKeys) {
-            return KeyCommands.read(rows);
-        } else if (query instanceof Query.GetLifecycle get) {
-            return lifecycles.rules(bucket(get.bucket()));
-        } else if (query instanceof Query.ListLifecycleBuckets list) {
-            return lifecycles.buckets(list);
-        } else if (query instanceof Query.ListDueVersions list) {
-            return new DueVersions(rows, lifecycles, list).page();
-        } else if (query instanceof Query.ListDueUploads list) {
-            return uploads.due(list);
-        } else if (query instanceof Query.GetWorker get) {
-            return worker(get.worker());
-        }
-        return copies.ask(query);
+    private Query.ContentKeys contentKeys(Query.ListContentKeys list) {
+        ObjectInfo info = object(list.bucket(), list.key(), list.version());
+        return new Query.ContentKeys(info.version(), Extents.keys(extents(info)));
     }
 
-    private <T> @Nullable T read(Family family, byte[] key, com.google.protobuf.Parser<T> parser) {
+    private Optional<ClusterState> cluster() {
+        return Optional.ofNullable(read(Family.META, Keys.CLUSTER, ClusterValue.parser()))
+                .map(ValueCodec::decode);
+    }
+
+    private <T> @Nullable T read(Family family, byte[] key, Parser<T> parser) {
         byte[] row = rows.get(family, key);
         return row == null ? null : EntryBatch.parse(family, row, parser);
     }

@@ -30,6 +30,13 @@ import java.util.Optional;
 /** Runs queries about multipart uploads on one snapshot. */
 final class UploadQueries {
 
+    static final HandlerTable<UploadQueries> HANDLERS = new HandlerTable<UploadQueries>()
+            .onQuery(Query.StatUpload.class, (queries, query) -> queries.stat(query.upload()))
+            .onQuery(Query.ListParts.class, UploadQueries::parts)
+            .onQuery(Query.ListUploads.class, UploadQueries::list)
+            .onQuery(Query.ListOldUploads.class, UploadQueries::old)
+            .onQuery(Query.ListDueUploads.class, UploadQueries::due);
+
     private final RowReader rows;
     private final UploadRows uploads;
     private final LifecycleQueries lifecycles;

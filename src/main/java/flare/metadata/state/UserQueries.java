@@ -30,6 +30,14 @@ import org.jspecify.annotations.Nullable;
 /** Runs queries about users on one snapshot. */
 final class UserQueries {
 
+    static final HandlerTable<UserQueries> HANDLERS = new HandlerTable<UserQueries>()
+            .onQuery(Query.FindAccessKey.class, (queries, query) -> queries.byAccessKey(query.accessKey()))
+            .onQuery(Query.GetUser.class, (queries, query) -> queries.byId(query.id()))
+            .onQuery(Query.FindUser.class, (queries, query) -> queries.byName(query.name()))
+            .onQuery(Query.GetDisplayNames.class, (queries, query) -> queries.names(query.ids()))
+            .onQuery(Query.FindUserNames.class, (queries, query) -> queries.known(query.names()))
+            .onQuery(Query.ListUsers.class, UserQueries::list);
+
     private final RowReader rows;
 
     UserQueries(RowReader rows) {

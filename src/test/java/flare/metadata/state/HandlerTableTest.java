@@ -3,12 +3,18 @@ package flare.metadata.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
+import flare.metadata.Query;
 import org.junit.jupiter.api.Test;
 
 class HandlerTableTest {
 
     @Test
-    void eachCommandHasOne() {
+    void everyCommandHasAHandler() {
         assertThat(EntryApplier.HANDLERS.types()).containsExactlyInAnyOrder(Command.class.getPermittedSubclasses());
+    }
+
+    @Test
+    void everyQueryHasAHandler() {
+        assertThat(StateQueries.HANDLERS.types()).containsExactlyInAnyOrder(Query.class.getPermittedSubclasses());
     }
 }
