@@ -39,7 +39,7 @@ public enum Ownership {
     }
 
     /** Returns true if an object written with this ACL belongs to the bucket owner instead of the uploader. */
-    public boolean isBucketOwners(Acl acl) {
+    public boolean assignsToBucketOwner(Acl acl) {
         return this == BUCKET_OWNER_ENFORCED
                 || (this == BUCKET_OWNER_PREFERRED && acl.equals(new Acl.Canned(CannedAcl.BUCKET_OWNER_FULL_CONTROL)));
     }

@@ -118,7 +118,7 @@ public final class PolicyEvaluator {
         if (request.caller().isRoot()) {
             return Decision.ALLOWED;
         }
-        RequestContext.Builder context = request.context().more();
+        RequestContext.Builder context = request.context().toBuilder();
         object.ifPresent(
                 known -> known.tags().forEach((key, value) -> context.put("s3:ExistingObjectTag/" + key, value)));
         AccessRequest complete = request.with(request.action(), request.resource(), context.build());

@@ -9,13 +9,13 @@ import java.util.Set;
 /**
  * A bucket's Block Public Access settings.
  *
- * @param acls reject requests that set a public ACL
+ * @param blockPublicAcls reject requests that set a public ACL
  * @param ignorePublicAcls ignore ACL grants to groups
  * @param blockPublicPolicy reject requests that set a public policy
  * @param restrictPublicBuckets apply the Allow statements of a public policy only to the bucket's owner
  */
 public record PublicAccessBlock(
-        boolean acls, boolean ignorePublicAcls, boolean blockPublicPolicy, boolean restrictPublicBuckets) {
+        boolean blockPublicAcls, boolean ignorePublicAcls, boolean blockPublicPolicy, boolean restrictPublicBuckets) {
 
     public static final PublicAccessBlock NONE = new PublicAccessBlock(false, false, false, false);
 
@@ -40,7 +40,7 @@ public record PublicAccessBlock(
     /** Returns true if the setting with this S3 name is enabled. */
     public boolean isEnabled(String name) {
         return switch (name) {
-            case ACLS -> acls;
+            case ACLS -> blockPublicAcls;
             case IGNORED_ACLS -> ignorePublicAcls;
             case POLICY -> blockPublicPolicy;
             case RESTRICTED -> restrictPublicBuckets;

@@ -30,7 +30,7 @@ public final class RequestContext {
         return all.size() == 1 ? Optional.of(all.get(0)) : Optional.empty();
     }
 
-    public Builder more() {
+    public Builder toBuilder() {
         return new Builder(new HashMap<>(values));
     }
 

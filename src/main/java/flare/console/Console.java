@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * The page holds no secret, only an HttpOnly cookie. Browsers also send that cookie with requests from other pages, so those
- * requests must be rejected. See {@link ConsoleRequest#requireOwnPage}.
+ * requests must be rejected. See {@link ConsoleRequest#requireSameOrigin}.
  */
 public final class Console {
 
@@ -60,7 +60,7 @@ public final class Console {
     private static final long MAX_BODY_BYTES = 64 * 1024;
 
     /** Console features that are not S3 bucket settings. */
-    private static final List<String> OWN_FEATURES = List.of("figures", "search", "share", "zip");
+    private static final List<String> CONSOLE_FEATURES = List.of("figures", "search", "share", "zip");
 
     private static final String S3 = "s3/";
     private static final String ADMIN = "admin/";
@@ -77,9 +77,9 @@ public final class Console {
     private final ActorSystem<?> system;
     private final Settings settings;
     private final Server server;
-    private final ClientAddressResolver origins;
+    private final ClientAddressResolver addressResolver;
     private final PageFiles files;
-    private final ConsoleAuth visitors;
+    private final ConsoleAuth auth;
     private final LoginRoute logins;
     private final ShareRoute shares;
     private final Transfers transfers = new Transfers();
@@ -88,10 +88,10 @@ public final class Console {
         this.system = system;
         this.settings = settings;
         this.server = server;
-        this.origins = new ClientAddressResolver(settings.http());
+        this.addressResolver = new ClientAddressResolver(settings.http());
         this.files = new PageFiles(settings.console().dir());
         LoginCookie cookie = new LoginCookie(server.cluster());
-        this.visitors = new ConsoleAuth(server.logins(), cookie, InstantSource.system());
+        this.auth = new ConsoleAuth(server.logins(), cookie, InstantSource.system());
         this.logins = new LoginRoute(server.logins(), cookie, InstantSource.system());
         this.shares = new ShareRoute(settings, server.boundPort(), InstantSource.system());
     }
@@ -106,7 +106,8 @@ public final class Console {
 
     /** Returns the response to send during startup. It makes the browser reload the page. */
     public static HttpResponse starting() {
-        return ConsoleResponses.sealed(ConsoleResponses.refusal(503, "The server is starting. Try again in a moment"))
+        return ConsoleResponses.withSecurityHeaders(
+                        ConsoleResponses.error(503, "The server is starting. Try again in a moment"))
                 .addHeader(RawHeader.create("Retry-After", "2"))
                 .addHeader(RawHeader.create("Refresh", "2"));
     }
@@ -114,10 +115,10 @@ public final class Console {
     /** Handles one request. The returned stage never fails. */
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         try {
-            return answer(request).exceptionally(failure -> failed(request, failure));
+            return dispatch(request).exceptionally(failure -> errorResponse(request, failure));
         } catch (RuntimeException e) {
-            skip(request);
-            return CompletableFuture.completedStage(failed(request, e));
+            discardBody(request);
+            return CompletableFuture.completedStage(errorResponse(request, e));
         }
     }
 
@@ -126,92 +127,92 @@ public final class Console {
         return transfers.stop(limit);
     }
 
-    private CompletionStage<HttpResponse> answer(HttpRequest http) {
+    private CompletionStage<HttpResponse> dispatch(HttpRequest http) {
         if (!http.getHeader(GuardHeaders.RAW_TARGET).orElseThrow().value().startsWith(ConsoleRequest.PREFIX)) {
-            skip(http);
+            discardBody(http);
             // The redirect is relative, because a proxy may serve the console under another path.
             return CompletableFuture.completedStage(
                     HttpResponse.create().withStatus(302).addHeader(RawHeader.create("Location", "console/")));
         }
-        ConsoleRequest request = ConsoleRequest.of(http, origins);
+        ConsoleRequest request = ConsoleRequest.of(http, addressResolver);
         Optional<Route> route = route(request.path());
         if (route.isEmpty()) {
             HttpResponse file = file(request);
-            skip(http);
+            discardBody(http);
             return CompletableFuture.completedStage(file);
         }
-        request.requireOwnPage(visitors.needNoLogin());
-        return route.get().answer(request).thenApply(ConsoleResponses::sealed);
+        request.requireSameOrigin(auth.isOpen());
+        return route.get().handle(request).thenApply(ConsoleResponses::withSecurityHeaders);
     }
 
     /** A handler for requests that must come from the console's own page. */
     @FunctionalInterface
     private interface Route {
-        CompletionStage<HttpResponse> answer(ConsoleRequest request);
+        CompletionStage<HttpResponse> handle(ConsoleRequest request);
     }
 
     private Optional<Route> route(String path) {
         if (path.startsWith(S3)) {
-            return Optional.of(request -> forLogin(request, login -> objects(request, login)));
+            return Optional.of(request -> withLogin(request, login -> forwardToS3(request, login)));
         } else if (path.startsWith(ADMIN)) {
-            return Optional.of(request -> forLogin(request, login -> administration(request, login)));
+            return Optional.of(request -> withLogin(request, login -> forwardToAdmin(request, login)));
         }
         return switch (path) {
             case "login" -> Optional.of(this::login);
             case "me" ->
-                Optional.of(request -> forLogin(request, login -> {
-                    skip(request.http());
+                Optional.of(request -> withLogin(request, login -> {
+                    discardBody(request.http());
                     return CompletableFuture.completedStage(me(request, login));
                 }));
             case "share" ->
-                Optional.of(request -> forLogin(
-                        request, login -> body(request).thenApply(body -> shares.answer(request, login, body))));
-            case "search" -> Optional.of(request -> walk(request, SearchRoute::answer));
-            case "zip" -> Optional.of(request -> walk(request, ZipRoute::answer));
+                Optional.of(request -> withLogin(
+                        request, login -> body(request).thenApply(body -> shares.handle(request, login, body))));
+            case "search" -> Optional.of(request -> withLocalClient(request, SearchRoute::handle));
+            case "zip" -> Optional.of(request -> withLocalClient(request, ZipRoute::handle));
             default -> Optional.empty();
         };
     }
 
     /** Handles a request that reads many objects, such as a search or a ZIP download. */
-    private CompletionStage<HttpResponse> walk(
-            ConsoleRequest request, BiFunction<ConsoleRequest, LocalClient, CompletionStage<HttpResponse>> answer) {
-        return forLogin(request, login -> {
-            skip(request.http());
+    private CompletionStage<HttpResponse> withLocalClient(
+            ConsoleRequest request, BiFunction<ConsoleRequest, LocalClient, CompletionStage<HttpResponse>> handler) {
+        return withLogin(request, login -> {
+            discardBody(request.http());
             requireGet(request);
 
-            return answer.apply(request, new LocalClient(system, server.objects(), login, request.http()));
+            return handler.apply(request, new LocalClient(system, server.objects(), login, request.http()));
         });
     }
 
     private CompletionStage<HttpResponse> login(ConsoleRequest request) {
         CompletionStage<byte[]> body = body(request);
         return request.method().equals("DELETE")
-                ? visitors.requireOwnLogout(request).thenCompose(own -> logins.answer(request, new byte[0]))
-                : body.thenCompose(bytes -> logins.answer(request, bytes));
+                ? auth.requireOwnLogout(request).thenCompose(own -> logins.handle(request, new byte[0]))
+                : body.thenCompose(bytes -> logins.handle(request, bytes));
     }
 
-    private CompletionStage<HttpResponse> forLogin(
-            ConsoleRequest request, Function<Login, CompletionStage<HttpResponse>> answer) {
-        return visitors.of(request)
+    private CompletionStage<HttpResponse> withLogin(
+            ConsoleRequest request, Function<Login, CompletionStage<HttpResponse>> handler) {
+        return auth.authenticate(request)
                 .whenComplete((login, failure) -> {
                     if (failure != null) {
-                        skip(request.http());
+                        discardBody(request.http());
                     }
                 })
-                .thenCompose(
-                        login -> answer.apply(login).thenApply(response -> visitors.renewed(response, request, login)));
+                .thenCompose(login ->
+                        handler.apply(login).thenApply(response -> auth.renewCookie(response, request, login)));
     }
 
     private static void requireGet(ConsoleRequest request) {
-        if (!request.reads()) {
-            throw new RefusedException(405, "This path supports only GET");
+        if (!request.isReadOnly()) {
+            throw new ConsoleException(405, "This path supports only GET");
         }
     }
 
     private HttpResponse file(ConsoleRequest request) {
         requireGet(request);
-        return files.answer(request.path(), request.headers().joined("if-none-match"))
-                .orElseThrow(() -> new RefusedException(404, "The console has no such file"))
+        return files.serve(request.path(), request.headers().joined("if-none-match"))
+                .orElseThrow(() -> new ConsoleException(404, "The console has no such file"))
                 .addHeader(RawHeader.create("X-Content-Type-Options", "nosniff"))
                 .addHeader(RawHeader.create("Referrer-Policy", "no-referrer"));
     }
@@ -221,24 +222,24 @@ public final class Console {
         return ConsoleResponses.json(
                 200,
                 new Me(
-                        visitors.needNoLogin() ? "open" : "key",
+                        auth.isOpen() ? "open" : "key",
                         login.user()
                                 .map(user -> user.name().value())
                                 .orElse(settings.s3().rootDisplayName()),
                         login.accessKey(),
-                        visitors.isAdministrator(login, request.origin()),
+                        auth.isAdministrator(login, request.origin()),
                         BuildInfo.version(),
                         settings.http().publicUrl().map(URI::toString).orElse(null),
-                        Stream.concat(BucketFeatures.supported().stream(), OWN_FEATURES.stream())
+                        Stream.concat(BucketFeatures.supported().stream(), CONSOLE_FEATURES.stream())
                                 .toList(),
                         server.cluster().get().toString()));
     }
 
-    private CompletionStage<HttpResponse> objects(ConsoleRequest request, Login login) {
+    private CompletionStage<HttpResponse> forwardToS3(ConsoleRequest request, Login login) {
         if (request.target().query().stream()
                 .anyMatch(parameter -> parameter.name().startsWith("response-"))) {
-            skip(request.http());
-            throw new RefusedException(
+            discardBody(request.http());
+            throw new ConsoleException(
                     400,
                     "The console does not accept response-* parameters, because it sets these " + "headers itself");
         }
@@ -246,16 +247,16 @@ public final class Console {
         String path = target.substring((ConsoleRequest.PREFIX + S3).length() - 1);
         return transfers
                 .run(() -> server.objects().serve(request.http(), path, login))
-                .thenApply(response -> ConsoleResponses.ofObjects(
+                .thenApply(response -> ConsoleResponses.sanitizeS3Response(
                         response,
                         request.method().equals("HEAD"),
                         request.target().rawPath()));
     }
 
-    private CompletionStage<HttpResponse> administration(ConsoleRequest request, Login login) {
-        if (!visitors.isAdministrator(login, request.origin())) {
-            skip(request.http());
-            throw new RefusedException(
+    private CompletionStage<HttpResponse> forwardToAdmin(ConsoleRequest request, Login login) {
+        if (!auth.isAdministrator(login, request.origin())) {
+            discardBody(request.http());
+            throw new ConsoleException(
                     403,
                     "Access denied: this requires the flare:Administer permission, which the "
                             + "'admin' policy grants");
@@ -272,24 +273,24 @@ public final class Console {
                 .getDataBytes()
                 .runFold(ByteString.emptyByteString(), ByteString::concat, system)
                 .thenApply(ByteString::toArray)
-                .exceptionallyCompose(failure -> CompletableFuture.failedStage(new RefusedException(
+                .exceptionallyCompose(failure -> CompletableFuture.failedStage(new ConsoleException(
                         400, "The request body is incomplete or larger than " + MAX_BODY_BYTES + " bytes")));
     }
 
     /** Discards the request body, because an unread body would block the connection. */
-    private void skip(HttpRequest request) {
+    private void discardBody(HttpRequest request) {
         request.entity().withSizeLimit(MAX_BODY_BYTES).getDataBytes().runWith(Sink.ignore(), system);
     }
 
-    static HttpResponse failed(HttpRequest request, Throwable failure) {
+    static HttpResponse errorResponse(HttpRequest request, Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
-        if (cause instanceof RefusedException refused) {
-            return ConsoleResponses.sealed(
-                    ConsoleResponses.refusal(refused.status(), String.valueOf(refused.getMessage())));
+        if (cause instanceof ConsoleException error) {
+            return ConsoleResponses.withSecurityHeaders(
+                    ConsoleResponses.error(error.status(), String.valueOf(error.getMessage())));
         }
-        if (cause instanceof S3Exception refused) {
-            return ConsoleResponses.sealed(
-                    ConsoleResponses.refusal(refused.status(), String.valueOf(refused.getMessage())));
+        if (cause instanceof S3Exception error) {
+            return ConsoleResponses.withSecurityHeaders(
+                    ConsoleResponses.error(error.status(), String.valueOf(error.getMessage())));
         }
         FlareException known = cause instanceof FlareException flare
                 ? flare
@@ -305,6 +306,6 @@ public final class Console {
             }
             message += " (request " + id + ")";
         }
-        return ConsoleResponses.sealed(ConsoleResponses.refusal(Refusal.statusOf(known.fault()), message));
+        return ConsoleResponses.withSecurityHeaders(ConsoleResponses.error(Refusal.statusOf(known.fault()), message));
     }
 }

@@ -31,14 +31,14 @@ final class ConsoleAuth {
         this.clock = clock;
     }
 
-    boolean needNoLogin() {
+    boolean isOpen() {
         return logins.isEmpty();
     }
 
     /** Returns the login. Fails with 401 if there is none, or 409 for a write from a page opened by another user. */
-    CompletionStage<Login> of(ConsoleRequest request) {
-        return found(request).thenApply(found -> {
-            Login login = found.orElseThrow(() -> new RefusedException(
+    CompletionStage<Login> authenticate(ConsoleRequest request) {
+        return findLogin(request).thenApply(found -> {
+            Login login = found.orElseThrow(() -> new ConsoleException(
                     401, "You are not logged in, or your session has expired. Log in to continue"));
             request.requireOpenedFor(login.accessKey());
             return login;
@@ -47,11 +47,11 @@ final class ConsoleAuth {
 
     /** Fails with 409 if the page would log out a different user. */
     CompletionStage<Void> requireOwnLogout(ConsoleRequest request) {
-        return found(request)
+        return findLogin(request)
                 .thenAccept(found -> found.ifPresent(login -> request.requireOpenedFor(login.accessKey())));
     }
 
-    private CompletionStage<Optional<Login>> found(ConsoleRequest request) {
+    private CompletionStage<Optional<Login>> findLogin(ConsoleRequest request) {
         if (logins.isEmpty()) {
             return CompletableFuture.completedStage(Optional.of(Login.OPEN));
         }
@@ -62,7 +62,7 @@ final class ConsoleAuth {
     }
 
     /** Adds a renewed login cookie to the response if a renewal is due. */
-    HttpResponse renewed(HttpResponse response, ConsoleRequest request, Login login) {
+    HttpResponse renewCookie(HttpResponse response, ConsoleRequest request, Login login) {
         return logins.flatMap(known -> known.renew(login).map(known::token))
                 .map(token ->
                         response.addHeader(cookie.set(token, request.origin().secure())))

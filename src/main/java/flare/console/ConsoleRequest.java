@@ -30,9 +30,9 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
      */
     static final String OPENED_FOR = "x-flare-console";
 
-    private static final Set<String> READING = Set.of("GET", "HEAD");
+    private static final Set<String> READ_METHODS = Set.of("GET", "HEAD");
 
-    static ConsoleRequest of(HttpRequest http, ClientAddressResolver origins) {
+    static ConsoleRequest of(HttpRequest http, ClientAddressResolver addressResolver) {
         Headers headers = Headers.of(http.getHeaders());
         RawTarget target =
                 RawTarget.parse(headers.first(GuardHeaders.RAW_TARGET).orElse("/"));
@@ -43,7 +43,7 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
                 http.getAttribute(HttpServer.SECURE).orElse(false),
                 http.getAttribute(HttpServer.TLS_VERSION).orElse(null));
         return new ConsoleRequest(
-                http, headers, target, target.rawPath().substring(PREFIX.length()), origins.of(peer, headers));
+                http, headers, target, target.rawPath().substring(PREFIX.length()), addressResolver.of(peer, headers));
     }
 
     String method() {
@@ -55,8 +55,8 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
         return target.parameter(name).orElse("");
     }
 
-    boolean reads() {
-        return READING.contains(method());
+    boolean isReadOnly() {
+        return READ_METHODS.contains(method());
     }
 
     /**
@@ -64,42 +64,42 @@ record ConsoleRequest(HttpRequest http, Headers headers, RawTarget target, Strin
      *
      * @param open true on a server without credentials
      */
-    void requireOwnPage(boolean open) {
+    void requireSameOrigin(boolean open) {
         if (method().equals("OPTIONS")) {
-            throw new RefusedException(405, "The console does not support cross-origin requests");
+            throw new ConsoleException(405, "The console does not support cross-origin requests");
         }
-        boolean here = AdminAccess.isAskedAsHere(http);
-        if (open && !here) {
-            throw new RefusedException(
+        boolean local = AdminAccess.isAskedAsHere(http);
+        if (open && !local) {
+            throw new ConsoleException(
                     403,
                     "This server has no credentials, so the console is available only on this machine. Open"
                             + " it as localhost or 127.0.0.1, or set FLARE_ROOT_ACCESS_KEY and FLARE_ROOT_SECRET_KEY");
         }
-        if (!here && !origin.secure()) {
-            throw new RefusedException(
+        if (!local && !origin.secure()) {
+            throw new ConsoleException(
                     403,
                     "The console allows plain HTTP only on localhost. Open it with https:// or through an "
                             + "SSH tunnel");
         }
         Optional<String> site = headers.first("sec-fetch-site");
-        boolean own = site.isPresent()
+        boolean sameOrigin = site.isPresent()
                 ? site.get().equals("same-origin")
                 : headers.first("origin").filter(this::isOwnOrigin).isPresent();
-        if (!own) {
-            throw new RefusedException(
+        if (!sameOrigin) {
+            throw new ConsoleException(
                     403,
                     "This path accepts requests only from the console's own page at /console/. Programs "
                             + "should use /admin/ or the S3 endpoint");
         }
-        if (!reads() && !headers.has(OPENED_FOR)) {
-            throw new RefusedException(403, "Requests that make changes require the header X-Flare-Console");
+        if (!isReadOnly() && !headers.has(OPENED_FOR)) {
+            throw new ConsoleException(403, "Requests that make changes require the header X-Flare-Console");
         }
     }
 
     /** Rejects changes from a page that was opened for another user, which happens after a login in another tab. */
     void requireOpenedFor(String accessKey) {
-        if (!reads() && !headers.first(OPENED_FOR).orElse("").equals(accessKey)) {
-            throw new RefusedException(
+        if (!isReadOnly() && !headers.first(OPENED_FOR).orElse("").equals(accessKey)) {
+            throw new ConsoleException(
                     409,
                     "Another user has logged in since this page was opened. Reload it to continue " + "as that user");
         }

@@ -36,7 +36,7 @@ final class ConsoleResponses {
             "X-Flare-Cache-Control");
 
     /** Media types that a browser can display but never executes. */
-    private static final Pattern SHOWN =
+    private static final Pattern SAFE_MEDIA =
             Pattern.compile("image/(png|jpeg|gif|webp|avif)|(audio|video)/[a-z0-9][a-z0-9.+-]{0,60}");
 
     private static final Pattern TEXT = Pattern.compile(
@@ -44,7 +44,7 @@ final class ConsoleResponses {
 
     private static final ContentType PLAIN = ContentTypes.parse("text/plain; charset=UTF-8");
 
-    private static final List<HttpHeader> SEALS = List.of(
+    private static final List<HttpHeader> SECURITY_HEADERS = List.of(
             RawHeader.create("Cache-Control", "no-store"),
             RawHeader.create("X-Content-Type-Options", "nosniff"),
             RawHeader.create("Referrer-Policy", "no-referrer"),
@@ -58,13 +58,13 @@ final class ConsoleResponses {
                 .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, AdminJson.bytes(value)));
     }
 
-    static HttpResponse refusal(int status, String sentence) {
-        return json(status, new Refusal(sentence));
+    static HttpResponse error(int status, String message) {
+        return json(status, new Refusal(message));
     }
 
     /** Adds the security headers. This is the last step for every response except static files. */
-    static HttpResponse sealed(HttpResponse response) {
-        return response.addHeaders(SEALS);
+    static HttpResponse withSecurityHeaders(HttpResponse response) {
+        return response.addHeaders(SECURITY_HEADERS);
     }
 
     /**
@@ -73,25 +73,26 @@ final class ConsoleResponses {
      *
      * @param rawPath the request's path, whose last segment becomes the file name
      */
-    static HttpResponse ofObjects(HttpResponse response, boolean head, String rawPath) {
+    static HttpResponse sanitizeS3Response(HttpResponse response, boolean head, String rawPath) {
         List<HttpHeader> kept = StreamSupport.stream(response.getHeaders().spliterator(), false)
                 .filter(header -> !header.lowercaseName().startsWith("access-control-"))
                 .filter(header -> (head && header.is(TYPE)) || !RENAMED.containsKey(header.lowercaseName()))
                 .toList();
-        HttpResponse answer = response.withHeaders(kept)
+        HttpResponse sanitized = response.withHeaders(kept)
                 .addHeader(RawHeader.create("Content-Disposition", "attachment" + fileName(rawPath)));
         for (Map.Entry<String, String> renamed : RENAMED.entrySet()) {
             Optional<HttpHeader> stored = response.getHeader(renamed.getKey());
             if (stored.isPresent()) {
-                answer = answer.addHeader(
+                sanitized = sanitized.addHeader(
                         RawHeader.create(renamed.getValue(), stored.get().value()));
             }
         }
         Optional<HttpHeader> type = response.getHeader(TYPE);
         return type.isEmpty() || head
-                ? answer
-                : answer.withEntity((ResponseEntity)
-                        answer.entity().withContentType(harmless(type.get().value())));
+                ? sanitized
+                : sanitized.withEntity((ResponseEntity) sanitized
+                        .entity()
+                        .withContentType(safeContentType(type.get().value())));
     }
 
     /** Returns the file name parameter (RFC 8187), or an empty string if the path has no valid file name. */
@@ -105,9 +106,9 @@ final class ConsoleResponses {
         }
     }
 
-    private static ContentType harmless(String stored) {
+    private static ContentType safeContentType(String stored) {
         String type = stored.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
-        if (SHOWN.matcher(type).matches()) {
+        if (SAFE_MEDIA.matcher(type).matches()) {
             return ContentTypes.parse(type);
         }
         return TEXT.matcher(type).matches() ? PLAIN : ContentTypes.APPLICATION_OCTET_STREAM;

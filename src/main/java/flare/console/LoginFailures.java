@@ -16,18 +16,18 @@ import java.util.Optional;
  */
 final class LoginFailures {
 
-    static final int FREE = 5;
-    static final int MAX_KNOWN = 10_000;
+    static final int FREE_ATTEMPTS = 5;
+    static final int MAX_ENTRIES = 10_000;
 
-    private static final Duration FIRST_WAIT = Duration.ofSeconds(5);
+    private static final Duration FIRST_LOCKOUT = Duration.ofSeconds(5);
     private static final int MAX_DOUBLINGS = 8;
-    private static final Duration FORGOTTEN_AFTER = Duration.ofHours(1);
+    private static final Duration RESET_AFTER = Duration.ofHours(1);
 
     private record Attempt(String accessKey, String address) {}
 
     private record Tries(int count, Instant last) {
         boolean isExpired(Instant now) {
-            return last.plus(FORGOTTEN_AFTER).isBefore(now);
+            return last.plus(RESET_AFTER).isBefore(now);
         }
 
         Tries max(Tries other) {
@@ -36,7 +36,7 @@ final class LoginFailures {
     }
 
     private final InstantSource clock;
-    private final Map<Attempt, Tries> known = new LinkedHashMap<>();
+    private final Map<Attempt, Tries> failures = new LinkedHashMap<>();
     private final Map<String, Tries> evictedByAddress = new LinkedHashMap<>();
 
     LoginFailures(InstantSource clock) {
@@ -52,44 +52,44 @@ final class LoginFailures {
     synchronized Optional<Duration> attempt(String accessKey, Origin origin) {
         Attempt attempt = new Attempt(accessKey, origin.toString());
         Instant now = clock.instant();
-        Tries tries = known.remove(attempt);
+        Tries tries = failures.remove(attempt);
         if (tries == null) {
             tries = evictedByAddress.get(attempt.address());
         }
         if (tries == null || tries.isExpired(now)) {
             tries = new Tries(0, now);
         }
-        Instant next = tries.last().plus(wait(tries.count()));
-        boolean refused = now.isBefore(next);
-        known.put(attempt, refused ? tries : new Tries(tries.count() + 1, now));
-        if (known.size() > MAX_KNOWN) {
+        Instant next = tries.last().plus(lockout(tries.count()));
+        boolean lockedOut = now.isBefore(next);
+        failures.put(attempt, lockedOut ? tries : new Tries(tries.count() + 1, now));
+        if (failures.size() > MAX_ENTRIES) {
             evictOldest(now);
         }
-        return refused ? Optional.of(Duration.between(now, next)) : Optional.empty();
+        return lockedOut ? Optional.of(Duration.between(now, next)) : Optional.empty();
     }
 
     synchronized void succeeded(String accessKey, Origin origin) {
-        known.remove(new Attempt(accessKey, origin.toString()));
+        failures.remove(new Attempt(accessKey, origin.toString()));
     }
 
     private void evictOldest(Instant now) {
-        Map.Entry<Attempt, Tries> oldest = known.entrySet().iterator().next();
+        Map.Entry<Attempt, Tries> oldest = failures.entrySet().iterator().next();
         String address = oldest.getKey().address();
         Tries tries = oldest.getValue();
-        known.remove(oldest.getKey());
+        failures.remove(oldest.getKey());
         if (tries.isExpired(now)) {
             return;
         }
         Tries earlier = evictedByAddress.remove(address);
         evictedByAddress.put(address, earlier == null || earlier.isExpired(now) ? tries : tries.max(earlier));
-        if (evictedByAddress.size() > MAX_KNOWN) {
+        if (evictedByAddress.size() > MAX_ENTRIES) {
             evictedByAddress.remove(evictedByAddress.keySet().iterator().next());
         }
     }
 
-    private static Duration wait(int failures) {
-        return failures < FREE
+    private static Duration lockout(int failures) {
+        return failures < FREE_ATTEMPTS
                 ? Duration.ZERO
-                : FIRST_WAIT.multipliedBy(1L << Math.min(failures - FREE, MAX_DOUBLINGS));
+                : FIRST_LOCKOUT.multipliedBy(1L << Math.min(failures - FREE_ATTEMPTS, MAX_DOUBLINGS));
     }
 }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class LoginRoute {
 
     /** The request body. {@code toString} omits the secret key. */
-    record KeyPair(@Nullable String accessKey, @Nullable String secretKey) {
+    record LoginRequest(
+            @Nullable String accessKey, @Nullable String secretKey) {
         @Override
         public String toString() {
             return "LoginRequest[accessKey=" + accessKey + "]";
@@ -35,26 +36,26 @@ final class LoginRoute {
         this.failures = new LoginFailures(clock);
     }
 
-    CompletionStage<HttpResponse> answer(ConsoleRequest request, byte[] body) {
+    CompletionStage<HttpResponse> handle(ConsoleRequest request, byte[] body) {
         return switch (request.method()) {
-            case "POST" -> begin(request, body);
+            case "POST" -> logIn(request, body);
             case "DELETE" ->
                 CompletableFuture.completedStage(HttpResponse.create()
                         .withStatus(204)
                         .addHeader(cookie.remove(request.origin().secure())));
-            default -> throw new RefusedException(405, "This path supports only POST and DELETE");
+            default -> throw new ConsoleException(405, "This path supports only POST and DELETE");
         };
     }
 
-    private CompletionStage<HttpResponse> begin(ConsoleRequest request, byte[] body) {
-        KeyPair pair = parsed(body);
-        String accessKey = pair.accessKey();
-        String secretKey = pair.secretKey();
+    private CompletionStage<HttpResponse> logIn(ConsoleRequest request, byte[] body) {
+        LoginRequest credentials = parse(body);
+        String accessKey = credentials.accessKey();
+        String secretKey = credentials.secretKey();
         if (logins.isEmpty()) {
-            throw new RefusedException(400, "This server has no credentials, so no login is required");
+            throw new ConsoleException(400, "This server has no credentials, so no login is required");
         }
         if (accessKey == null || secretKey == null) {
-            throw new RefusedException(400, "The request body must be {\"accessKey\": …, \"secretKey\": …}");
+            throw new ConsoleException(400, "The request body must be {\"accessKey\": …, \"secretKey\": …}");
         }
         // Checked first, because the table of failures keeps the key in memory.
         if (!Logins.isAccessKey(accessKey)) {
@@ -63,7 +64,7 @@ final class LoginRoute {
         Optional<Duration> wait = failures.attempt(accessKey, request.origin());
         if (wait.isPresent()) {
             long seconds = wait.get().toSeconds() + 1;
-            return CompletableFuture.completedStage(ConsoleResponses.refusal(
+            return CompletableFuture.completedStage(ConsoleResponses.error(
                             429, "Too many failed logins with this access key. Try again in " + seconds + " s")
                     .addHeader(RawHeader.create("Retry-After", Long.toString(seconds))));
         }
@@ -80,26 +81,26 @@ final class LoginRoute {
                                     logins.get().token(login.get()),
                                     request.origin().secure()));
                 })
-                .exceptionallyCompose(failure -> CompletableFuture.failedStage(disabled(failure)));
+                .exceptionallyCompose(failure -> CompletableFuture.failedStage(translateDisabledKey(failure)));
     }
 
-    private static RefusedException wrongCredentials() {
-        return new RefusedException(401, "The access key or the secret key is incorrect");
+    private static ConsoleException wrongCredentials() {
+        return new ConsoleException(401, "The access key or the secret key is incorrect");
     }
 
-    private static Throwable disabled(Throwable failure) {
+    private static Throwable translateDisabledKey(Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
         return cause instanceof FlareException known && known.fault() == Fault.UNKNOWN_ACCESS_KEY
-                ? new RefusedException(401, String.valueOf(known.getMessage()))
+                ? new ConsoleException(401, String.valueOf(known.getMessage()))
                 : cause;
     }
 
     /** Discards the parser's error message, because it might quote the secret key. */
-    private static KeyPair parsed(byte[] body) {
+    private static LoginRequest parse(byte[] body) {
         try {
-            return AdminJson.read(body, KeyPair.class);
+            return AdminJson.read(body, LoginRequest.class);
         } catch (IOException e) {
-            throw new RefusedException(400, "The request body is not a JSON object");
+            throw new ConsoleException(400, "The request body is not a JSON object");
         }
     }
 }

@@ -51,20 +51,20 @@ final class PageFiles {
             "woff2", "font/woff2");
 
     private final Optional<Path> folder;
-    private final Optional<URL> builtIndex;
-    private final Map<String, PageFile> built = new ConcurrentHashMap<>();
+    private final Optional<URL> bundledIndex;
+    private final Map<String, PageFile> cache = new ConcurrentHashMap<>();
 
     PageFiles(Optional<Path> folder) {
         this(folder, Optional.ofNullable(PageFiles.class.getResource(ROOT + INDEX)));
     }
 
     /**
-     * @param builtIndex the location of the bundled index page. Other files are resolved against it instead of through
+     * @param bundledIndex the location of the bundled index page. Other files are resolved against it instead of through
      *     the class loader, which would cache every name that clients request.
      */
-    PageFiles(Optional<Path> folder, Optional<URL> builtIndex) {
+    PageFiles(Optional<Path> folder, Optional<URL> bundledIndex) {
         this.folder = folder;
-        this.builtIndex = builtIndex;
+        this.bundledIndex = bundledIndex;
     }
 
     /**
@@ -73,7 +73,7 @@ final class PageFiles {
      * @param path the path after /console/, or an empty string for the index page
      * @param known the request's If-None-Match header
      */
-    Optional<HttpResponse> answer(String path, Optional<String> known) {
+    Optional<HttpResponse> serve(String path, Optional<String> known) {
         return find(path.isEmpty() ? INDEX : path).map(file -> {
             boolean unchanged = known.filter(tags -> tags.contains(file.tag())).isPresent();
             HttpResponse response = unchanged
@@ -108,18 +108,18 @@ final class PageFiles {
         if (folder.isPresent() && !name.startsWith(LIBRARIES)) {
             return read(folder.get().resolve(name), type);
         }
-        PageFile known = built.get(name);
-        return known != null ? Optional.of(known) : readBuilt(name, type);
+        PageFile known = cache.get(name);
+        return known != null ? Optional.of(known) : readBundled(name, type);
     }
 
-    private Optional<PageFile> readBuilt(String name, String type) {
-        if (builtIndex.isEmpty()) {
+    private Optional<PageFile> readBundled(String name, String type) {
+        if (bundledIndex.isEmpty()) {
             return Optional.empty();
         }
-        try (InputStream in = new URL(builtIndex.get(), name).openStream()) {
+        try (InputStream in = new URL(bundledIndex.get(), name).openStream()) {
             PageFile file = PageFile.of(in.readAllBytes(), type);
-            if (built.size() < MAX_CACHED) {
-                built.put(name, file);
+            if (cache.size() < MAX_CACHED) {
+                cache.put(name, file);
             }
             return Optional.of(file);
         } catch (FileNotFoundException e) {

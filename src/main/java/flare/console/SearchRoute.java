@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SearchRoute {
 
-    private static final Duration TIME = Duration.ofSeconds(2);
-    private static final int MAX_FOUND = 1_000;
+    private static final Duration TIME_LIMIT = Duration.ofSeconds(2);
+    private static final int MAX_MATCHES = 1_000;
 
     /**
      * @param looked the number of keys scanned
@@ -34,9 +34,9 @@ final class SearchRoute {
     private final BucketName bucket;
     private final String prefix;
     private final String contains;
-    private final long begunNanos = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private final List<Match> found = new ArrayList<>();
-    private long looked;
+    private long scanned;
 
     private SearchRoute(LocalClient s3, BucketName bucket, String prefix, String contains) {
         this.s3 = s3;
@@ -45,41 +45,41 @@ final class SearchRoute {
         this.contains = contains.toLowerCase(Locale.ROOT);
     }
 
-    static CompletionStage<HttpResponse> answer(ConsoleRequest request, LocalClient s3) {
+    static CompletionStage<HttpResponse> handle(ConsoleRequest request, LocalClient s3) {
         BucketName bucket = new BucketName(request.parameter("bucket"));
         String contains = request.parameter("contains");
         if (contains.isEmpty()) {
-            throw new RefusedException(400, "The parameter 'contains' is required");
+            throw new ConsoleException(400, "The parameter 'contains' is required");
         }
         return new SearchRoute(s3, bucket, request.parameter("prefix"), contains)
-                .from(request.parameter("after"))
+                .scan(request.parameter("after"))
                 .thenApply(result -> ConsoleResponses.json(200, result));
     }
 
-    private CompletionStage<Found> from(String after) {
+    private CompletionStage<Found> scan(String after) {
         return s3.list(bucket, prefix, after).thenCompose(page -> {
             for (Item item : page.items()) {
-                looked++;
+                scanned++;
                 if (item.key()
                         .substring(prefix.length())
                         .toLowerCase(Locale.ROOT)
                         .contains(contains)) {
                     found.add(new Match(item.key(), item.size(), item.modified()));
                 }
-                if (found.size() == MAX_FOUND) {
-                    return ended(item.key());
+                if (found.size() == MAX_MATCHES) {
+                    return result(item.key());
                 }
             }
             if (!page.truncated()) {
-                return ended(null);
+                return result(null);
             }
             String last = page.items().get(page.items().size() - 1).key();
-            boolean late = System.nanoTime() - begunNanos > TIME.toNanos();
-            return late ? ended(last) : from(last);
+            boolean timedOut = System.nanoTime() - startNanos > TIME_LIMIT.toNanos();
+            return timedOut ? result(last) : scan(last);
         });
     }
 
-    private CompletionStage<Found> ended(@Nullable String next) {
-        return CompletableFuture.completedStage(new Found(found, looked, next));
+    private CompletionStage<Found> result(@Nullable String next) {
+        return CompletableFuture.completedStage(new Found(found, scanned, next));
     }
 }

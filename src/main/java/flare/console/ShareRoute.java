@@ -24,7 +24,7 @@ final class ShareRoute {
     private static final long MAX_SECONDS = Duration.ofDays(7).toSeconds();
 
     /** The request body. */
-    record Wanted(
+    record ShareRequest(
             @Nullable String bucket,
             @Nullable String key,
             @Nullable String version,
@@ -41,43 +41,43 @@ final class ShareRoute {
         this.clock = clock;
     }
 
-    HttpResponse answer(ConsoleRequest request, Login login, byte[] body) {
-        Wanted wanted = parsed(request, body);
-        String bucket = wanted.bucket();
-        String key = wanted.key();
-        if (bucket == null || key == null || wanted.seconds() < 1 || wanted.seconds() > MAX_SECONDS) {
-            throw new RefusedException(
+    HttpResponse handle(ConsoleRequest request, Login login, byte[] body) {
+        ShareRequest share = parse(request, body);
+        String bucket = share.bucket();
+        String key = share.key();
+        if (bucket == null || key == null || share.seconds() < 1 || share.seconds() > MAX_SECONDS) {
+            throw new ConsoleException(
                     400, "A link requires a bucket, a key and a lifetime of 1 to " + MAX_SECONDS + " seconds");
         }
         SharedLink link = new SharedLink(
                 new BucketName(bucket),
                 ObjectKey.of(key),
-                Optional.ofNullable(wanted.version())
+                Optional.ofNullable(share.version())
                         .filter(text -> !text.isEmpty())
                         .map(VersionId::parse));
         String url = link.signedBy(
                 login,
-                settings.http().publicUrl().orElseGet(() -> reachedBy(request)),
+                settings.http().publicUrl().orElseGet(() -> endpointUrl(request)),
                 settings.s3().region(),
                 clock.instant(),
-                Duration.ofSeconds(wanted.seconds()));
+                Duration.ofSeconds(share.seconds()));
         return ConsoleResponses.json(200, Map.of("url", url));
     }
 
     /** Derives the S3 endpoint's URL from the host name that the console was opened with. */
-    private URI reachedBy(ConsoleRequest request) {
+    private URI endpointUrl(ConsoleRequest request) {
         String host = request.headers().first(GuardHeaders.HOST).orElseThrow().replaceFirst(":[0-9]*$", "");
         return URI.create((settings.http().tls().isOn() ? "https://" : "http://") + host + ":" + objectPort);
     }
 
-    private static Wanted parsed(ConsoleRequest request, byte[] body) {
+    private static ShareRequest parse(ConsoleRequest request, byte[] body) {
         if (!request.method().equals("POST")) {
-            throw new RefusedException(405, "This path supports only POST");
+            throw new ConsoleException(405, "This path supports only POST");
         }
         try {
-            return AdminJson.readStrictly(body, Wanted.class);
+            return AdminJson.readStrictly(body, ShareRequest.class);
         } catch (IOException e) {
-            throw new RefusedException(
+            throw new ConsoleException(
                     400,
                     "The request body must be a JSON object with only the fields bucket, key, version and seconds");
         }

@@ -21,26 +21,26 @@ import org.apache.pekko.util.ByteString;
  */
 final class Transfers {
 
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final AtomicInteger inFlight = new AtomicInteger();
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
     private volatile boolean stopping;
 
     /** Runs a request and tracks it until the last byte of its response. Rejects it during shutdown. */
-    CompletionStage<HttpResponse> run(Supplier<CompletionStage<HttpResponse>> answer) {
-        underWay.incrementAndGet();
+    CompletionStage<HttpResponse> run(Supplier<CompletionStage<HttpResponse>> request) {
+        inFlight.incrementAndGet();
         if (stopping) {
             end();
-            throw new RefusedException(503, "The server is shutting down. Try again in a moment");
+            throw new ConsoleException(503, "The server is shutting down. Try again in a moment");
         }
-        return answer.get().thenApply(this::watched).whenComplete((response, failure) -> end());
+        return request.get().thenApply(this::trackBody).whenComplete((response, failure) -> end());
     }
 
     /**
      * Tracks the response body only once it starts streaming, because it is never sent if the client has disconnected.
      */
-    private HttpResponse watched(HttpResponse response) {
+    private HttpResponse trackBody(HttpResponse response) {
         Flow<ByteString, ByteString, NotUsed> watch = Flow.of(ByteString.class).watchTermination((used, sent) -> {
-            underWay.incrementAndGet();
+            inFlight.incrementAndGet();
             sent.whenComplete((done, failure) -> end());
             return used;
         });
@@ -57,17 +57,17 @@ final class Transfers {
     }
 
     private void end() {
-        if (underWay.decrementAndGet() == 0 && stopping) {
+        if (inFlight.decrementAndGet() == 0 && stopping) {
             ended.complete(Done.getInstance());
         }
     }
 
     /** Rejects new requests. Completes when all requests have finished or the timeout expires. */
-    CompletionStage<Done> stop(Duration limit) {
+    CompletionStage<Done> stop(Duration timeout) {
         stopping = true;
-        if (underWay.get() == 0) {
+        if (inFlight.get() == 0) {
             ended.complete(Done.getInstance());
         }
-        return ended.completeOnTimeout(Done.getInstance(), limit.toMillis(), TimeUnit.MILLISECONDS);
+        return ended.completeOnTimeout(Done.getInstance(), timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

@@ -17,7 +17,7 @@ public final class UnreadableRequests extends ParsingErrorHandler {
 
     @Override
     public HttpResponse handle(StatusCode status, ErrorInfo info, LoggingAdapter log, ServerSettings settings) {
-        return ConsoleResponses.sealed(HttpResponse.create()
+        return ConsoleResponses.withSecurityHeaders(HttpResponse.create()
                 .withStatus(status.intValue())
                 .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, info.summary())));
     }

@@ -11,7 +11,7 @@ import java.util.Set;
 final class ZipNames {
 
     private final String folder;
-    private final Set<String> taken = new HashSet<>();
+    private final Set<String> used = new HashSet<>();
 
     /** @param prefix the common prefix of all keys; the part up to its last slash is omitted from names */
     ZipNames(String prefix) {
@@ -31,18 +31,18 @@ final class ZipNames {
                 path.append('/');
             }
             if (!parts[i].isEmpty() || i < parts.length - 1) {
-                path.append(harmless(parts[i]));
+                path.append(sanitize(parts[i]));
             }
         }
         String name = path.isEmpty() ? "_" : path.toString();
-        String free = name;
-        for (int i = 2; !taken.add(free.toLowerCase(Locale.ROOT)); i++) {
-            free = numbered(name, i);
+        String unique = name;
+        for (int i = 2; !used.add(unique.toLowerCase(Locale.ROOT)); i++) {
+            unique = numbered(name, i);
         }
-        return free;
+        return unique;
     }
 
-    private static String harmless(String part) {
+    private static String sanitize(String part) {
         String plain = part.replaceAll("[\\x00-\\x1f\\x7f\\\\:*?\"<>|]", "_");
         return plain.isBlank() || plain.equals(".") || plain.equals("..") ? "_" : plain;
     }

@@ -41,7 +41,7 @@ final class ZipRoute {
         this.prefix = prefix;
     }
 
-    static CompletionStage<HttpResponse> answer(ConsoleRequest request, LocalClient s3) {
+    static CompletionStage<HttpResponse> handle(ConsoleRequest request, LocalClient s3) {
         BucketName bucket = new BucketName(request.parameter("bucket"));
         String prefix = request.parameter("prefix");
         List<String> selected = request.target().query().stream()
@@ -52,7 +52,7 @@ final class ZipRoute {
         // The first listing also checks the bucket and the permission, while an error status can still be sent.
         return s3.list(bucket, prefix, "").thenApply(first -> {
             if (first.items().isEmpty()) {
-                throw new RefusedException(404, "This folder contains no objects");
+                throw new ConsoleException(404, "This folder contains no objects");
             }
             ZipRoute route = new ZipRoute(s3, bucket, prefix);
             Source<Item, NotUsed> items = selected.isEmpty()
@@ -84,7 +84,7 @@ final class ZipRoute {
     private Source<ByteString, NotUsed> archive(Source<Item, NotUsed> items) {
         return items.zipWithIndex()
                 .takeWhile(item -> item.second() <= MAX_OBJECTS)
-                .flatMapConcat(item -> item.second() < MAX_OBJECTS ? pieces(item.first()) : rest(item.first()))
+                .flatMapConcat(item -> item.second() < MAX_OBJECTS ? pieces(item.first()) : limitReached(item.first()))
                 .concat(Source.single(new Piece.End()))
                 .statefulMap(() -> new ZipWriter(prefix), (zip, piece) -> Pair.create(zip, zip.add(piece)), zip -> {
                     zip.close();
@@ -120,7 +120,7 @@ final class ZipRoute {
         return Source.completionStage(opened).flatMapConcat(pieces -> pieces);
     }
 
-    private static Source<Piece, NotUsed> rest(Item first) {
+    private static Source<Piece, NotUsed> limitReached(Item first) {
         return Source.single(new Piece.Missing(
                 first.key(),
                 "omitted with all later objects, because an archive is limited to " + MAX_OBJECTS + " objects"));

@@ -54,14 +54,14 @@ final class ZipWriter implements AutoCloseable {
                 zip.putNextEntry(entry);
             } else if (piece instanceof Piece.Bytes bytes) {
                 zip.write(bytes.bytes().toArrayUnsafe());
-            } else if (piece instanceof Piece.Missing gone) {
-                missing.add(gone.key() + ": " + gone.reason());
+            } else if (piece instanceof Piece.Missing skipped) {
+                missing.add(skipped.key() + ": " + skipped.reason());
             } else {
                 end();
             }
-            ByteString made = ByteString.fromArray(out.toByteArray());
+            ByteString output = ByteString.fromArray(out.toByteArray());
             out.reset();
-            return made;
+            return output;
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot write the ZIP archive", e);
         }

@@ -119,9 +119,9 @@ final class Handlers {
     /** Throws or fails with {@link FlareException}. */
     CompletionStage<HttpResponse> handle(Operation operation, AuthorizedRequest request) {
         if (operation instanceof Operation.OfObject of) {
-            return handleObject(of.route(), request.rights().bucket(of.bucket()), of.key(), request);
+            return handleObject(of.route(), request.permissions().bucket(of.bucket()), of.key(), request);
         } else if (operation instanceof Operation.OfBucket of) {
-            return handleBucket(of.route(), request.rights().bucket(of.bucket()), request);
+            return handleBucket(of.route(), request.permissions().bucket(of.bucket()), request);
         }
         return handleService(((Operation.OfService) operation).route(), request);
     }

@@ -38,7 +38,7 @@ public final class Browser {
         this.tls = tls;
     }
 
-    public record Answer(int status, Map<String, String> headers, byte[] body) {
+    public record Response(int status, Map<String, String> headers, byte[] body) {
 
         public String header(String name) {
             return headers.getOrDefault(name.toLowerCase(Locale.ROOT), "");
@@ -90,11 +90,11 @@ public final class Browser {
             return new Page(server, host, accessKey, otherSite);
         }
 
-        public Answer get(String path) throws IOException {
+        public Response get(String path) throws IOException {
             return send("GET", path, Map.of(), "");
         }
 
-        public Answer send(String method, String path, Map<String, String> more, String body) throws IOException {
+        public Response send(String method, String path, Map<String, String> more, String body) throws IOException {
             Map<String, String> headers = new LinkedHashMap<>();
             headers.put("Host", host);
             if (!site.isEmpty()) {
@@ -107,7 +107,7 @@ public final class Browser {
                 headers.put("Cookie", String.join("; ", cookies.values()));
             }
             headers.putAll(more);
-            Answer answer = exchange(server, method, path, headers, body.getBytes(StandardCharsets.UTF_8));
+            Response answer = exchange(server, method, path, headers, body.getBytes(StandardCharsets.UTF_8));
             String set = answer.header("set-cookie");
             if (!set.isEmpty()) {
                 String pair = set.split(";", 2)[0];
@@ -121,7 +121,7 @@ public final class Browser {
             return answer;
         }
 
-        public Answer login(String key, String secret) throws IOException {
+        public Response login(String key, String secret) throws IOException {
             return send(
                     "POST",
                     "/console/login",
@@ -135,7 +135,7 @@ public final class Browser {
         return cookies;
     }
 
-    private Answer exchange(URI server, String method, String path, Map<String, String> headers, byte[] body)
+    private Response exchange(URI server, String method, String path, Map<String, String> headers, byte[] body)
             throws IOException {
         try (Socket socket = connect(server)) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -156,7 +156,7 @@ public final class Browser {
                 : new Socket(here, server.getPort());
     }
 
-    private static Answer parse(byte[] all) throws IOException {
+    private static Response parse(byte[] all) throws IOException {
         String text = new String(all, StandardCharsets.ISO_8859_1);
         int end = text.indexOf("\r\n\r\n");
         if (end < 0) {
@@ -173,7 +173,7 @@ public final class Browser {
         }
         byte[] body = Arrays.copyOfRange(all, end + 4, all.length);
         boolean chunked = "chunked".equals(headers.get("transfer-encoding"));
-        return new Answer(Integer.parseInt(lines[0].substring(9, 12)), headers, chunked ? joined(body) : body);
+        return new Response(Integer.parseInt(lines[0].substring(9, 12)), headers, chunked ? joined(body) : body);
     }
 
     private static byte[] joined(byte[] chunks) throws IOException {

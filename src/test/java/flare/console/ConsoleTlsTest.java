@@ -5,8 +5,8 @@ import static flare.console.ConsoleServer.ROOT_SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.Flare;
-import flare.console.Browser.Answer;
 import flare.console.Browser.Page;
+import flare.console.Browser.Response;
 import flare.http.tls.TlsFiles;
 import java.net.URI;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ class ConsoleTlsTest {
     void allowsRemoteAccessOverHttps() throws Exception {
         Page page = new Browser(TlsFiles.trusting("ec.crt")).page(https, ROOT_KEY);
 
-        Answer login = page.login(ROOT_KEY, ROOT_SECRET);
+        Response login = page.login(ROOT_KEY, ROOT_SECRET);
 
         assertThat(login.status()).isEqualTo(204);
         assertThat(login.header("Set-Cookie")).endsWith("; Secure");

@@ -31,7 +31,7 @@ class FailureResponseTest {
     }
 
     private static HttpResponse respond(Throwable failure) {
-        return Console.failed(HttpRequest.POST("/console/login"), new CompletionException(failure));
+        return Console.errorResponse(HttpRequest.POST("/console/login"), new CompletionException(failure));
     }
 
     private static String body(HttpResponse response) {

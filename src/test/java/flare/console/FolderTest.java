@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.Flare;
-import flare.console.Browser.Answer;
 import flare.console.Browser.Page;
+import flare.console.Browser.Response;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -127,7 +127,7 @@ class FolderTest {
             put("some/" + name, name);
         }
 
-        Answer zip = page.get(
+        Response zip = page.get(
                 "/console/zip?bucket=mine&prefix=some/&name=" + encoded("a +&ü") + "&name=sub/&name=sub/&name=gone");
 
         Map<String, String> files = new LinkedHashMap<>();
@@ -153,7 +153,7 @@ class FolderTest {
         page.send("PUT", "/console/s3/mine/box/large.bin", Map.of(), raw);
         byte[] stored = raw.getBytes(StandardCharsets.UTF_8);
 
-        Answer zip = page.get("/console/zip?bucket=mine&prefix=box/");
+        Response zip = page.get("/console/zip?bucket=mine&prefix=box/");
 
         assertThat(zip.header("Content-Type")).isEqualTo("application/zip");
         assertThat(zip.header("Content-Disposition")).isEqualTo("attachment; filename*=UTF-8''box.zip");

@@ -29,7 +29,7 @@ class LoginFailuresTest {
 
     @Test
     void increasesLockoutAfterEachFailure() {
-        Duration first = waitAfter(LoginFailures.FREE);
+        Duration first = waitAfter(LoginFailures.FREE_ATTEMPTS);
         Duration second = waitAfter(1);
         Duration third = waitAfter(1);
 
@@ -40,7 +40,7 @@ class LoginFailuresTest {
 
     @Test
     void countsKeysAndAddressesSeparately() throws UnknownHostException {
-        waitAfter(LoginFailures.FREE);
+        waitAfter(LoginFailures.FREE_ATTEMPTS);
 
         assertThat(failures.attempt("bert", HERE)).isEmpty();
         assertThat(failures.attempt("anna", new Origin(InetAddress.getByName("192.0.2.1"), true)))
@@ -50,32 +50,32 @@ class LoginFailuresTest {
 
     @Test
     void resetsAfterSuccessOrTimeout() {
-        waitAfter(LoginFailures.FREE);
+        waitAfter(LoginFailures.FREE_ATTEMPTS);
         failures.succeeded("anna", HERE);
         assertThat(failures.attempt("anna", HERE)).isEmpty();
 
-        waitAfter(LoginFailures.FREE - 1);
+        waitAfter(LoginFailures.FREE_ATTEMPTS - 1);
         clock.set(clock.instant().plus(Duration.ofHours(2)));
-        assertThat(waitAfter(LoginFailures.FREE - 1)).isZero();
+        assertThat(waitAfter(LoginFailures.FREE_ATTEMPTS - 1)).isZero();
     }
 
     @Test
     void attemptsWithOtherKeysDoNotEndALockout() throws UnknownHostException {
-        Duration wait = waitAfter(LoginFailures.FREE + 3);
-        for (int i = 0; i < 3 * LoginFailures.MAX_KNOWN; i++) {
+        Duration wait = waitAfter(LoginFailures.FREE_ATTEMPTS + 3);
+        for (int i = 0; i < 3 * LoginFailures.MAX_ENTRIES; i++) {
             failures.attempt("key-" + i, HERE);
         }
         assertThat(failures.attempt("anna", HERE)).contains(wait);
         assertThat(failures.attempt("anna", address(0))).isEmpty();
 
         clock.set(clock.instant().plus(Duration.ofHours(2)));
-        assertThat(waitAfter(LoginFailures.FREE - 1)).isZero();
+        assertThat(waitAfter(LoginFailures.FREE_ATTEMPTS - 1)).isZero();
     }
 
     @Test
     void boundsTheNumberOfEntries() throws UnknownHostException {
-        waitAfter(LoginFailures.FREE);
-        for (int i = 0; i < 2 * LoginFailures.MAX_KNOWN; i++) {
+        waitAfter(LoginFailures.FREE_ATTEMPTS);
+        for (int i = 0; i < 2 * LoginFailures.MAX_ENTRIES; i++) {
             failures.attempt("key", address(i));
         }
         assertThat(failures.attempt("anna", HERE)).isEmpty();

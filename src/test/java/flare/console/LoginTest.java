@@ -5,8 +5,8 @@ import static flare.console.ConsoleServer.ROOT_SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.Flare;
-import flare.console.Browser.Answer;
 import flare.console.Browser.Page;
+import flare.console.Browser.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ class LoginTest {
     @Test
     void revealsNothingBeforeLogin() throws IOException {
         for (String path : new String[] {"me", "s3/", "s3/bucket/key", "admin/status"}) {
-            Answer answer = page.get("/console/" + path);
+            Response answer = page.get("/console/" + path);
             assertThat(answer.status()).as(path).isEqualTo(401);
             assertThat(answer.error()).contains("Log in");
             assertThat(answer.header("Cache-Control")).isEqualTo("no-store");
@@ -80,10 +80,10 @@ class LoginTest {
 
     @Test
     void storesLoginInHttpOnlyCookie() throws IOException {
-        Answer login = page.login(ROOT_KEY, ROOT_SECRET);
+        Response login = page.login(ROOT_KEY, ROOT_SECRET);
 
         assertThat(login.status()).isEqualTo(204);
-        Answer me = page.get("/console/me");
+        Response me = page.get("/console/me");
         assertThat(me.status()).isEqualTo(200);
         assertThat(me.json().path("login").asText()).isEqualTo("key");
         assertThat(me.json().path("accessKey").asText()).isEqualTo(ROOT_KEY);
@@ -118,7 +118,7 @@ class LoginTest {
                 .doesNotContain(token, tokenBytes);
         Map<String, String> bearer = Map.of("Authorization", "Bearer " + token);
         for (String path : new String[] {target, target.replace("/x", "/s3/none/x"), "/admin/none", "/admin/%zz"}) {
-            Answer error = page.send("GET", path, bearer, "");
+            Response error = page.send("GET", path, bearer, "");
             assertThat(error.status()).as(path).isGreaterThanOrEqualTo(400);
             assertThat(error.text()).as(path).doesNotContain(token, tokenBytes);
         }
@@ -137,13 +137,13 @@ class LoginTest {
     @Test
     void rejectsWrongCredentialsAndThenLocksOut() throws IOException {
         user("patient", "");
-        for (int i = 0; i < LoginFailures.FREE; i++) {
-            Answer refused = page.login("patient-key", "another secret");
+        for (int i = 0; i < LoginFailures.FREE_ATTEMPTS; i++) {
+            Response refused = page.login("patient-key", "another secret");
             assertThat(refused.status()).isEqualTo(401);
             assertThat(refused.error()).isEqualTo("The access key or the secret key is incorrect");
         }
 
-        Answer waiting = page.login("patient-key", "patient secret key");
+        Response waiting = page.login("patient-key", "patient secret key");
 
         assertThat(waiting.status()).isEqualTo(429);
         assertThat(Integer.parseInt(waiting.header("Retry-After"))).isBetween(1, 6);
@@ -155,8 +155,8 @@ class LoginTest {
     @Test
     void doesNotCountAttemptsWithAMalformedAccessKey() throws IOException {
         for (String key : new String[] {"k".repeat(65_000) + "€", "k".repeat(129), "€"}) {
-            for (int i = 0; i <= LoginFailures.FREE; i++) {
-                Answer refused = page.login(key, "another secret");
+            for (int i = 0; i <= LoginFailures.FREE_ATTEMPTS; i++) {
+                Response refused = page.login(key, "another secret");
                 assertThat(refused.status()).isEqualTo(401);
                 assertThat(refused.error()).isEqualTo("The access key or the secret key is incorrect");
             }
@@ -241,14 +241,14 @@ class LoginTest {
     void requiresConsoleHeaderForChanges() throws IOException {
         user("other", "readwrite");
         rootPage();
-        Answer unsaid =
+        Response unsaid =
                 page.from("same-site").send("PUT", "/console/s3/unsaid", Map.of("Sec-Fetch-Site", "same-origin"), "");
         assertThat(unsaid.status()).isEqualTo(403);
         assertThat(unsaid.error()).contains("X-Flare-Console");
 
         browser.page(flare.admin(), "other-key").login("other-key", "other secret key");
 
-        Answer stale = page.send("PUT", "/console/s3/of-nobody", Map.of(), "");
+        Response stale = page.send("PUT", "/console/s3/of-nobody", Map.of(), "");
         assertThat(stale.status()).isEqualTo(409);
         assertThat(stale.error()).contains("Another user has logged in");
         assertThat(page.send("DELETE", "/console/login", Map.of(), "").status()).isEqualTo(409);
@@ -258,7 +258,7 @@ class LoginTest {
     @Test
     void rejectsRemotePlainHttp() throws IOException {
         rootPage();
-        Answer far = page.at("flare.example.com:8001").get("/console/me");
+        Response far = page.at("flare.example.com:8001").get("/console/me");
 
         assertThat(far.status()).isEqualTo(403);
         assertThat(far.error()).contains("https://");
@@ -277,7 +277,7 @@ class LoginTest {
         Map<String, String> http = Map.of("X-Forwarded-For", "192.0.2.1", "X-Forwarded-Proto", "http");
 
         assertThat(far.send("POST", "/console/login", http, body).status()).isEqualTo(403);
-        Answer login = far.send("POST", "/console/login", https, body);
+        Response login = far.send("POST", "/console/login", https, body);
 
         assertThat(login.status()).isEqualTo(204);
         assertThat(login.header("Set-Cookie")).contains("; Secure");
@@ -319,7 +319,7 @@ class LoginTest {
         reader.login("reader-key", "reader secret key");
 
         assertThat(reader.get("/console/s3/shared/a.txt").text()).isEqualTo("text");
-        Answer refused = reader.send("PUT", "/console/s3/shared/b.txt", Map.of(), "text");
+        Response refused = reader.send("PUT", "/console/s3/shared/b.txt", Map.of(), "text");
         assertThat(refused.status()).isEqualTo(403);
         assertThat(refused.text()).contains("<Code>AccessDenied</Code>");
         assertThat(reader.get("/console/me").json().path("administrator").asBoolean())

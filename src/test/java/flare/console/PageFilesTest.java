@@ -38,7 +38,7 @@ class PageFilesTest {
         Files.writeString(folder.resolve("index.html"), PAGE);
 
         HttpResponse page =
-                new PageFiles(Optional.of(folder)).answer("", Optional.empty()).orElseThrow();
+                new PageFiles(Optional.of(folder)).serve("", Optional.empty()).orElseThrow();
 
         // printf '{"imports": {}}' | openssl dgst -sha256 -binary | base64
         assertThat(header(page, "Content-Security-Policy"))
@@ -53,8 +53,8 @@ class PageFilesTest {
     void servesChangedFilesFromDirectory() throws IOException {
         PageFiles files = new PageFiles(Optional.of(folder));
         Files.writeString(folder.resolve("app.js"), "one");
-        String tag = header(files.answer("app.js", Optional.empty()).orElseThrow(), "ETag");
-        assertThat(files.answer("app.js", Optional.of(tag))
+        String tag = header(files.serve("app.js", Optional.empty()).orElseThrow(), "ETag");
+        assertThat(files.serve("app.js", Optional.of(tag))
                         .orElseThrow()
                         .status()
                         .intValue())
@@ -62,7 +62,7 @@ class PageFilesTest {
 
         Files.writeString(folder.resolve("app.js"), "two");
 
-        assertThat(text(files.answer("app.js", Optional.of(tag)).orElseThrow())).isEqualTo("two");
+        assertThat(text(files.serve("app.js", Optional.of(tag)).orElseThrow())).isEqualTo("two");
     }
 
     @ParameterizedTest
@@ -88,13 +88,13 @@ class PageFilesTest {
         }
         PageFiles files = new PageFiles(Optional.of(inside));
 
-        assertThat(files.answer(path, Optional.empty())).isEmpty();
-        assertThat(files.answer("screens/a.js", Optional.empty())).isPresent();
+        assertThat(files.serve(path, Optional.empty())).isEmpty();
+        assertThat(files.serve("screens/a.js", Optional.empty())).isPresent();
     }
 
     @Test
     void rejectsPathWithThousandsOfSegments() {
-        assertThat(new PageFiles(Optional.empty()).answer("a/".repeat(4_000) + "a.js", Optional.empty()))
+        assertThat(new PageFiles(Optional.empty()).serve("a/".repeat(4_000) + "a.js", Optional.empty()))
                 .isEmpty();
     }
 
@@ -110,15 +110,15 @@ class PageFilesTest {
         URL index = URI.create("jar:" + jar.toUri() + "!/console/index.html").toURL();
         PageFiles files = new PageFiles(Optional.empty(), Optional.of(index));
 
-        assertThat(files.answer("missing.js", Optional.empty())).isEmpty();
-        assertThat(text(files.answer("lib/@lit/a.js", Optional.empty()).orElseThrow()))
+        assertThat(files.serve("missing.js", Optional.empty())).isEmpty();
+        assertThat(text(files.serve("lib/@lit/a.js", Optional.empty()).orElseThrow()))
                 .isEqualTo("console/lib/@lit/a.js");
         // The class loader could find this file, but must not be used.
-        assertThat(files.answer("app.js", Optional.empty())).isEmpty();
+        assertThat(files.serve("app.js", Optional.empty())).isEmpty();
     }
 
     @Test
     void servesBundledFilesByDefault() {
-        assertThat(new PageFiles(Optional.empty()).answer("", Optional.empty())).isPresent();
+        assertThat(new PageFiles(Optional.empty()).serve("", Optional.empty())).isPresent();
     }
 }

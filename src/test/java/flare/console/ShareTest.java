@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import flare.Flare;
-import flare.console.Browser.Answer;
 import flare.console.Browser.Page;
+import flare.console.Browser.Response;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -47,7 +47,7 @@ class ShareTest {
         flare.close();
     }
 
-    private static Answer share(Object... namesAndValues) throws IOException {
+    private static Response share(Object... namesAndValues) throws IOException {
         Map<String, Object> wanted = new LinkedHashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {
             wanted.put((String) namesAndValues[i], namesAndValues[i + 1]);
@@ -73,7 +73,7 @@ class ShareTest {
                         .status())
                 .isEqualTo(200);
 
-        Answer link = share("bucket", "mine", "key", key, "seconds", 60);
+        Response link = share("bucket", "mine", "key", key, "seconds", 60);
 
         assertThat(link.status()).isEqualTo(200);
         String url = link.json().path("url").asText();
@@ -141,7 +141,7 @@ class ShareTest {
         Page stranger = new Browser().page(flare.admin(), "stranger-key");
         stranger.login("stranger-key", "stranger secret");
 
-        Answer link = stranger.send(
+        Response link = stranger.send(
                 "POST", "/console/share", Map.of(), "{\"bucket\": \"mine\", \"key\": \"secret\", \"seconds\": 60}");
 
         assertThat(open(link.json().path("url").asText()).statusCode()).isEqualTo(403);

@@ -3,8 +3,8 @@ package flare.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.Flare;
-import flare.console.Browser.Answer;
 import flare.console.Browser.Page;
+import flare.console.Browser.Response;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -39,7 +39,7 @@ class StoredBytesTest {
         flare.close();
     }
 
-    private static void assertSealed(Answer answer) {
+    private static void assertSealed(Response answer) {
         assertThat(answer.header("Content-Security-Policy")).isEqualTo("sandbox; default-src 'none'");
         assertThat(answer.header("X-Content-Type-Options")).isEqualTo("nosniff");
         assertThat(answer.header("Cache-Control")).isEqualTo("no-store");
@@ -69,7 +69,7 @@ class StoredBytesTest {
         assertThat(page.send("PUT", "/console/s3/bucket/x.pdf", headers, SCRIPT).status())
                 .isEqualTo(200);
 
-        Answer answer = page.get("/console/s3/bucket/x.pdf");
+        Response answer = page.get("/console/s3/bucket/x.pdf");
 
         assertThat(answer.text()).isEqualTo(SCRIPT);
         assertThat(answer.header("Content-Type")).isEqualTo(answered);
@@ -84,7 +84,7 @@ class StoredBytesTest {
     void usesLastKeySegmentAsFileName() throws IOException {
         page.send("PUT", "/console/s3/bucket/a%2Fb%20%22%C3%BC%22%0D%0A.txt", Map.of(), "x");
 
-        Answer answer = page.get("/console/s3/bucket/a%2Fb%20%22%C3%BC%22%0D%0A.txt");
+        Response answer = page.get("/console/s3/bucket/a%2Fb%20%22%C3%BC%22%0D%0A.txt");
 
         assertThat(answer.header("Content-Disposition"))
                 .isEqualTo("attachment; filename*=UTF-8''b%20%22%C3%BC%22%0D%0A.txt");
@@ -95,7 +95,7 @@ class StoredBytesTest {
         page.send("PUT", "/console/s3/bucket/page", Map.of(), SCRIPT);
 
         for (String parameter : new String[] {"response-content-type=text/html", "response%2Dcache-control=public"}) {
-            Answer answer = page.get("/console/s3/bucket/page?" + parameter);
+            Response answer = page.get("/console/s3/bucket/page?" + parameter);
             assertThat(answer.status()).isEqualTo(400);
             assertSealed(answer);
         }
@@ -103,7 +103,7 @@ class StoredBytesTest {
 
     @Test
     void errorResponsesAreHarmlessToo() throws IOException {
-        Answer missing = page.get("/console/s3/bucket/%3Cimg%20src%3Dx%20onerror%3Dalert(1)%3E");
+        Response missing = page.get("/console/s3/bucket/%3Cimg%20src%3Dx%20onerror%3Dalert(1)%3E");
 
         assertThat(missing.status()).isEqualTo(404);
         assertThat(missing.text()).contains("<Code>NoSuchKey</Code>").doesNotContain("<img");
@@ -125,9 +125,9 @@ class StoredBytesTest {
         page.send("PUT", "/console/s3/bucket/shared", Map.of(), "x");
         Map<String, String> from = Map.of("Origin", origin);
 
-        Answer own = page.send("GET", "/console/s3/bucket/shared", from, "");
-        Answer other = page.from("same-site").send("GET", "/console/s3/bucket/shared", from, "");
-        Answer before = page.from("same-site")
+        Response own = page.send("GET", "/console/s3/bucket/shared", from, "");
+        Response other = page.from("same-site").send("GET", "/console/s3/bucket/shared", from, "");
+        Response before = page.from("same-site")
                 .send(
                         "OPTIONS",
                         "/console/s3/bucket/shared",

@@ -56,7 +56,7 @@ class TransfersTest {
         CompletableFuture<Done> stopped = transfers.stop(LONG).toCompletableFuture();
         assertThatThrownBy(() -> transfers.run(() -> answer))
                 .isInstanceOfSatisfying(
-                        RefusedException.class,
+                        ConsoleException.class,
                         refused -> assertThat(refused.status()).isEqualTo(503));
         answer.complete(HttpResponse.create());
         upload.get(10, TimeUnit.SECONDS);

@@ -8,8 +8,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import flare.Flare;
 import flare.config.Settings;
-import flare.console.Browser.Answer;
 import flare.console.Browser.Page;
+import flare.console.Browser.Response;
 import flare.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -97,7 +97,7 @@ class TwoNodesTest {
             assertThat(states(page.get("/console/admin/repair").json()))
                     .isNotEmpty()
                     .doesNotContain("stopped");
-            Answer reclaimed = page.send("POST", "/console/admin/reclaim", Map.of(), "");
+            Response reclaimed = page.send("POST", "/console/admin/reclaim", Map.of(), "");
             assertThat(reclaimed.json().path("complete").asBoolean()).isTrue();
         }
         assertThat(leading).isEqualTo(1);

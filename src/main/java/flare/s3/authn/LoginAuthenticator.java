@@ -23,8 +23,8 @@ public final class LoginAuthenticator implements Authenticator {
         try {
             return CompletableFuture.completedFuture(
                     new AuthenticatedRequest(principal, head, OpenAuthenticator.content(head, body)));
-        } catch (SignatureRejectedException refusal) {
-            throw SignatureErrors.translate(refusal);
+        } catch (SignatureRejectedException error) {
+            throw SignatureErrors.translate(error);
         }
     }
 }

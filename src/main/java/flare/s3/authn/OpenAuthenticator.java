@@ -24,23 +24,23 @@ public final class OpenAuthenticator implements Authenticator {
 
     @Override
     public CompletionStage<AuthenticatedRequest> authenticate(Operation operation, S3Request head, RequestBody body) {
-        boolean signs = head.headers().has("authorization")
+        boolean signed = head.headers().has("authorization")
                 || head.target().parameter("X-Amz-Signature").isPresent();
         try {
             return CompletableFuture.completedFuture(new AuthenticatedRequest(
-                    signs ? Principal.ROOT : Principal.ANONYMOUS, head.withSignedParameters(), content(head, body)));
-        } catch (SignatureRejectedException refusal) {
-            throw SignatureErrors.translate(refusal);
+                    signed ? Principal.ROOT : Principal.ANONYMOUS, head.withSignedParameters(), content(head, body)));
+        } catch (SignatureRejectedException error) {
+            throw SignatureErrors.translate(error);
         }
     }
 
     /** Returns content that is checked against the declared hash or framing. Chunk signatures are not verified. */
     static RequestContent content(S3Request head, RequestBody body) {
-        Optional<String> announced = head.headers().first(SignatureAuthenticator.PAYLOAD_HEADER);
-        if (announced.isEmpty()) {
+        Optional<String> declared = head.headers().first(SignatureAuthenticator.PAYLOAD_HEADER);
+        if (declared.isEmpty()) {
             return RequestContent.unverified(body);
         }
-        Payload payload = new Payload(announced.get());
+        Payload payload = new Payload(declared.get());
         PayloadMode mode = payload.mode();
         if (mode.isChunked()) {
             ChunkedFraming framing = ChunkedFraming.of(mode, WireHead.of(head, body));

@@ -97,7 +97,7 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
         for (Condition condition : conditions) {
             if (condition instanceof Condition.LengthRange range) {
                 length = length.and(range);
-            } else if (!holds(condition, fields)) {
+            } else if (!matches(condition, fields)) {
 
                 throw denied("Invalid according to Policy: Policy Condition failed: " + describe(condition));
             }
@@ -136,7 +136,7 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
         return condition instanceof Condition.StartsWith starts ? starts.field() : "";
     }
 
-    private static boolean holds(Condition condition, Map<String, String> fields) {
+    private static boolean matches(Condition condition, Map<String, String> fields) {
         if (condition instanceof Condition.Equal equal) {
             return equal.value().equals(fields.get(equal.field()));
         }
@@ -144,7 +144,7 @@ public record PostPolicy(Instant expiration, List<Condition> conditions) {
             String value = fields.getOrDefault(starts.field(), "");
             // Check every type in the list, or a valid first type would let any other type through.
             List<String> values = starts.field().equals(CONTENT_TYPE) ? List.of(value.split(",", -1)) : List.of(value);
-            return values.stream().allMatch(one -> one.strip().startsWith(starts.prefix()));
+            return values.stream().allMatch(item -> item.strip().startsWith(starts.prefix()));
         }
         throw new IllegalStateException("Not a field condition: " + condition);
     }

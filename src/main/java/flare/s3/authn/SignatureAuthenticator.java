@@ -52,8 +52,8 @@ public final class SignatureAuthenticator implements Authenticator {
                     ? unsigned.authenticate(operation, head, body)
                     : accounts.find(claim.get().accessKey())
                             .thenApply(account -> verified(claim.get(), account, head, body));
-        } catch (SignatureRejectedException refusal) {
-            throw SignatureErrors.translate(refusal);
+        } catch (SignatureRejectedException error) {
+            throw SignatureErrors.translate(error);
         }
     }
 
@@ -64,8 +64,8 @@ public final class SignatureAuthenticator implements Authenticator {
                     verifier.verify(claim, account.map(Account::secret).orElse(null), clock.instant());
             Principal principal = account.orElseThrow().requireEnabled();
             return new AuthenticatedRequest(principal, head.withSignedParameters(), content(verified, body));
-        } catch (SignatureRejectedException refusal) {
-            throw SignatureErrors.translate(refusal);
+        } catch (SignatureRejectedException error) {
+            throw SignatureErrors.translate(error);
         }
     }
 

@@ -36,8 +36,8 @@ public final class SignedForms implements Forms {
                     ? CompletableFuture.completedFuture(new Signed(sender, AllowedLength.ANY, Optional.empty()))
                     : accounts.find(claim.get().accessKey())
                             .thenApply(signer -> verified(claim.get(), signer, bucket, fields));
-        } catch (SignatureRejectedException refusal) {
-            throw SignatureErrors.translate(refusal);
+        } catch (SignatureRejectedException error) {
+            throw SignatureErrors.translate(error);
         }
     }
 
@@ -48,8 +48,8 @@ public final class SignedForms implements Forms {
             Principal principal = signer.orElseThrow().requireEnabled();
             AllowedLength length = PostPolicyParser.parse(policy).check(fields, bucket, clock.instant());
             return new Signed(principal, length, Optional.of(claim.algorithm()));
-        } catch (SignatureRejectedException refusal) {
-            throw SignatureErrors.translate(refusal);
+        } catch (SignatureRejectedException error) {
+            throw SignatureErrors.translate(error);
         }
     }
 }

@@ -31,7 +31,7 @@ public final class AclHeaders {
 
     private AclHeaders() {}
 
-    static boolean areIn(Headers headers) {
+    static boolean isPresent(Headers headers) {
         if (headers.has(CANNED)) {
             return true;
         }
@@ -50,7 +50,7 @@ public final class AclHeaders {
     /** Returns empty if there are no ACL headers. Does not check that grantees exist. Throws {@link FlareException}. */
     public static Optional<Acl> parse(Headers headers) {
         List<Grant> grants = new ArrayList<>();
-        boolean granting = false;
+        boolean hasGrants = false;
         for (String name : headers.names()) {
             if (isGrant(name)) {
                 Permission permission = GRANTS.get(name);
@@ -58,13 +58,13 @@ public final class AclHeaders {
                     throw FlareException.ofArgument(
                             name, headers.first(name).orElseThrow(), "Unknown grant header " + name);
                 }
-                granting = true;
+                hasGrants = true;
                 for (String grantee : headers.joined(name).orElseThrow().split(",", -1)) {
                     grants.add(new Grant(grantee(name, grantee.strip()), permission));
                 }
             }
         }
-        if (granting && headers.has(CANNED)) {
+        if (hasGrants && headers.has(CANNED)) {
             throw new FlareException(
                     Fault.INVALID_REQUEST, "Specifying both Canned ACLs and Header Grants is not allowed");
         }
@@ -73,7 +73,7 @@ public final class AclHeaders {
                     Fault.INVALID_ARGUMENT,
                     "An ACL can have at most " + Acl.MAX_GRANTS + " grants, but this one has " + grants.size());
         }
-        return granting
+        return hasGrants
                 ? Optional.of(new Acl.Granted(grants))
                 : headers.joined(CANNED).map(AclHeaders::canned);
     }
@@ -94,7 +94,7 @@ public final class AclHeaders {
         return switch (kind) {
             case "id" -> new Grantee.User(plain);
             case "uri" -> group(plain);
-            case "emailAddress" -> throw email(plain);
+            case "emailAddress" -> throw unsupportedEmail(plain);
             default ->
                 throw FlareException.ofArgument(
                         header,
@@ -108,7 +108,7 @@ public final class AclHeaders {
                 .orElseThrow(() -> FlareException.ofArgument("uri", uri, "Invalid group URI '" + uri + "'"));
     }
 
-    public static FlareException email(String address) {
+    public static FlareException unsupportedEmail(String address) {
         return new FlareException(
                 Fault.UNRESOLVABLE_GRANTEE,
                 "Cannot grant access to '" + address

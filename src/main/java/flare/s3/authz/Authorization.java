@@ -62,30 +62,31 @@ public final class Authorization implements Authorizer {
     }
 
     @Override
-    public CompletionStage<Rights> authorize(Principal who, Operation what, S3Request head) {
-        Caller caller = open ? Caller.ROOT : caller(who);
-        if (what instanceof Operation.OfBucket of) {
+    public CompletionStage<Rights> authorize(Principal principal, Operation operation, S3Request head) {
+        Caller caller = open ? Caller.ROOT : caller(principal);
+        if (operation instanceof Operation.OfBucket of) {
             return of.route() == BucketRoute.CREATE_BUCKET
-                    ? creating(caller, who, of, head)
-                    : in(of.bucket(), caller, who, what, head);
-        } else if (what instanceof Operation.OfObject of) {
-            return in(of.bucket(), caller, who, what, head);
+                    ? authorizeCreateBucket(caller, principal, of, head)
+                    : authorizeInBucket(of.bucket(), caller, principal, operation, head);
+        } else if (operation instanceof Operation.OfObject of) {
+            return authorizeInBucket(of.bucket(), caller, principal, operation, head);
         }
-        RequestContext facts =
-                RequestContexts.of(who, what, head, account(who.owner().orElse("")), clock.instant());
+        RequestContext context = RequestContexts.of(
+                principal, operation, head, account(principal.owner().orElse("")), clock.instant());
         AccessRequest listing =
-                new AccessRequest(caller, what.route().rule().action(), AccessRequest.ALL_RESOURCES, facts);
-        VisibleBuckets visible =
-                VisibleBuckets.of(listing, this::account).orElseThrow(() -> denied(who, listing, Optional.empty()));
+                new AccessRequest(caller, operation.route().rule().action(), AccessRequest.ALL_RESOURCES, context);
+        VisibleBuckets visible = VisibleBuckets.of(listing, this::account)
+                .orElseThrow(() -> denied(principal, listing, Optional.empty()));
         return CompletableFuture.completedFuture(Rights.ALL.withVisibleBuckets(visible));
     }
 
     /** Authorizes CreateBucket, treating the caller as the owner of the new bucket. */
-    private CompletionStage<Rights> creating(Caller caller, Principal who, Operation.OfBucket what, S3Request head) {
-        RequestContext facts =
-                RequestContexts.of(who, what, head, account(who.owner().orElse("")), clock.instant());
-        List<String> actions = new ArrayList<>(List.of(what.route().rule().action()));
-        if (AclHeaders.areIn(head.headers())) {
+    private CompletionStage<Rights> authorizeCreateBucket(
+            Caller caller, Principal principal, Operation.OfBucket operation, S3Request head) {
+        RequestContext context = RequestContexts.of(
+                principal, operation, head, account(principal.owner().orElse("")), clock.instant());
+        List<String> actions = new ArrayList<>(List.of(operation.route().rule().action()));
+        if (AclHeaders.isPresent(head.headers())) {
             actions.add("s3:PutBucketAcl");
         }
         if (head.headers().has("x-amz-object-ownership")) {
@@ -94,17 +95,17 @@ public final class Authorization implements Authorizer {
         if (enablesObjectLock(head.headers())) {
             actions.addAll(List.of("s3:PutBucketObjectLockConfiguration", "s3:PutBucketVersioning"));
         }
-        Consumer<String> ask = action -> {
-            AccessRequest question = new AccessRequest(
-                    caller, action, AccessRequest.bucketArn(what.bucket().value()), facts);
-            if (PolicyEvaluator.evaluate(question) != Decision.ALLOWED) {
-                throw denied(who, question, Optional.empty());
+        Consumer<String> require = action -> {
+            AccessRequest request = new AccessRequest(
+                    caller, action, AccessRequest.bucketArn(operation.bucket().value()), context);
+            if (PolicyEvaluator.evaluate(request) != Decision.ALLOWED) {
+                throw denied(principal, request, Optional.empty());
             }
         };
-        actions.forEach(ask);
+        actions.forEach(require);
         return CompletableFuture.completedFuture(Rights.ALL.with(
                 true,
-                tags -> CompletableFuture.completedFuture("s3:PutBucketTagging").thenAccept(ask),
+                tags -> CompletableFuture.completedFuture("s3:PutBucketTagging").thenAccept(require),
                 Rights.Keys.ANY));
     }
 
@@ -118,34 +119,40 @@ public final class Authorization implements Authorizer {
         return value.equalsIgnoreCase("true");
     }
 
-    private CompletionStage<Rights> in(BucketName name, Caller caller, Principal who, Operation what, S3Request head) {
-        boolean free = caller.isRoot();
-        boolean writesAcl = WrittenAcl.isWrittenBy(what) && AclHeaders.areIn(head.headers());
-        if (free
+    private CompletionStage<Rights> authorizeInBucket(
+            BucketName name, Caller caller, Principal principal, Operation operation, S3Request head) {
+        boolean isRoot = caller.isRoot();
+        boolean writesAcl = NewObjectAcl.isWrittenBy(operation) && AclHeaders.isPresent(head.headers());
+        if (isRoot
                 && !writesAcl
                 && !head.headers().has(ExpectedOwner.OF_BUCKET)
                 && !head.headers().has(ExpectedOwner.OF_SOURCE)) {
             return CompletableFuture.completedFuture(Rights.ALL);
         }
         return bucket(name, head, ExpectedOwner.OF_BUCKET)
-                .thenCompose(bucket -> source(caller, who, what, head).thenCompose(source -> {
-                    RequestContext own = WriteFacts.tagged(facts(who, what, head, bucket), source.tags());
-                    BucketAccess access = access(bucket, caller);
-                    return new UploadFacts(services, rootId, bucket, access)
-                            .addTo(own, caller, what, head)
-                            .thenApply(
-                                    facts -> new BucketRights(services.objects(), bucket, access, caller, who, facts))
-                            .thenCompose(asked -> asked.permit(what, head)
-                                    .thenCompose(rights -> WrittenAcl.isWrittenBy(what) && (writesAcl || !free)
-                                            ? new WrittenAcl(grantees, asked)
-                                                    .with(
-                                                            rights,
-                                                            (Operation.OfObject) what,
-                                                            head.headers(),
-                                                            !source.tags().isEmpty())
-                                            : CompletableFuture.completedFuture(rights)))
-                            .thenApply(source::in);
-                }));
+                .thenCompose(bucket -> authorizeSource(caller, principal, operation, head)
+                        .thenCompose(source -> {
+                            RequestContext own = WriteConditionKeys.tagged(
+                                    context(principal, operation, head, bucket), source.tags());
+                            BucketAccess access = access(bucket, caller);
+                            return new UploadConditionKeys(services, rootId, bucket, access)
+                                    .addTo(own, caller, operation, head)
+                                    .thenApply(context -> new BucketAuthorization(
+                                            services.objects(), bucket, access, caller, principal, context))
+                                    .thenCompose(authorization -> authorization
+                                            .permit(operation, head)
+                                            .thenCompose(permissions ->
+                                                    NewObjectAcl.isWrittenBy(operation) && (writesAcl || !isRoot)
+                                                            ? new NewObjectAcl(grantees, authorization)
+                                                                    .with(
+                                                                            permissions,
+                                                                            (Operation.OfObject) operation,
+                                                                            head.headers(),
+                                                                            !source.tags()
+                                                                                    .isEmpty())
+                                                            : CompletableFuture.completedFuture(permissions)))
+                                    .thenApply(source::addTo);
+                        }));
     }
 
     /**
@@ -159,8 +166,8 @@ public final class Authorization implements Authorizer {
     private record Source(
             Optional<BucketInfo> bucket, boolean mayList, Consumer<ObjectInfo> reading, Map<String, String> tags) {
 
-        Rights in(Rights rights) {
-            return bucket.isPresent() ? rights.withSource(bucket.get(), mayList, reading) : rights;
+        Rights addTo(Rights permissions) {
+            return bucket.isPresent() ? permissions.withSource(bucket.get(), mayList, reading) : permissions;
         }
     }
 
@@ -168,34 +175,42 @@ public final class Authorization implements Authorizer {
      * Authorizes reading the source of a copy. This comes first because the source's tags can affect the decision for
      * the target.
      */
-    private CompletionStage<Source> source(Caller caller, Principal who, Operation what, S3Request head) {
+    private CompletionStage<Source> authorizeSource(
+            Caller caller, Principal principal, Operation operation, S3Request head) {
         Headers headers = head.headers();
         Optional<String> header = headers.first(Router.COPY_SOURCE);
-        boolean takesTags = what.route() == ObjectRoute.COPY_OBJECT && !CopySource.replacesTags(headers);
-        Map<String, String> given = WrittenAcl.isWrittenBy(what) && !takesTags ? TagSet.ofHeader(headers) : Map.of();
-        if (!what.route().rule().copies() || header.isEmpty()) {
+        boolean copiesTags = operation.route() == ObjectRoute.COPY_OBJECT && !CopySource.replacesTags(headers);
+        Map<String, String> given =
+                NewObjectAcl.isWrittenBy(operation) && !copiesTags ? TagSet.ofHeader(headers) : Map.of();
+        if (!operation.route().rule().copies() || header.isEmpty()) {
             return CompletableFuture.completedFuture(new Source(Optional.empty(), true, Rights.ANY_VERSION, given));
         }
         CopySource source = CopySource.parse(header.get());
         return bucket(source.bucket(), head, ExpectedOwner.OF_SOURCE).thenCompose(bucket -> {
-            BucketRights asked = new BucketRights(
-                    services.objects(), bucket, access(bucket, caller), caller, who, facts(who, what, head, bucket));
-            return asked.permitCopyOf(source, takesTags)
-                    .thenApply(taken -> new Source(
+            BucketAuthorization authorization = new BucketAuthorization(
+                    services.objects(),
+                    bucket,
+                    access(bucket, caller),
+                    caller,
+                    principal,
+                    context(principal, operation, head, bucket));
+            return authorization
+                    .permitCopyOf(source, copiesTags)
+                    .thenApply(copy -> new Source(
                             Optional.of(bucket),
-                            asked.mayList(source.key()),
-                            taken.reading(),
-                            takesTags ? taken.tags() : given));
+                            authorization.mayList(source.key()),
+                            copy.reading(),
+                            copiesTags ? copy.tags() : given));
         });
     }
 
     /** For root, parses only the settings that restrict ACLs, so that an unparsable policy cannot lock root out. */
     private BucketAccess access(BucketInfo bucket, Caller caller) {
-        return caller.isRoot() ? BucketAccess.of(bucket, WrittenAcl.RULES) : parsed.of(bucket);
+        return caller.isRoot() ? BucketAccess.of(bucket, NewObjectAcl.RULES) : parsed.of(bucket);
     }
 
-    private RequestContext facts(Principal who, Operation what, S3Request head, BucketInfo bucket) {
-        return RequestContexts.of(who, what, head, account(bucket.owner()), clock.instant());
+    private RequestContext context(Principal principal, Operation operation, S3Request head, BucketInfo bucket) {
+        return RequestContexts.of(principal, operation, head, account(bucket.owner()), clock.instant());
     }
 
     /** Maps a stored owner to a canonical id. An empty owner means root. */
@@ -211,8 +226,8 @@ public final class Authorization implements Authorizer {
         });
     }
 
-    private Caller caller(Principal who) {
-        if (who instanceof Principal.User user) {
+    private Caller caller(Principal principal) {
+        if (principal instanceof Principal.User user) {
             List<Policy> policies = new ArrayList<>();
             for (Map.Entry<PolicyName, Document> entry : user.info().policies().entrySet()) {
                 try {
@@ -225,30 +240,31 @@ public final class Authorization implements Authorizer {
                             e);
                 }
             }
-            return new Caller(who, policies);
+            return new Caller(principal, policies);
         }
-        return who instanceof Principal.Root ? Caller.ROOT : Caller.ANONYMOUS;
+        return principal instanceof Principal.Root ? Caller.ROOT : Caller.ANONYMOUS;
     }
 
-    public static FlareException denied(Principal who, String action) {
-        return new FlareException(Fault.ACCESS_DENIED, notAllowed(who, action));
+    public static FlareException denied(Principal principal, String action) {
+        return new FlareException(Fault.ACCESS_DENIED, deniedMessage(principal, action));
     }
 
     /** Names the policy whose Deny applies. The object's tags are not considered, so the message does not reveal that it exists. */
-    static FlareException denied(Principal who, AccessRequest question, Optional<BucketAccess> bucket) {
+    static FlareException denied(Principal principal, AccessRequest request, Optional<BucketAccess> bucket) {
         String reason = "";
-        if (PolicyEvaluator.isDeniedByUserPolicy(question)) {
+        if (PolicyEvaluator.isDeniedByUserPolicy(request)) {
             reason = " because of an explicit deny in one of the user's policies";
-        } else if (bucket.isPresent() && PolicyEvaluator.isDeniedByBucketPolicy(question, bucket.get())) {
+        } else if (bucket.isPresent() && PolicyEvaluator.isDeniedByBucketPolicy(request, bucket.get())) {
             reason = " because of an explicit deny in the policy of bucket "
                     + bucket.get().name();
         }
-        return new FlareException(Fault.ACCESS_DENIED, notAllowed(who, question.action()) + reason);
+        return new FlareException(Fault.ACCESS_DENIED, deniedMessage(principal, request.action()) + reason);
     }
 
-    private static String notAllowed(Principal who, String action) {
-        String subject =
-                who instanceof Principal.User user ? "user " + user.info().name() + " is" : "anonymous requests are";
+    private static String deniedMessage(Principal principal, String action) {
+        String subject = principal instanceof Principal.User user
+                ? "user " + user.info().name() + " is"
+                : "anonymous requests are";
         return "Access denied: " + subject + " not authorized to perform " + action;
     }
 }

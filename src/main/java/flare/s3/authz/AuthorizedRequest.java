@@ -6,9 +6,9 @@ import flare.s3.wire.RequestContent;
 import flare.s3.wire.S3Request;
 
 /** The request that handlers receive. Its {@link Rights} come from an {@link Authorizer}. */
-public record AuthorizedRequest(Principal principal, S3Request head, RequestContent content, Rights rights) {
+public record AuthorizedRequest(Principal principal, S3Request head, RequestContent content, Rights permissions) {
 
-    public static AuthorizedRequest of(AuthenticatedRequest request, Rights rights) {
-        return new AuthorizedRequest(request.principal(), request.head(), request.content(), rights);
+    public static AuthorizedRequest of(AuthenticatedRequest request, Rights permissions) {
+        return new AuthorizedRequest(request.principal(), request.head(), request.content(), permissions);
     }
 }

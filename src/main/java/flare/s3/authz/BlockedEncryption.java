@@ -45,9 +45,9 @@ public final class BlockedEncryption implements Authorizer {
     }
 
     @Override
-    public CompletionStage<Rights> authorize(Principal who, Operation what, S3Request head) {
-        CompletionStage<Rights> authorized = permissions.authorize(who, what, head);
-        if (!(what instanceof Operation.OfObject write)
+    public CompletionStage<Rights> authorize(Principal principal, Operation operation, S3Request head) {
+        CompletionStage<Rights> authorized = permissions.authorize(principal, operation, head);
+        if (!(operation instanceof Operation.OfObject write)
                 || !WRITES.contains(write.route())
                 || !head.headers().has(CUSTOMER_KEY)) {
             return authorized;

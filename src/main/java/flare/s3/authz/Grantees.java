@@ -28,7 +28,7 @@ public final class Grantees {
     }
 
     /** Returns the ACL with root's id in its stored, empty form. Fails with INVALID_ARGUMENT for an unknown id. */
-    public CompletionStage<Acl> known(Acl acl) {
+    public CompletionStage<Acl> requireExisting(Acl acl) {
         if (!(acl instanceof Acl.Granted granted)) {
             return CompletableFuture.completedFuture(acl);
         }
@@ -38,7 +38,7 @@ public final class Grantees {
                 ids.add(user.id());
             }
         }
-        return required(ids, Fault.INVALID_ARGUMENT)
+        return requireIds(ids, Fault.INVALID_ARGUMENT)
                 .thenApply(known -> new Acl.Granted(granted.list().stream()
                         .map(grant -> grant.grantee().equals(new Grantee.User(rootId))
                                 ? new Grant(new Grantee.User(""), grant.permission())
@@ -46,10 +46,10 @@ public final class Grantees {
                         .toList()));
     }
 
-    private CompletionStage<Void> required(Set<String> ids, Fault fault) {
+    private CompletionStage<Void> requireIds(Set<String> ids, Fault fault) {
         for (String id : ids) {
             if (!CanonicalId.isValid(id)) {
-                throw nobody(fault, id);
+                throw unknownUser(fault, id);
             }
         }
         return users.names(ids.stream().map(CanonicalId::new).collect(Collectors.toSet()))
@@ -57,20 +57,20 @@ public final class Grantees {
                         .filter(id -> !found.containsKey(new CanonicalId(id)))
                         .findAny()
                         .ifPresent(id -> {
-                            throw nobody(fault, id);
+                            throw unknownUser(fault, id);
                         }));
     }
 
-    private static FlareException nobody(Fault fault, String id) {
+    private static FlareException unknownUser(Fault fault, String id) {
         return new FlareException(fault, "No user has the id '" + id + "'");
     }
 
     /** Fails with MALFORMED_ACCESS_POLICY if the bucket policy names a user that does not exist. */
-    public CompletionStage<Void> known(Policy policy) {
+    public CompletionStage<Void> requireExisting(Policy policy) {
         Set<String> ids = new HashSet<>(policy.userIds());
         ids.removeAll(Set.of(rootId, ""));
         Set<UserName> names = policy.userNames().stream().map(UserName::new).collect(Collectors.toSet());
-        return required(ids, Fault.MALFORMED_ACCESS_POLICY)
+        return requireIds(ids, Fault.MALFORMED_ACCESS_POLICY)
                 .thenCompose(known -> users.known(names))
                 .thenAccept(known -> names.stream()
                         .filter(name -> !known.contains(name))

@@ -42,21 +42,22 @@ final class RequestContexts {
      *
      * @param owner the canonical id of the bucket's owner
      */
-    static RequestContext of(Principal who, Operation what, S3Request head, String owner, Instant now) {
+    static RequestContext of(Principal principal, Operation operation, S3Request head, String owner, Instant now) {
 
-        RequestContext.Builder facts = RequestContext.builder(who, head.origin(), now);
+        RequestContext.Builder context = RequestContext.builder(principal, head.origin(), now);
         Headers headers = head.headers();
-        facts.put("aws:Referer", headers.first("referer"));
-        facts.put("aws:UserAgent", headers.first("user-agent"));
-        facts.put("s3:" + CUSTOMER_ALGORITHM, headers.first(CUSTOMER_ALGORITHM).map(String::strip));
-        facts.put("s3:" + SignatureAuthenticator.PAYLOAD_HEADER, payload(head));
-        ofSignature(facts, who, head, now);
-        ofTarget(facts, what, head.target());
-        WriteFacts.add(facts, what, headers, now);
-        if (what.route().rule().copies()) {
-            ofCopySource(facts, headers);
+        context.put("aws:Referer", headers.first("referer"));
+        context.put("aws:UserAgent", headers.first("user-agent"));
+        context.put(
+                "s3:" + CUSTOMER_ALGORITHM, headers.first(CUSTOMER_ALGORITHM).map(String::strip));
+        context.put("s3:" + SignatureAuthenticator.PAYLOAD_HEADER, payload(head));
+        addSignatureKeys(context, principal, head, now);
+        addQueryKeys(context, operation, head.target());
+        WriteConditionKeys.add(context, operation, headers, now);
+        if (operation.route().rule().copies()) {
+            addCopySourceKey(context, headers);
         }
-        return facts.put("s3:ResourceAccount", owner)
+        return context.put("s3:ResourceAccount", owner)
                 .put("aws:ResourceAccount", owner)
                 .build();
     }
@@ -74,52 +75,53 @@ final class RequestContexts {
                 .map(value -> value.chars().allMatch(HexFormat::isHexDigit) ? value.toLowerCase(Locale.ROOT) : value);
     }
 
-    private static void ofSignature(RequestContext.Builder facts, Principal who, S3Request head, Instant now) {
-        if (who instanceof Principal.Anonymous) {
+    private static void addSignatureKeys(
+            RequestContext.Builder context, Principal principal, S3Request head, Instant now) {
+        if (principal instanceof Principal.Anonymous) {
             return;
         }
         if (head.formSignature().isPresent()) {
-            facts.put("s3:authType", "POST").put("s3:signatureversion", head.formSignature());
+            context.put("s3:authType", "POST").put("s3:signatureversion", head.formSignature());
             return;
         }
         Optional<String> presigned = head.target().parameter("X-Amz-Date");
         boolean inQuery = head.target().parameter("X-Amz-Signature").isPresent();
         boolean inOldQuery = head.target().parameter(Router.V2_ACCESS_KEY).isPresent();
-        facts.put("s3:authType", inQuery || inOldQuery ? "REST-QUERY-STRING" : "REST-HEADER");
-        facts.put("s3:signatureversion", inOldQuery ? "AWS" : "AWS4-HMAC-SHA256");
+        context.put("s3:authType", inQuery || inOldQuery ? "REST-QUERY-STRING" : "REST-HEADER");
+        context.put("s3:signatureversion", inOldQuery ? "AWS" : "AWS4-HMAC-SHA256");
         if (inQuery && presigned.isPresent()) {
             try {
                 Instant signed = LocalDateTime.parse(presigned.get(), AMZ_DATE).toInstant(ZoneOffset.UTC);
-                facts.put("s3:signatureAge", Long.toString(Math.max(0, now.toEpochMilli() - signed.toEpochMilli())));
+                context.put("s3:signatureAge", Long.toString(Math.max(0, now.toEpochMilli() - signed.toEpochMilli())));
             } catch (DateTimeParseException e) {
                 throw new IllegalStateException("A signature with an invalid date was accepted: " + presigned.get(), e);
             }
         }
     }
 
-    private static void ofTarget(RequestContext.Builder facts, Operation what, RawTarget target) {
-        if (LISTS.contains(what.route())) {
-            facts.put("s3:prefix", target.parameter("prefix").orElse(""));
+    private static void addQueryKeys(RequestContext.Builder context, Operation operation, RawTarget target) {
+        if (LISTS.contains(operation.route())) {
+            context.put("s3:prefix", target.parameter("prefix").orElse(""));
             // Listings treat an empty parameter as absent, too.
-            facts.put("s3:delimiter", target.parameter("delimiter").filter(value -> !value.isEmpty()));
-            facts.put(
+            context.put("s3:delimiter", target.parameter("delimiter").filter(value -> !value.isEmpty()));
+            context.put(
                     "s3:max-keys",
                     target.parameter("max-keys")
                             .filter(value -> !value.isEmpty())
                             .map(value -> value.replaceFirst("^0+(?=[0-9])", "")));
         }
-        if (what instanceof Operation.OfObject) {
-            facts.put(
+        if (operation instanceof Operation.OfObject) {
+            context.put(
                     "s3:VersionId",
                     target.parameter("versionId").map(VersionId::parse).map(VersionId::toString));
         }
     }
 
-    private static void ofCopySource(RequestContext.Builder facts, Headers headers) {
+    private static void addCopySourceKey(RequestContext.Builder context, Headers headers) {
         Optional<String> header = headers.first(Router.COPY_SOURCE);
         if (header.isPresent()) {
             CopySource source = CopySource.parse(header.get());
-            facts.put(
+            context.put(
                     "s3:x-amz-copy-source", source.bucket() + "/" + source.key().text());
         }
     }

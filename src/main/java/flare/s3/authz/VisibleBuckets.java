@@ -80,13 +80,12 @@ public final class VisibleBuckets {
 
     /** Tries the top level and the prefixes that the policies name. */
     private static boolean mayList(Caller user, AccessRequest listAll, BucketInfo bucket, String account) {
-        RequestContext facts = listAll.context()
-                .more()
+        RequestContext context = listAll.context().toBuilder()
                 .put("s3:ResourceAccount", account)
                 .put("aws:ResourceAccount", account)
                 .build();
         AccessRequest listing =
-                listAll.with(LIST_BUCKET, AccessRequest.bucketArn(bucket.name().value()), facts);
+                listAll.with(LIST_BUCKET, AccessRequest.bucketArn(bucket.name().value()), context);
         return mayListPrefix(listing, "")
                 || PolicyEvaluator.namedPrefixes(user, listing)
                         .distinct()
@@ -97,8 +96,8 @@ public final class VisibleBuckets {
     /** A policy may allow only recursive listings, or only listings by folder. */
     private static boolean mayListPrefix(AccessRequest listing, String prefix) {
         RequestContext recursive =
-                listing.context().more().put("s3:prefix", prefix).build();
-        RequestContext byFolder = recursive.more().put("s3:delimiter", "/").build();
+                listing.context().toBuilder().put("s3:prefix", prefix).build();
+        RequestContext byFolder = recursive.toBuilder().put("s3:delimiter", "/").build();
         return PolicyEvaluator.evaluate(listing.with(LIST_BUCKET, listing.resource(), recursive)) == Decision.ALLOWED
                 || PolicyEvaluator.evaluate(listing.with(LIST_BUCKET, listing.resource(), byFolder))
                         == Decision.ALLOWED;

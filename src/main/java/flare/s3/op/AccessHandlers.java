@@ -19,7 +19,7 @@ import flare.object.ObjectService.VersionRef;
 import flare.s3.authz.AclHeaders;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.authz.Grantees;
-import flare.s3.authz.WrittenAcl;
+import flare.s3.authz.NewObjectAcl;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.Owners;
 import flare.s3.wire.Responses;
@@ -83,7 +83,8 @@ public final class AccessHandlers {
                                 "Access denied: the policy is public, and BlockPublicPolicy is enabled for bucket "
                                         + name);
                     }
-                    return grantees.known(policy).thenCompose(known -> set(bucket, DocumentKind.POLICY, json, 204));
+                    return grantees.requireExisting(policy)
+                            .thenCompose(known -> set(bucket, DocumentKind.POLICY, json, 204));
                 }));
     }
 
@@ -203,7 +204,7 @@ public final class AccessHandlers {
 
     public CompletionStage<HttpResponse> putAcl(BucketRef name, AuthorizedRequest request) {
         return buckets.withBucket(name, bucket -> {
-            BucketAccess access = BucketAccess.of(bucket, WrittenAcl.RULES);
+            BucketAccess access = BucketAccess.of(bucket, NewObjectAcl.RULES);
             return requestedAcl(request, access.owner()).thenCompose(acl -> {
                 requireAllowed(access, acl);
                 return set(bucket, DocumentKind.ACL, bytes(acl.text()), 200);
@@ -215,7 +216,7 @@ public final class AccessHandlers {
         return buckets.withBucket(
                 object.bucket(),
                 bucket -> services.objects().head(object.in(bucket)).thenCompose(info -> {
-                    request.rights().reading().accept(info);
+                    request.permissions().reading().accept(info);
                     BucketAccess access = BucketAccess.of(bucket);
                     ObjectAccess objectAccess = ObjectAccess.of(info);
                     return (access.hasAcls()
@@ -229,7 +230,7 @@ public final class AccessHandlers {
 
     public CompletionStage<HttpResponse> putAcl(VersionRef object, AuthorizedRequest request) {
         return buckets.withBucket(object.bucket(), bucket -> {
-            BucketAccess access = BucketAccess.of(bucket, WrittenAcl.RULES);
+            BucketAccess access = BucketAccess.of(bucket, NewObjectAcl.RULES);
             CompletionStage<ObjectInfo> found = services.objects().head(object.in(bucket));
             return found.thenCompose(
                             info -> requestedAcl(request, info.extras().owner().orElse("")))
@@ -246,9 +247,9 @@ public final class AccessHandlers {
      */
     private static void requireAllowed(BucketAccess access, Acl acl) {
         if (!access.hasAcls()) {
-            WrittenAcl.requireSoAnyway(access, acl);
+            NewObjectAcl.requireSoAnyway(access, acl);
         }
-        WrittenAcl.requireNotBlocked(access, acl);
+        NewObjectAcl.requireNotBlocked(access, acl);
     }
 
     /** Parses the requested ACL from the headers or from the body. */
@@ -266,7 +267,7 @@ public final class AccessHandlers {
                         Fault.INVALID_REQUEST, "Specify the ACL either in headers or in the body, not in both");
             }
             if (fromHeaders.isPresent()) {
-                return grantees.known(fromHeaders.get());
+                return grantees.requireExisting(fromHeaders.get());
             }
             AclXml.Parsed parsed = AclXml.parse(document);
             String ownerId = owners.id(owner);
@@ -274,7 +275,7 @@ public final class AccessHandlers {
                 throw new FlareException(
                         Fault.ACCESS_DENIED, "Access denied: an ACL cannot change the owner, which is " + ownerId);
             }
-            return grantees.known(parsed.acl());
+            return grantees.requireExisting(parsed.acl());
         });
     }
 

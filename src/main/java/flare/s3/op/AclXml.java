@@ -60,7 +60,8 @@ final class AclXml {
         // Type is not in S3's schema, but clients that were written for MinIO send it.
         XmlElement grantee = grant.only("Grantee").allowOnly("ID", "DisplayName", "URI", "EmailAddress", "Type");
         if (grantee.child("EmailAddress").isPresent()) {
-            throw AclHeaders.email(grantee.only("EmailAddress").text().strip());
+            throw AclHeaders.unsupportedEmail(
+                    grantee.only("EmailAddress").text().strip());
         }
         boolean namesUser =
                 grantee.child("ID").filter(id -> !id.text().isBlank()).isPresent();

@@ -100,7 +100,7 @@ public final class BucketHandlers {
                             owners.of(request.principal()),
                             new S3Xml.BucketPage(List.of(), region, prefix, Optional.empty()))));
         }
-        return request.rights()
+        return request.permissions()
                 .visibleBuckets()
                 .list(buckets, prefix, after, limit)
                 .thenApply(page -> Responses.xml(
@@ -118,7 +118,7 @@ public final class BucketHandlers {
         return readConfiguration(name, request).thenCompose(tags -> {
             CompletionStage<Void> allowed = tags.isEmpty()
                     ? CompletableFuture.completedFuture(null)
-                    : request.rights().tagging().allow(tags);
+                    : request.permissions().tagging().allow(tags);
             return allowed.thenCompose(done -> initialConfig.of(request, tags))
                     .thenCompose(documents -> createBucket(name, documents, request))
                     .thenApply(done -> Responses.empty(200)

@@ -74,7 +74,7 @@ public final class CopyHandler {
         boolean ontoItself = source.bucket().equals(bucket.name())
                 && source.key().equals(key)
                 && source.version().isEmpty();
-        WriteOptions options = WriteOptions.from(headers, request.rights());
+        WriteOptions options = WriteOptions.from(headers, request.permissions());
         Optional<Encryption> encryption = options.encryption(request.head().origin());
         UnaryOperator<ObjectAttributes> attributes = replaces
                 ? replacing(options.attributes(request.content().contentType(), limits.maxUserMetadata()))
@@ -111,7 +111,7 @@ public final class CopyHandler {
             return (source.bucket().equals(bucket.name())
                             ? copying.apply(to, to)
                             : buckets.withBucket(
-                                    request.rights().bucket(source.bucket()), from -> copying.apply(from, to)))
+                                    request.permissions().bucket(source.bucket()), from -> copying.apply(from, to)))
                     .thenCompose(result -> {
                         CrashPoint.BEFORE_RESPONSE.reached();
                         HttpResponse response = Responses.xml(200, S3Xml.copied(result.copy()))
@@ -149,7 +149,7 @@ public final class CopyHandler {
     static Consumer<ObjectInfo> sourceCheck(AuthorizedRequest request) {
         Conditions conditions = Conditions.exact(sourceConditions(request.head().headers()), Router.COPY_SOURCE + "-");
         Instant arrived = request.head().arrived();
-        return request.rights().reading().andThen(info -> check(conditions, info, arrived));
+        return request.permissions().reading().andThen(info -> check(conditions, info, arrived));
     }
 
     /** Fails with 412 if a condition is not met, even where a GET would return 304. */

@@ -108,7 +108,7 @@ public final class DeleteObjectsHandler {
         try {
             ObjectService.VersionRef object = new ObjectService.VersionRef(
                     bucket, ObjectKey.of(requested.key()), requested.version().map(VersionId::parse));
-            return request.rights()
+            return request.permissions()
                     .keys()
                     .allowDelete(requested.key(), requested.version(), requested.etag())
                     .thenCompose(allowed -> objects.delete(

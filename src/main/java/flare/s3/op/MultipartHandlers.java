@@ -84,7 +84,7 @@ public final class MultipartHandlers {
 
     public CompletionStage<HttpResponse> create(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         Headers headers = request.head().headers();
-        WriteOptions options = WriteOptions.from(headers, request.rights());
+        WriteOptions options = WriteOptions.from(headers, request.permissions());
         ObjectAttributes attributes = options.attributes(
                 request.content().contentType(), settings.object().maxUserMetadata());
         ObjectExtras extras = options.extras();
@@ -156,7 +156,7 @@ public final class MultipartHandlers {
         Optional<CustomerKey> customerKey = customerKey(request);
         Optional<CustomerKey> sourceKey = EncryptionHeaders.sourceKey(headers, origin);
         CompletionStage<HttpResponse> response = buckets.withBucket(
-                        request.rights().bucket(source.bucket()),
+                        request.permissions().bucket(source.bucket()),
                         from -> withMatchingUpload(
                                 bucket,
                                 key,

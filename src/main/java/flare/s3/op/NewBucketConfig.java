@@ -74,7 +74,7 @@ public final class NewBucketConfig {
                     "A bucket with the object ownership " + ownership.label()
                             + " cannot have an ACL. Remove the ACL, or enable ACLs with " + OWNERSHIP);
         }
-        return grantees.known(acl.get()).thenApply(known -> {
+        return grantees.requireExisting(acl.get()).thenApply(known -> {
             documents.put(DocumentKind.ACL, document(known.text()));
             return documents;
         });

@@ -58,7 +58,7 @@ public final class ObjectLockHandler {
                         .first(HeaderList.BYPASS)
                         .filter(value -> value.strip().equalsIgnoreCase("true"))
                         .isPresent()
-                && request.rights().others().allow(BYPASS_ACTION, key);
+                && request.permissions().others().allow(BYPASS_ACTION, key);
     }
 
     public CompletionStage<HttpResponse> get(BucketRef name) {
@@ -156,7 +156,7 @@ public final class ObjectLockHandler {
                                                     + "2030-12-31T00:00:00Z",
                                             null))));
             boolean bypass = bypassesGovernance(request, object.key().text());
-            return request.rights()
+            return request.permissions()
                     .locking()
                     .allow(new VersionLock(retention, Optional.empty()))
                     .thenCompose(allowed -> objects.setRetention(object, retention, bypass))
@@ -185,7 +185,7 @@ public final class ObjectLockHandler {
                 case "OFF" -> false;
                 default -> throw XmlElement.malformed("Status must be ON or OFF", null);
             };
-            return request.rights()
+            return request.permissions()
                     .locking()
                     .allow(new VersionLock(Optional.empty(), Optional.of(on)))
                     .thenCompose(allowed -> objects.setLegalHold(object, on))

@@ -28,7 +28,7 @@ public final class TaggingHandler {
 
     public CompletionStage<HttpResponse> get(VersionRef object, AuthorizedRequest request) {
         return objects.head(object).thenApply(info -> {
-            request.rights().reading().accept(info);
+            request.permissions().reading().accept(info);
             return Responses.xml(200, S3Xml.tagging(info.extras().tags())).addHeaders(ObjectHeaders.version(info));
         });
     }
@@ -37,7 +37,10 @@ public final class TaggingHandler {
         return DocumentBody.read(request, limits, materializer)
                 .thenCompose(document -> {
                     Map<String, String> tags = TagSet.ofDocument(document);
-                    return request.rights().tagging().allow(tags).thenCompose(allowed -> objects.setTags(object, tags));
+                    return request.permissions()
+                            .tagging()
+                            .allow(tags)
+                            .thenCompose(allowed -> objects.setTags(object, tags));
                 })
                 .thenApply(info -> Responses.empty(200).addHeaders(ObjectHeaders.version(info)));
     }

@@ -205,9 +205,9 @@ class PostPolicyTest {
     }
 
     private static Fault fault(org.assertj.core.api.ThrowableAssert.ThrowingCallable refused) {
-        FlareException refusal = catchThrowableOfType(FlareException.class, refused);
-        assertThat(refusal).as("expected exception").isNotNull();
-        return refusal.fault();
+        FlareException error = catchThrowableOfType(FlareException.class, refused);
+        assertThat(error).as("expected exception").isNotNull();
+        return error.fault();
     }
 
     private static Map<String, String> with(String name, String value) {

@@ -1,13 +1,13 @@
 package flare.console;
 
 /** Rejects a console request with an HTTP status and a message. */
-final class RefusedException extends RuntimeException {
+final class ConsoleException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
     private final int status;
 
-    RefusedException(int status, String sentence) {
+    ConsoleException(int status, String sentence) {
         super(sentence, null, false, false);
         this.status = status;
     }

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** Evaluates the permissions of one request on one bucket. */
-final class BucketRights {
+final class BucketAuthorization {
 
     private static final String LIST = "s3:ListBucket";
     /** The action that is required instead if the request specifies a version. */
@@ -69,7 +69,7 @@ final class BucketRights {
     private final Principal who;
     private final RequestContext facts;
 
-    BucketRights(
+    BucketAuthorization(
             ObjectService objects,
             BucketInfo bucket,
             BucketAccess access,
@@ -104,27 +104,28 @@ final class BucketRights {
         return ofVersion;
     }
 
-    CompletionStage<Rights> permit(Operation what, S3Request head) {
+    CompletionStage<Rights> permit(Operation operation, S3Request head) {
         if (caller.isRoot()) {
             return CompletableFuture.completedFuture(Rights.ALL.withBucket(bucket));
         }
-        Rights rights = Rights.ALL.withBucket(bucket).withOthers(this::mayAlso);
-        if (what instanceof Operation.OfObject of) {
+        Rights permissions = Rights.ALL.withBucket(bucket).withOthers(this::mayAlso);
+        if (operation instanceof Operation.OfObject of) {
             Optional<String> version = head.target().parameter("versionId");
             VersionRef object = new VersionRef(BucketRef.of(bucket), of.key(), version.map(VersionId::parse));
             String action = action(of.route(), version.isPresent());
             if (of.route() == ObjectRoute.PUT_TAGGING) {
-                requireSomethingGiven(what);
-                return CompletableFuture.completedFuture(rights.with(
+                requireSomethingGiven(operation);
+                return CompletableFuture.completedFuture(permissions.with(
                         mayList(of.key()),
-                        tags -> permit(action, object, WriteFacts.tagged(facts, tags)),
+                        tags -> permit(action, object, WriteConditionKeys.tagged(facts, tags)),
                         Rights.Keys.ANY));
             }
             if (LOCKS.contains(of.route())) {
-                requireSomethingGiven(what);
-                return CompletableFuture.completedFuture(rights.with(
-                                mayList(of.key()), Rights.Tagging.ANY, Rights.Keys.ANY)
-                        .withLocking(lock -> permit(action, object, WriteFacts.locked(facts, lock, head.arrived()))));
+                requireSomethingGiven(operation);
+                return CompletableFuture.completedFuture(permissions
+                        .with(mayList(of.key()), Rights.Tagging.ANY, Rights.Keys.ANY)
+                        .withLocking(lock ->
+                                permit(action, object, WriteConditionKeys.locked(facts, lock, head.arrived()))));
             }
             CompletionStage<Consumer<ObjectInfo>> permitted = judge(action, object, facts);
             if (of.route() == ObjectRoute.GET_ATTRIBUTES) {
@@ -134,25 +135,26 @@ final class BucketRights {
                         first -> judge(read, object, facts).thenApply(first::andThen));
             }
             return (READS.contains(of.route()) ? orMissing(permitted, object) : permitted)
-                    .thenApply(reading -> rights.with(mayList(of.key()), Rights.Tagging.ANY, Rights.Keys.ANY)
+                    .thenApply(reading -> permissions
+                            .with(mayList(of.key()), Rights.Tagging.ANY, Rights.Keys.ANY)
                             .withReading(reading));
         }
-        if (what.route() == BucketRoute.DELETE_OBJECTS) {
-            requireSomethingGiven(what);
-            return CompletableFuture.completedFuture(rights.with(true, Rights.Tagging.ANY, this::permitDelete));
+        if (operation.route() == BucketRoute.DELETE_OBJECTS) {
+            requireSomethingGiven(operation);
+            return CompletableFuture.completedFuture(permissions.with(true, Rights.Tagging.ANY, this::permitDelete));
         }
-        String action = what.route().rule().action();
-        AccessRequest question = question(action, AccessRequest.bucketArn(name()), facts);
-        require(PolicyEvaluator.evaluate(question, access), question);
-        return CompletableFuture.completedFuture(rights);
+        String action = operation.route().rule().action();
+        AccessRequest request = question(action, AccessRequest.bucketArn(name()), facts);
+        require(PolicyEvaluator.evaluate(request, access), request);
+        return CompletableFuture.completedFuture(permissions);
     }
 
     /** Rejects an anonymous request before its body is read, if no policy or ACL could possibly allow it. */
-    private void requireSomethingGiven(Operation what) {
+    private void requireSomethingGiven(Operation operation) {
         boolean given =
                 access.policy().isPresent() || (access.hasAcls() && access.acl().isPublic());
         if (caller.isAnonymous() && !given) {
-            throw Authorization.denied(who, what.name());
+            throw Authorization.denied(who, operation.name());
         }
     }
 
@@ -198,7 +200,8 @@ final class BucketRights {
     }
 
     private RequestContext ofVersion(Optional<VersionId> version) {
-        return version.map(id -> facts.more().put("s3:VersionId", id.toString()).build())
+        return version.map(id ->
+                        facts.toBuilder().put("s3:VersionId", id.toString()).build())
                 .orElse(facts);
     }
 
@@ -208,7 +211,7 @@ final class BucketRights {
         return permit(
                 action,
                 object,
-                ofVersion(object.version()).more().put("s3:if-match", etag).build());
+                ofVersion(object.version()).toBuilder().put("s3:if-match", etag).build());
     }
 
     /** Authorizes an action that is part of a write, such as setting the new object's tags. */
@@ -233,55 +236,55 @@ final class BucketRights {
      * Authorizes the request, and returns a check to apply to the version that is actually read. Fails the stage
      * instead of throwing, so that the caller's recovery steps always run.
      */
-    private CompletionStage<Consumer<ObjectInfo>> judge(AccessRequest question, VersionRef object) {
+    private CompletionStage<Consumer<ObjectInfo>> judge(AccessRequest request, VersionRef object) {
         try {
-            Decision verdict = PolicyEvaluator.evaluate(question, access);
+            Decision verdict = PolicyEvaluator.evaluate(request, access);
             if (verdict == Decision.OBJECT_NEEDED) {
                 return look(object).thenApply(found -> {
-                    require(question, found);
-                    return read -> require(question, Optional.of(read));
+                    require(request, found);
+                    return read -> require(request, Optional.of(read));
                 });
             }
-            require(verdict, question);
+            require(verdict, request);
             return CompletableFuture.completedFuture(Rights.ANY_VERSION);
-        } catch (FlareException refusal) {
-            return CompletableFuture.failedFuture(refusal);
+        } catch (FlareException error) {
+            return CompletableFuture.failedFuture(error);
         }
     }
 
     /** Reports a missing key instead of ACCESS_DENIED if the caller may list the bucket. */
     private <T> CompletionStage<T> orMissing(CompletionStage<T> permitted, VersionRef object) {
-        return permitted.exceptionallyCompose(refusal -> mayList(object.key())
-                ? objects.head(object).thenCompose(found -> CompletableFuture.<T>failedFuture(refusal))
-                : CompletableFuture.failedFuture(refusal));
+        return permitted.exceptionallyCompose(error -> mayList(object.key())
+                ? objects.head(object).thenCompose(found -> CompletableFuture.<T>failedFuture(error))
+                : CompletableFuture.failedFuture(error));
     }
 
     /** Returns empty if the object does not exist or is a delete marker. */
     private CompletionStage<Optional<ObjectInfo>> look(VersionRef object) {
         return objects.head(object).thenApply(Optional::of).exceptionallyCompose(failure -> {
-            FlareException refusal = S3Errors.of(failure);
-            return MISSING.contains(refusal.fault())
+            FlareException error = S3Errors.of(failure);
+            return MISSING.contains(error.fault())
                     ? CompletableFuture.completedFuture(Optional.empty())
-                    : CompletableFuture.failedFuture(refusal);
+                    : CompletableFuture.failedFuture(error);
         });
     }
 
     private boolean mayAlso(String action, String key, Optional<ObjectInfo> object) {
         // Listings also check permissions on their objects. Those checks must not see the listing's condition keys.
-        RequestContext ofObject = facts.more()
+        RequestContext ofObject = facts.toBuilder()
                 .put("s3:prefix", List.of())
                 .put("s3:delimiter", List.of())
                 .put("s3:max-keys", List.of())
                 .build();
-        AccessRequest question = question(action, resource(key), ofObject);
-        Decision verdict = PolicyEvaluator.evaluate(question, access);
+        AccessRequest request = question(action, resource(key), ofObject);
+        Decision verdict = PolicyEvaluator.evaluate(request, access);
         return (verdict == Decision.OBJECT_NEEDED && object.isPresent())
-                ? PolicyEvaluator.evaluate(question, access, object.map(ObjectAccess::of)) == Decision.ALLOWED
+                ? PolicyEvaluator.evaluate(request, access, object.map(ObjectAccess::of)) == Decision.ALLOWED
                 : verdict == Decision.ALLOWED;
     }
 
     boolean mayList(ObjectKey key) {
-        RequestContext listing = facts.more().put("s3:prefix", key.text()).build();
+        RequestContext listing = facts.toBuilder().put("s3:prefix", key.text()).build();
         return PolicyEvaluator.evaluate(question(LIST, AccessRequest.bucketArn(name()), listing), access)
                 == Decision.ALLOWED;
     }
@@ -298,13 +301,13 @@ final class BucketRights {
         return bucket.name().value();
     }
 
-    private void require(AccessRequest question, Optional<ObjectInfo> object) {
-        require(PolicyEvaluator.evaluate(question, access, object.map(ObjectAccess::of)), question);
+    private void require(AccessRequest request, Optional<ObjectInfo> object) {
+        require(PolicyEvaluator.evaluate(request, access, object.map(ObjectAccess::of)), request);
     }
 
-    private void require(Decision verdict, AccessRequest question) {
+    private void require(Decision verdict, AccessRequest request) {
         if (verdict != Decision.ALLOWED) {
-            throw Authorization.denied(who, question, Optional.of(access));
+            throw Authorization.denied(who, request, Optional.of(access));
         }
     }
 }

@@ -24,7 +24,7 @@ import java.util.Set;
  * Condition keys for the settings that a request stores: ACL, lock, encryption, storage class and tags. Each key has the parsed value
  * that the operation will use. A header that the operation ignores sets no key, so it cannot satisfy a condition.
  */
-final class WriteFacts {
+final class WriteConditionKeys {
 
     private static final String OWNERSHIP = "x-amz-object-ownership";
     private static final String DIRECTIVE = "x-amz-metadata-directive";
@@ -34,45 +34,45 @@ final class WriteFacts {
     private static final Set<S3Route> CREATE_OBJECT =
             Set.of(ObjectRoute.PUT_OBJECT, ObjectRoute.COPY_OBJECT, ObjectRoute.COMPLETE_UPLOAD);
 
-    private WriteFacts() {}
+    private WriteConditionKeys() {}
 
     /** Adds every key except the tags. Throws {@link flare.model.FlareException} for an invalid ACL, lock, directive or precondition. */
-    static void add(RequestContext.Builder facts, Operation what, Headers headers, Instant now) {
-        boolean writesObject = WrittenAcl.isWrittenBy(what);
-        if (writesObject || SET_ACL.contains(what.route())) {
+    static void add(RequestContext.Builder context, Operation operation, Headers headers, Instant now) {
+        boolean writesObject = NewObjectAcl.isWrittenBy(operation);
+        if (writesObject || SET_ACL.contains(operation.route())) {
             // Headers name root by its id, so no grantee has the empty id.
-            AclHeaders.parse(headers).ifPresent(acl -> addAcl(facts, acl, ""));
+            AclHeaders.parse(headers).ifPresent(acl -> addAcl(context, acl, ""));
         }
         if (writesObject) {
-            addObjectSettings(facts, headers, now);
+            addObjectSettings(context, headers, now);
         }
-        if (what.route() == ObjectRoute.COPY_OBJECT && headers.has(DIRECTIVE)) {
-            facts.put("s3:" + DIRECTIVE, CopySource.replacesMetadata(headers) ? "REPLACE" : "COPY");
+        if (operation.route() == ObjectRoute.COPY_OBJECT && headers.has(DIRECTIVE)) {
+            context.put("s3:" + DIRECTIVE, CopySource.replacesMetadata(headers) ? "REPLACE" : "COPY");
         }
-        if (what.route() == BucketRoute.CREATE_BUCKET) {
-            facts.put("s3:" + OWNERSHIP, headers.first(OWNERSHIP));
+        if (operation.route() == BucketRoute.CREATE_BUCKET) {
+            context.put("s3:" + OWNERSHIP, headers.first(OWNERSHIP));
         }
-        if (what.route().rule().action().equals("s3:PutObject")) {
-            facts.put("s3:ObjectCreationOperation", Boolean.toString(CREATE_OBJECT.contains(what.route())));
+        if (operation.route().rule().action().equals("s3:PutObject")) {
+            context.put("s3:ObjectCreationOperation", Boolean.toString(CREATE_OBJECT.contains(operation.route())));
         }
-        if (what.route().rule().headers().contains("if-match")) {
-            addPreconditions(facts, Conditions.of(headers).forWrite());
+        if (operation.route().rule().headers().contains("if-match")) {
+            addPreconditions(context, Conditions.of(headers).forWrite());
         }
     }
 
     /** Adds the lock that a PutObjectRetention or PutObjectLegalHold document contains. */
-    static RequestContext locked(RequestContext facts, VersionLock lock, Instant now) {
-        RequestContext.Builder more = facts.more();
+    static RequestContext locked(RequestContext context, VersionLock lock, Instant now) {
+        RequestContext.Builder more = context.toBuilder();
         addLock(more, lock, now);
         return more.build();
     }
 
     /** Adds the tags that will be written. */
-    static RequestContext tagged(RequestContext facts, Map<String, String> tags) {
+    static RequestContext tagged(RequestContext context, Map<String, String> tags) {
         if (tags.isEmpty()) {
-            return facts;
+            return context;
         }
-        RequestContext.Builder more = facts.more().put("s3:RequestObjectTagKeys", List.copyOf(tags.keySet()));
+        RequestContext.Builder more = context.toBuilder().put("s3:RequestObjectTagKeys", List.copyOf(tags.keySet()));
         tags.forEach((key, value) -> more.put("s3:RequestObjectTag/" + key, value));
         return more.build();
     }
@@ -81,25 +81,25 @@ final class WriteFacts {
      * An unsupported algorithm is rejected after authorization, so that a policy that denies it responds with 403, as in S3. Storage class
      * and redirect location are stored exactly as sent.
      */
-    private static void addObjectSettings(RequestContext.Builder facts, Headers headers, Instant now) {
+    private static void addObjectSettings(RequestContext.Builder context, Headers headers, Instant now) {
         VersionLock lock = WriteOptions.requested(headers).lock();
-        addLock(facts, headers.has(HeaderList.LOCK_HOLD) ? lock.withLegalHold(lock.hasLegalHold()) : lock, now);
-        facts.put(
+        addLock(context, headers.has(HeaderList.LOCK_HOLD) ? lock.withLegalHold(lock.hasLegalHold()) : lock, now);
+        context.put(
                 "s3:" + HeaderList.ENCRYPTION,
                 headers.first(HeaderList.ENCRYPTION).map(String::strip));
         for (String name : List.of(HeaderList.KMS_KEY, HeaderList.STORAGE_CLASS, HeaderList.REDIRECT)) {
-            facts.put("s3:" + name, headers.first(name));
+            context.put("s3:" + name, headers.first(name));
         }
     }
 
-    static void addAcl(RequestContext.Builder facts, Acl acl, String rootId) {
+    static void addAcl(RequestContext.Builder context, Acl acl, String rootId) {
         if (acl instanceof Acl.Granted granted) {
-            AclHeaders.GRANTS.forEach((header, permission) -> facts.put(
+            AclHeaders.GRANTS.forEach((header, permission) -> context.put(
                     "s3:" + header,
                     Optional.of(GrantList.of(granted.list(), permission, rootId))
                             .filter(grantees -> !grantees.isEmpty())));
         } else {
-            facts.put("s3:" + AclHeaders.CANNED, acl.text());
+            context.put("s3:" + AclHeaders.CANNED, acl.text());
         }
     }
 
@@ -107,25 +107,25 @@ final class WriteFacts {
      * Policies require {@code s3:if-none-match} to forbid overwrites. Unlike S3, Flare also accepts an ETag in that header, which does not
      * prevent an overwrite, so only {@code *} sets the key.
      */
-    private static void addPreconditions(RequestContext.Builder facts, WriteCondition condition) {
+    private static void addPreconditions(RequestContext.Builder context, WriteCondition condition) {
         if (condition.ifNoneMatch().contains("*")) {
-            facts.put("s3:if-none-match", "*");
+            context.put("s3:if-none-match", "*");
         }
         if (!condition.ifMatch().isEmpty()) {
-            facts.put("s3:if-match", String.join(",", condition.ifMatch()));
+            context.put("s3:if-match", String.join(",", condition.ifMatch()));
         }
     }
 
-    private static void addLock(RequestContext.Builder facts, VersionLock lock, Instant now) {
+    private static void addLock(RequestContext.Builder context, VersionLock lock, Instant now) {
         lock.retention().ifPresent(retention -> {
             // A started day counts as a whole day: "30 days from now" is still 30 when the request arrives.
             long days = -Math.floorDiv(
                     Duration.between(retention.until(), now).toSeconds(),
                     Duration.ofDays(1).toSeconds());
-            facts.put("s3:object-lock-mode", retention.mode().name());
-            facts.put("s3:object-lock-retain-until-date", retention.until().toString());
-            facts.put("s3:object-lock-remaining-retention-days", Long.toString(days));
+            context.put("s3:object-lock-mode", retention.mode().name());
+            context.put("s3:object-lock-retain-until-date", retention.until().toString());
+            context.put("s3:object-lock-remaining-retention-days", Long.toString(days));
         });
-        lock.legalHold().ifPresent(on -> facts.put(LEGAL_HOLD, on ? "ON" : "OFF"));
+        lock.legalHold().ifPresent(on -> context.put(LEGAL_HOLD, on ? "ON" : "OFF"));
     }
 }

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Determines the owner and ACL of a new object, and checks that the writer may set its ACL, tags and lock. */
-public final class WrittenAcl {
+public final class NewObjectAcl {
 
     /** The bucket settings that restrict which ACLs are allowed. */
     public static final Set<DocumentKind> RULES =
@@ -35,33 +35,33 @@ public final class WrittenAcl {
             Set.of(ObjectRoute.PUT_OBJECT, ObjectRoute.COPY_OBJECT, ObjectRoute.CREATE_UPLOAD);
 
     private final Grantees grantees;
-    private final BucketRights asked;
+    private final BucketAuthorization asked;
 
-    WrittenAcl(Grantees grantees, BucketRights asked) {
+    NewObjectAcl(Grantees grantees, BucketAuthorization asked) {
         this.grantees = grantees;
         this.asked = asked;
     }
 
-    static boolean isWrittenBy(Operation what) {
-        return WRITES.contains(what.route());
+    static boolean isWrittenBy(Operation operation) {
+        return WRITES.contains(operation.route());
     }
 
     /** @param tagged true if the object will have tags */
-    CompletionStage<Rights> with(Rights rights, Operation.OfObject what, Headers headers, boolean tagged) {
+    CompletionStage<Rights> with(Rights permissions, Operation.OfObject operation, Headers headers, boolean tagged) {
         CompletionStage<Void> rest = CompletableFuture.completedFuture(null);
         for (String action : comingWith(headers, tagged)) {
-            rest = rest.thenCompose(allowed -> asked.permitWithWrite(action, what.key()));
+            rest = rest.thenCompose(allowed -> asked.permitWithWrite(action, operation.key()));
         }
         CompletionStage<Void> tags = rest;
         Optional<Acl> parsed = AclHeaders.parse(headers);
         if (parsed.isEmpty()) {
-            return tags.thenApply(allowed -> rights.withWritten(owner(Acl.DEFAULT), Optional.empty()));
+            return tags.thenApply(allowed -> permissions.withWritten(owner(Acl.DEFAULT), Optional.empty()));
         }
-        return tags.thenCompose(allowed -> grantees.known(parsed.get()))
+        return tags.thenCompose(allowed -> grantees.requireExisting(parsed.get()))
                 .thenCompose(acl -> (isForOthers(acl)
-                                ? asked.permitWithWrite("s3:PutObjectAcl", what.key())
+                                ? asked.permitWithWrite("s3:PutObjectAcl", operation.key())
                                 : CompletableFuture.<Void>completedFuture(null))
-                        .thenApply(allowed -> rights.withWritten(owner(acl), kept(asked.access(), acl))));
+                        .thenApply(allowed -> permissions.withWritten(owner(acl), kept(asked.access(), acl))));
     }
 
     private static List<String> comingWith(Headers headers, boolean tagged) {
@@ -108,7 +108,7 @@ public final class WrittenAcl {
     }
 
     public static void requireNotBlocked(BucketAccess bucket, Acl acl) {
-        if (acl.isPublic() && bucket.blockOrNone().acls()) {
+        if (acl.isPublic() && bucket.blockOrNone().blockPublicAcls()) {
             throw new FlareException(
                     Fault.ACCESS_DENIED,
                     "Access denied: the public access block of bucket " + bucket.name()
@@ -120,7 +120,7 @@ public final class WrittenAcl {
     private Optional<String> owner(Acl acl) {
         BucketAccess bucket = asked.access();
         boolean bucketOwners =
-                bucket.ownershipOrDefault().isBucketOwners(acl) || asked.who() instanceof Principal.Anonymous;
+                bucket.ownershipOrDefault().assignsToBucketOwner(acl) || asked.who() instanceof Principal.Anonymous;
         return bucketOwners
                 ? Optional.of(bucket.owner()).filter(id -> !id.isEmpty())
                 : asked.who().owner();

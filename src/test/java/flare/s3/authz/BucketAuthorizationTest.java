@@ -10,14 +10,14 @@ import flare.s3.route.S3Route;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class BucketRightsTest {
+class BucketAuthorizationTest {
 
     @ParameterizedTest
     @MethodSource("flare.s3.route.RouterTest#routes")
     void everyRouteActionIsAKnownPolicyAction(S3Route route) {
         isKnown(route.rule().action());
         if (route instanceof ObjectRoute && route.rule().parameters().contains("versionId")) {
-            isKnown(BucketRights.action(route, true));
+            isKnown(BucketAuthorization.action(route, true));
         }
     }
 

@@ -48,7 +48,7 @@ import java.util.function.Consumer;
  * CreateMultipartUpload requests therefore lead to the same upload, and a part is allowed if the policies allow any of
  * them.
  */
-final class UploadFacts {
+final class UploadConditionKeys {
 
     private static final String AES256 = "AES256";
     private static final Set<S3Route> ROUTES =
@@ -61,7 +61,7 @@ final class UploadFacts {
 
     private record Settings(ObjectAttributes attributes, ObjectExtras extras, Instant created) {}
 
-    UploadFacts(Services services, String rootId, BucketInfo bucket, BucketAccess access) {
+    UploadConditionKeys(Services services, String rootId, BucketInfo bucket, BucketAccess access) {
         this.services = services;
         this.rootId = rootId;
         this.bucket = bucket;
@@ -69,62 +69,62 @@ final class UploadFacts {
     }
 
     /** Adds the upload's condition keys to the context. Reads the upload only if a policy depends on them. */
-    CompletionStage<RequestContext> addTo(RequestContext facts, Caller caller, Operation what, S3Request head) {
-        if (!ROUTES.contains(what.route()) || !PolicyEvaluator.dependsOnWriteSettings(caller, access)) {
-            return CompletableFuture.completedFuture(facts);
+    CompletionStage<RequestContext> addTo(RequestContext context, Caller caller, Operation operation, S3Request head) {
+        if (!ROUTES.contains(operation.route()) || !PolicyEvaluator.dependsOnWriteSettings(caller, access)) {
+            return CompletableFuture.completedFuture(context);
         }
-        ObjectKey key = ((Operation.OfObject) what).key();
+        ObjectKey key = ((Operation.OfObject) operation).key();
         UploadId id = UploadId.parse(head.target().parameter("uploadId").orElse(""));
-        AccessRequest question = new AccessRequest(
+        AccessRequest request = new AccessRequest(
                 caller,
-                what.route().rule().action(),
+                operation.route().rule().action(),
                 AccessRequest.objectArn(bucket.name().value(), key.text()),
-                facts);
+                context);
         return services.uploads()
                 .find(new UploadRef(bucket.id(), key, id))
                 .thenApply(upload ->
-                        inherit(question, new Settings(upload.attributes(), upload.extras(), upload.created())))
+                        inherit(request, new Settings(upload.attributes(), upload.extras(), upload.created())))
                 .exceptionallyCompose(failure -> {
                     FlareException error = S3Errors.of(failure);
                     if (error.fault() != Fault.NO_SUCH_UPLOAD) {
                         throw error;
                     }
-                    if (what.route() == ObjectRoute.COMPLETE_UPLOAD) {
-                        return inheritFromObject(question, key);
+                    if (operation.route() == ObjectRoute.COMPLETE_UPLOAD) {
+                        return inheritFromObject(request, key);
                     }
                     // Fail now, because an upload with this id could exist by the time the handler looks for it.
-                    return isAllowed(question, facts)
+                    return isAllowed(request, context)
                             ? CompletableFuture.<RequestContext>failedFuture(error)
-                            : CompletableFuture.completedFuture(facts);
+                            : CompletableFuture.completedFuture(context);
                 });
     }
 
     /** A client repeats CompleteMultipartUpload if the response was lost. By then the upload has become the object. */
-    private CompletionStage<RequestContext> inheritFromObject(AccessRequest question, ObjectKey key) {
+    private CompletionStage<RequestContext> inheritFromObject(AccessRequest request, ObjectKey key) {
         return services.objects()
                 .head(new VersionRef(BucketRef.of(bucket), key, Optional.empty()))
                 .thenApply(object ->
-                        inherit(question, new Settings(object.attributes(), object.extras(), object.lastModified())))
+                        inherit(request, new Settings(object.attributes(), object.extras(), object.lastModified())))
                 .exceptionally(failure -> {
                     FlareException error = S3Errors.of(failure);
                     if (error.fault() != Fault.NO_SUCH_KEY) {
                         throw error;
                     }
-                    return question.context();
+                    return request.context();
                 });
     }
 
-    private RequestContext inherit(AccessRequest question, Settings settings) {
-        List<RequestContext> candidates = candidates(question.context(), settings);
+    private RequestContext inherit(AccessRequest request, Settings settings) {
+        List<RequestContext> candidates = candidates(request.context(), settings);
         return candidates.stream()
-                .filter(facts -> isAllowed(question, facts))
+                .filter(context -> isAllowed(request, context))
                 .findFirst()
                 .orElse(candidates.get(0));
     }
 
-    private boolean isAllowed(AccessRequest question, RequestContext facts) {
+    private boolean isAllowed(AccessRequest request, RequestContext context) {
         return PolicyEvaluator.evaluate(
-                        question.with(question.action(), question.resource(), facts), access, Optional.empty())
+                        request.with(request.action(), request.resource(), context), access, Optional.empty())
                 == Decision.ALLOWED;
     }
 
@@ -133,8 +133,8 @@ final class UploadFacts {
         ObjectExtras extras = settings.extras();
         String storageClass = StorageClass.of(settings.attributes());
         Optional<WrappedKey.Mode> encryption = extras.encryption().map(WrappedKey::mode);
-        List<RequestContext> candidates = List.of(
-                WriteFacts.locked(WriteFacts.tagged(request, extras.tags()), extras.lock(), settings.created()));
+        List<RequestContext> candidates = List.of(WriteConditionKeys.locked(
+                WriteConditionKeys.tagged(request, extras.tags()), extras.lock(), settings.created()));
 
         String redirect = settings.attributes().headers().get(HeaderList.REDIRECT);
         if (redirect != null) {
@@ -157,7 +157,7 @@ final class UploadFacts {
     /** A bucket without ACLs accepts the ACLs that change nothing, and stores none of them. */
     private List<RequestContext> withAcls(List<RequestContext> candidates, Optional<Acl> stored) {
         if (stored.isPresent()) {
-            return add(candidates, facts -> WriteFacts.addAcl(facts, stored.get(), rootId));
+            return add(candidates, context -> WriteConditionKeys.addAcl(context, stored.get(), rootId));
         }
         List<RequestContext> all = new ArrayList<>(candidates);
         if (!access.hasAcls()) {
@@ -165,7 +165,7 @@ final class UploadFacts {
                     Acl.DEFAULT,
                     new Acl.Canned(CannedAcl.BUCKET_OWNER_FULL_CONTROL),
                     new Acl.Granted(List.of(new Grant(new Grantee.User(bucket.owner()), Permission.FULL_CONTROL))))) {
-                all.addAll(add(candidates, facts -> WriteFacts.addAcl(facts, acl, rootId)));
+                all.addAll(add(candidates, context -> WriteConditionKeys.addAcl(context, acl, rootId)));
             }
         }
         return all;
@@ -175,15 +175,15 @@ final class UploadFacts {
     private static List<RequestContext> with(
             List<RequestContext> candidates, String name, String value, boolean isDefault) {
         List<RequestContext> all = new ArrayList<>(isDefault ? candidates : List.of());
-        all.addAll(add(candidates, facts -> facts.put("s3:" + name, value)));
+        all.addAll(add(candidates, context -> context.put("s3:" + name, value)));
         return all;
     }
 
     private static List<RequestContext> add(
             List<RequestContext> candidates, Consumer<RequestContext.Builder> addition) {
         return candidates.stream()
-                .map(facts -> {
-                    RequestContext.Builder more = facts.more();
+                .map(context -> {
+                    RequestContext.Builder more = context.toBuilder();
                     addition.accept(more);
                     return more.build();
                 })
