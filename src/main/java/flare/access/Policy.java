@@ -39,7 +39,7 @@ public final class Policy {
     }
 
     /** Like {@link #ofUser}, with the stricter checks for a policy that is about to be stored. */
-    public static Policy ofUserToPut(byte[] json) {
+    public static Policy ofNewUserPolicy(byte[] json) {
         return parsed(json, new PolicyParser(Optional.empty(), Input.NEW));
     }
 

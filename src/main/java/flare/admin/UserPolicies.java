@@ -26,7 +26,7 @@ final class UserPolicies {
     static Checked checked(PolicyName name, byte[] json) {
         byte[] document = json.length > 0 ? json : builtin(name).getBytes(StandardCharsets.UTF_8);
         try {
-            return new Checked(document, Policy.ofUserToPut(document).warnings());
+            return new Checked(document, Policy.ofNewUserPolicy(document).warnings());
         } catch (FlareException refusal) {
             throw new FlareException(refusal.fault(), "policy " + name + ": " + refusal.getMessage(), refusal);
         }

@@ -97,7 +97,7 @@ public final class Console {
     }
 
     /** Returns true if the request is for the console instead of the admin API. */
-    public static boolean isAsked(HttpRequest request) {
+    public static boolean handles(HttpRequest request) {
         String target = request.getHeader(GuardHeaders.RAW_TARGET)
                 .map(header -> header.value())
                 .orElse("");

@@ -31,7 +31,7 @@ public final class UserAccounts implements Accounts {
     private static Account account(KeyHolder holder) {
         return new Account(
                 new Principal.User(holder.user()),
-                SecretKey.of(holder.key().pair().secret()),
+                SecretKey.of(holder.key().credentials().secret()),
                 disabledReason(holder));
     }
 

@@ -137,11 +137,11 @@ final class AdminServer {
             return CompletableFuture.completedStage(refusal.get());
         }
         Console open = console;
-        if (open == null && settings.console().enabled() && settings.node().isApi() && Console.isAsked(request)) {
+        if (open == null && settings.console().enabled() && settings.node().isApi() && Console.handles(request)) {
             request.discardEntityBytes(system);
             return CompletableFuture.completedStage(Console.starting());
         }
-        return open != null && Console.isAsked(request) ? open.handle(request) : routes().handle(request);
+        return open != null && Console.handles(request) ? open.handle(request) : routes().handle(request);
     }
 
     private AdminPort routes() {

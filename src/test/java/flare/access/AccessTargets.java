@@ -63,7 +63,7 @@ public final class AccessTargets {
                                         + " 'Condition': {'ArnNotLike': {'aws:PrincipalArn': 'arn:aws:iam::*:user/a'}}}]}")),
                 input -> {
                     judged(Policy.ofUser(input), Caller.ANONYMOUS);
-                    Policy.ofUserToPut(input);
+                    Policy.ofNewUserPolicy(input);
                 });
     }
 

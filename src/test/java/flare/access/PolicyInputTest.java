@@ -17,7 +17,7 @@ class PolicyInputTest {
 
     @Test
     void miniosConsoleAdminGrantsItsS3ActionsAndWarnsAboutTheRest() {
-        Policy policy = Policy.ofUserToPut(document("{'Effect': 'Allow', 'Action': ['admin:*']},"
+        Policy policy = Policy.ofNewUserPolicy(document("{'Effect': 'Allow', 'Action': ['admin:*']},"
                 + " {'Effect': 'Allow', 'Action': ['kms:*']},"
                 + " {'Effect': 'Allow', 'Action': ['s3:*'], 'Resource': ['arn:aws:s3:::*']}"));
 
@@ -47,7 +47,7 @@ class PolicyInputTest {
             })
     void anUnknownActionIsIgnoredInAnAllowAndRejectedInADeny(String action) {
         String rest = "', 'Action': ['s3:GetObject', '" + action + "'], 'Resource': '*'}";
-        Policy policy = Policy.ofUserToPut(document("{'Effect': 'Allow" + rest));
+        Policy policy = Policy.ofNewUserPolicy(document("{'Effect': 'Allow" + rest));
 
         assertThat(policy.warnings()).singleElement().asString().contains(action);
         assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
@@ -57,7 +57,7 @@ class PolicyInputTest {
 
     @Test
     void resourcesAndConditionsOfOtherServicesGrantNothing() {
-        Policy policy = Policy.ofUserToPut(document("{'Effect': 'Allow', 'Action': 'kms:Decrypt', 'Resource': '*',"
+        Policy policy = Policy.ofNewUserPolicy(document("{'Effect': 'Allow', 'Action': 'kms:Decrypt', 'Resource': '*',"
                 + " 'Condition': {'StringEquals': {'kms:ViaService': 's3.amazonaws.com'}}},"
                 + " {'Effect': 'Allow', 'Action': 's3:*', 'Resource': ['arn:aws:kms:*:*:key/*', 'arn:*']}"));
 
@@ -73,7 +73,7 @@ class PolicyInputTest {
 
         rejected(deny, "cannot match any bucket");
         rejected(document("{'Effect': 'Allow', 'Action': 's3:*', 'Not" + arn), "cannot match any bucket");
-        assertThat(Policy.ofUserToPut(document("{'Effect': 'Allow', 'Action': 's3:GetObject', '" + arn))
+        assertThat(Policy.ofNewUserPolicy(document("{'Effect': 'Allow', 'Action': 's3:GetObject', '" + arn))
                         .warnings())
                 .singleElement()
                 .asString()
@@ -85,7 +85,7 @@ class PolicyInputTest {
     @ValueSource(
             strings = {"photos", "photos/My Files/*", "*.JPG", "home-${aws:username}/*", "${aws:username}", "ph?tos/*"})
     void possibleBucketNamesAreAccepted(String name) {
-        assertThat(Policy.ofUserToPut(document(
+        assertThat(Policy.ofNewUserPolicy(document(
                                 "{'Effect': 'Deny', 'Action': 's3:*', 'Resource': 'arn:aws:s3:::" + name + "'}"))
                         .warnings())
                 .isEmpty();
@@ -105,12 +105,12 @@ class PolicyInputTest {
 
         rejected(deny, right);
         rejected(document(statement.formatted("Allow", "StringNotEquals", key, value)), right);
-        assertThat(Policy.ofUserToPut(document(statement.formatted("Allow", "StringEquals", key, value)))
+        assertThat(Policy.ofNewUserPolicy(document(statement.formatted("Allow", "StringEquals", key, value)))
                         .warnings())
                 .singleElement()
                 .asString()
                 .contains(right);
-        assertThat(Policy.ofUserToPut(document(statement.formatted("Deny", "StringEqualsIgnoreCase", key, value)))
+        assertThat(Policy.ofNewUserPolicy(document(statement.formatted("Deny", "StringEqualsIgnoreCase", key, value)))
                         .warnings())
                 .isEmpty();
         assertThat(effect(Policy.ofUser(deny), "s3:PutObject")).isEqualTo(Effect.NO_MATCH);
@@ -118,7 +118,7 @@ class PolicyInputTest {
 
     @Test
     void notActionMayExcludeOtherServices() {
-        Policy policy = Policy.ofUserToPut(
+        Policy policy = Policy.ofNewUserPolicy(
                 document("{'Effect': 'Allow', 'NotAction': ['iam:*', 's3:DeleteObject'], 'Resource': '*'}"));
 
         assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
@@ -138,9 +138,10 @@ class PolicyInputTest {
 
     @Test
     void acceptsTheEmptyFieldsThatRustfsExports() {
-        Policy policy = Policy.ofUserToPut(Policies.json("{'ID': '', 'Version': '2012-10-17', 'Statement': [{'Sid': '',"
-                + " 'Effect': 'Allow', 'Action': ['s3:GetObject'], 'NotAction': [], 'Resource': ['arn:aws:s3:::photos/*'],"
-                + " 'NotResource': [], 'Condition': {}}]}"));
+        Policy policy =
+                Policy.ofNewUserPolicy(Policies.json("{'ID': '', 'Version': '2012-10-17', 'Statement': [{'Sid': '',"
+                        + " 'Effect': 'Allow', 'Action': ['s3:GetObject'], 'NotAction': [], 'Resource': ['arn:aws:s3:::photos/*'],"
+                        + " 'NotResource': [], 'Condition': {}}]}"));
 
         assertThat(policy.warnings()).isEmpty();
         assertThat(effect(policy, "s3:GetObject")).isEqualTo(Effect.ALLOW);
@@ -205,20 +206,20 @@ class PolicyInputTest {
 
     @Test
     void warnsAboutAnAllowThatAppliesToNoResource() {
-        assertThat(Policy.ofUserToPut(
+        assertThat(Policy.ofNewUserPolicy(
                                 document("{'Effect': 'Allow', 'Action': 's3:GetObject', 'Resource': 'arn:aws:s3:::b'}"))
                         .warnings())
                 .singleElement()
                 .asString()
                 .contains("s3:GetObject", "arn:aws:s3:::BUCKET/*");
         for (String resource : List.of("*", "arn:aws:s3:::b*", "arn:aws:s3:::*")) {
-            assertThat(Policy.ofUserToPut(document("{'Effect': 'Deny', 'Resource': '" + resource
+            assertThat(Policy.ofNewUserPolicy(document("{'Effect': 'Deny', 'Resource': '" + resource
                                     + "', 'Action': ['s3:DeleteObject', 's3:DeleteBucket', 'flare:Administer']}"))
                             .warnings())
                     .isEmpty();
         }
         for (BuiltinPolicy builtin : BuiltinPolicy.values()) {
-            assertThat(Policy.ofUserToPut(Policies.json(builtin.json())).warnings())
+            assertThat(Policy.ofNewUserPolicy(Policies.json(builtin.json())).warnings())
                     .isEmpty();
         }
     }
@@ -236,7 +237,7 @@ class PolicyInputTest {
                 "{'Statement': [^ | line 2, column"
             })
     void syntaxErrorsNameTheirPositionAndCause(String json, String message) {
-        assertThatThrownBy(() -> Policy.ofUserToPut(Policies.json(json.replace('^', '\n'))))
+        assertThatThrownBy(() -> Policy.ofNewUserPolicy(Policies.json(json.replace('^', '\n'))))
                 .isInstanceOf(FlareException.class)
                 .hasMessageContaining(message)
                 .hasMessageNotContainingAny("Feature", "jackson", "Source");
@@ -252,7 +253,7 @@ class PolicyInputTest {
     }
 
     private static void rejected(byte[] json, String... messageParts) {
-        assertThatThrownBy(() -> Policy.ofUserToPut(json))
+        assertThatThrownBy(() -> Policy.ofNewUserPolicy(json))
                 .isInstanceOf(FlareException.class)
                 .hasMessageContainingAll(messageParts);
     }

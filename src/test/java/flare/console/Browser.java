@@ -107,8 +107,8 @@ public final class Browser {
                 headers.put("Cookie", String.join("; ", cookies.values()));
             }
             headers.putAll(more);
-            Response answer = exchange(server, method, path, headers, body.getBytes(StandardCharsets.UTF_8));
-            String set = answer.header("set-cookie");
+            Response response = exchange(server, method, path, headers, body.getBytes(StandardCharsets.UTF_8));
+            String set = response.header("set-cookie");
             if (!set.isEmpty()) {
                 String pair = set.split(";", 2)[0];
                 String name = pair.substring(0, pair.indexOf('='));
@@ -118,7 +118,7 @@ public final class Browser {
                     cookies.put(name, pair);
                 }
             }
-            return answer;
+            return response;
         }
 
         public Response login(String key, String secret) throws IOException {

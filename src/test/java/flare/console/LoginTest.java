@@ -70,10 +70,10 @@ class LoginTest {
     @Test
     void revealsNothingBeforeLogin() throws IOException {
         for (String path : new String[] {"me", "s3/", "s3/bucket/key", "admin/status"}) {
-            Response answer = page.get("/console/" + path);
-            assertThat(answer.status()).as(path).isEqualTo(401);
-            assertThat(answer.error()).contains("Log in");
-            assertThat(answer.header("Cache-Control")).isEqualTo("no-store");
+            Response response = page.get("/console/" + path);
+            assertThat(response.status()).as(path).isEqualTo(401);
+            assertThat(response.error()).contains("Log in");
+            assertThat(response.header("Cache-Control")).isEqualTo("no-store");
         }
         assertThat(page.get("/console/").status()).isEqualTo(200);
     }
@@ -138,9 +138,9 @@ class LoginTest {
     void rejectsWrongCredentialsAndThenLocksOut() throws IOException {
         user("patient", "");
         for (int i = 0; i < LoginFailures.FREE_ATTEMPTS; i++) {
-            Response refused = page.login("patient-key", "another secret");
-            assertThat(refused.status()).isEqualTo(401);
-            assertThat(refused.error()).isEqualTo("The access key or the secret key is incorrect");
+            Response rejected = page.login("patient-key", "another secret");
+            assertThat(rejected.status()).isEqualTo(401);
+            assertThat(rejected.error()).isEqualTo("The access key or the secret key is incorrect");
         }
 
         Response waiting = page.login("patient-key", "patient secret key");
@@ -156,9 +156,9 @@ class LoginTest {
     void doesNotCountAttemptsWithAMalformedAccessKey() throws IOException {
         for (String key : new String[] {"k".repeat(65_000) + "€", "k".repeat(129), "€"}) {
             for (int i = 0; i <= LoginFailures.FREE_ATTEMPTS; i++) {
-                Response refused = page.login(key, "another secret");
-                assertThat(refused.status()).isEqualTo(401);
-                assertThat(refused.error()).isEqualTo("The access key or the secret key is incorrect");
+                Response rejected = page.login(key, "another secret");
+                assertThat(rejected.status()).isEqualTo(401);
+                assertThat(rejected.error()).isEqualTo("The access key or the secret key is incorrect");
             }
         }
     }
@@ -319,9 +319,9 @@ class LoginTest {
         reader.login("reader-key", "reader secret key");
 
         assertThat(reader.get("/console/s3/shared/a.txt").text()).isEqualTo("text");
-        Response refused = reader.send("PUT", "/console/s3/shared/b.txt", Map.of(), "text");
-        assertThat(refused.status()).isEqualTo(403);
-        assertThat(refused.text()).contains("<Code>AccessDenied</Code>");
+        Response rejected = reader.send("PUT", "/console/s3/shared/b.txt", Map.of(), "text");
+        assertThat(rejected.status()).isEqualTo(403);
+        assertThat(rejected.text()).contains("<Code>AccessDenied</Code>");
         assertThat(reader.get("/console/me").json().path("administrator").asBoolean())
                 .isFalse();
         assertThat(reader.get("/console/admin/status").error()).contains("flare:Administer");

@@ -39,11 +39,11 @@ class StoredBytesTest {
         flare.close();
     }
 
-    private static void assertSealed(Response answer) {
-        assertThat(answer.header("Content-Security-Policy")).isEqualTo("sandbox; default-src 'none'");
-        assertThat(answer.header("X-Content-Type-Options")).isEqualTo("nosniff");
-        assertThat(answer.header("Cache-Control")).isEqualTo("no-store");
-        assertThat(answer.headers().keySet()).noneMatch(name -> name.startsWith("access-control-"));
+    private static void assertSealed(Response response) {
+        assertThat(response.header("Content-Security-Policy")).isEqualTo("sandbox; default-src 'none'");
+        assertThat(response.header("X-Content-Type-Options")).isEqualTo("nosniff");
+        assertThat(response.header("Cache-Control")).isEqualTo("no-store");
+        assertThat(response.headers().keySet()).noneMatch(name -> name.startsWith("access-control-"));
     }
 
     @ParameterizedTest
@@ -69,24 +69,24 @@ class StoredBytesTest {
         assertThat(page.send("PUT", "/console/s3/bucket/x.pdf", headers, SCRIPT).status())
                 .isEqualTo(200);
 
-        Response answer = page.get("/console/s3/bucket/x.pdf");
+        Response response = page.get("/console/s3/bucket/x.pdf");
 
-        assertThat(answer.text()).isEqualTo(SCRIPT);
-        assertThat(answer.header("Content-Type")).isEqualTo(answered);
-        assertThat(answer.header("Content-Disposition")).startsWith("attachment");
-        assertThat(answer.header("X-Flare-Content-Type")).isEqualTo(stored);
-        assertThat(answer.header("X-Flare-Content-Disposition")).isEqualTo("inline");
-        assertThat(answer.header("X-Flare-Cache-Control")).isEqualTo("public, max-age=99");
-        assertSealed(answer);
+        assertThat(response.text()).isEqualTo(SCRIPT);
+        assertThat(response.header("Content-Type")).isEqualTo(answered);
+        assertThat(response.header("Content-Disposition")).startsWith("attachment");
+        assertThat(response.header("X-Flare-Content-Type")).isEqualTo(stored);
+        assertThat(response.header("X-Flare-Content-Disposition")).isEqualTo("inline");
+        assertThat(response.header("X-Flare-Cache-Control")).isEqualTo("public, max-age=99");
+        assertSealed(response);
     }
 
     @Test
     void usesLastKeySegmentAsFileName() throws IOException {
         page.send("PUT", "/console/s3/bucket/a%2Fb%20%22%C3%BC%22%0D%0A.txt", Map.of(), "x");
 
-        Response answer = page.get("/console/s3/bucket/a%2Fb%20%22%C3%BC%22%0D%0A.txt");
+        Response response = page.get("/console/s3/bucket/a%2Fb%20%22%C3%BC%22%0D%0A.txt");
 
-        assertThat(answer.header("Content-Disposition"))
+        assertThat(response.header("Content-Disposition"))
                 .isEqualTo("attachment; filename*=UTF-8''b%20%22%C3%BC%22%0D%0A.txt");
     }
 
@@ -95,9 +95,9 @@ class StoredBytesTest {
         page.send("PUT", "/console/s3/bucket/page", Map.of(), SCRIPT);
 
         for (String parameter : new String[] {"response-content-type=text/html", "response%2Dcache-control=public"}) {
-            Response answer = page.get("/console/s3/bucket/page?" + parameter);
-            assertThat(answer.status()).isEqualTo(400);
-            assertSealed(answer);
+            Response response = page.get("/console/s3/bucket/page?" + parameter);
+            assertThat(response.status()).isEqualTo(400);
+            assertSealed(response);
         }
     }
 

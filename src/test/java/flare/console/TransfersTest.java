@@ -39,9 +39,9 @@ class TransfersTest {
 
     @Test
     void waitsForLastByteOfResponse() throws Exception {
-        CompletableFuture<HttpResponse> answer = new CompletableFuture<>();
+        CompletableFuture<HttpResponse> response = new CompletableFuture<>();
         CompletableFuture<ByteString> last = new CompletableFuture<>();
-        CompletableFuture<HttpResponse> upload = transfers.run(() -> answer).toCompletableFuture();
+        CompletableFuture<HttpResponse> upload = transfers.run(() -> response).toCompletableFuture();
         HttpResponse download = transfers
                 .run(() -> CompletableFuture.completedStage(HttpResponse.create()
                         .withEntity(HttpEntities.create(
@@ -54,11 +54,11 @@ class TransfersTest {
                 .toCompletableFuture();
 
         CompletableFuture<Done> stopped = transfers.stop(LONG).toCompletableFuture();
-        assertThatThrownBy(() -> transfers.run(() -> answer))
+        assertThatThrownBy(() -> transfers.run(() -> response))
                 .isInstanceOfSatisfying(
                         ConsoleException.class,
-                        refused -> assertThat(refused.status()).isEqualTo(503));
-        answer.complete(HttpResponse.create());
+                        rejected -> assertThat(rejected.status()).isEqualTo(503));
+        response.complete(HttpResponse.create());
         upload.get(10, TimeUnit.SECONDS);
         assertThat(stopped).isNotDone();
         last.complete(ByteString.fromString("x"));

@@ -121,16 +121,16 @@ class TwoNodesTest {
     }
 
     /** Sums the request rates of all data points. */
-    private static double requests(JsonNode figures) {
+    private static double requests(JsonNode metrics) {
         double sum = 0;
-        for (JsonNode point : figures.path("figures").path("requestsPerSecond")) {
+        for (JsonNode point : metrics.path("figures").path("requestsPerSecond")) {
             sum += point.asDouble();
         }
         return sum;
     }
 
-    private static List<String> states(JsonNode answer) {
-        return StreamSupport.stream(answer.path("workers").spliterator(), false)
+    private static List<String> states(JsonNode response) {
+        return StreamSupport.stream(response.path("workers").spliterator(), false)
                 .map(worker -> worker.path("state").asText())
                 .toList();
     }

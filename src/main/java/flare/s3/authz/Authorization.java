@@ -103,10 +103,10 @@ public final class Authorization implements Authorizer {
             }
         };
         actions.forEach(require);
-        return CompletableFuture.completedFuture(Rights.ALL.with(
+        return CompletableFuture.completedFuture(Rights.ALL.withChecks(
                 true,
                 tags -> CompletableFuture.completedFuture("s3:PutBucketTagging").thenAccept(require),
-                Rights.Keys.ANY));
+                Rights.DeleteCheck.ANY));
     }
 
     /** Returns true if CreateBucket enables object lock. Throws {@link FlareException} with INVALID_ARGUMENT unless the header is true or false. */
@@ -122,7 +122,7 @@ public final class Authorization implements Authorizer {
     private CompletionStage<Rights> authorizeInBucket(
             BucketName name, Caller caller, Principal principal, Operation operation, S3Request head) {
         boolean isRoot = caller.isRoot();
-        boolean writesAcl = NewObjectAcl.isWrittenBy(operation) && AclHeaders.isPresent(head.headers());
+        boolean writesAcl = NewObjectAcl.appliesTo(operation) && AclHeaders.isPresent(head.headers());
         if (isRoot
                 && !writesAcl
                 && !head.headers().has(ExpectedOwner.OF_BUCKET)
@@ -132,7 +132,7 @@ public final class Authorization implements Authorizer {
         return bucket(name, head, ExpectedOwner.OF_BUCKET)
                 .thenCompose(bucket -> authorizeSource(caller, principal, operation, head)
                         .thenCompose(source -> {
-                            RequestContext own = WriteConditionKeys.tagged(
+                            RequestContext own = WriteConditionKeys.withTags(
                                     context(principal, operation, head, bucket), source.tags());
                             BucketAccess access = access(bucket, caller);
                             return new UploadConditionKeys(services, rootId, bucket, access)
@@ -142,9 +142,9 @@ public final class Authorization implements Authorizer {
                                     .thenCompose(authorization -> authorization
                                             .permit(operation, head)
                                             .thenCompose(permissions ->
-                                                    NewObjectAcl.isWrittenBy(operation) && (writesAcl || !isRoot)
+                                                    NewObjectAcl.appliesTo(operation) && (writesAcl || !isRoot)
                                                             ? new NewObjectAcl(grantees, authorization)
-                                                                    .with(
+                                                                    .authorize(
                                                                             permissions,
                                                                             (Operation.OfObject) operation,
                                                                             head.headers(),
@@ -160,14 +160,14 @@ public final class Authorization implements Authorizer {
      *
      * @param bucket the source bucket of a copy
      * @param mayList true if the caller may learn that the source does not exist
-     * @param reading the check to apply to the version that is copied
+     * @param versionCheck the check to apply to the version that is copied
      * @param tags the tags to be written, from the request or from the source
      */
     private record Source(
-            Optional<BucketInfo> bucket, boolean mayList, Consumer<ObjectInfo> reading, Map<String, String> tags) {
+            Optional<BucketInfo> bucket, boolean mayList, Consumer<ObjectInfo> versionCheck, Map<String, String> tags) {
 
         Rights addTo(Rights permissions) {
-            return bucket.isPresent() ? permissions.withSource(bucket.get(), mayList, reading) : permissions;
+            return bucket.isPresent() ? permissions.withSource(bucket.get(), mayList, versionCheck) : permissions;
         }
     }
 
@@ -181,7 +181,7 @@ public final class Authorization implements Authorizer {
         Optional<String> header = headers.first(Router.COPY_SOURCE);
         boolean copiesTags = operation.route() == ObjectRoute.COPY_OBJECT && !CopySource.replacesTags(headers);
         Map<String, String> given =
-                NewObjectAcl.isWrittenBy(operation) && !copiesTags ? TagSet.ofHeader(headers) : Map.of();
+                NewObjectAcl.appliesTo(operation) && !copiesTags ? TagSet.ofHeader(headers) : Map.of();
         if (!operation.route().rule().copies() || header.isEmpty()) {
             return CompletableFuture.completedFuture(new Source(Optional.empty(), true, Rights.ANY_VERSION, given));
         }
@@ -199,14 +199,14 @@ public final class Authorization implements Authorizer {
                     .thenApply(copy -> new Source(
                             Optional.of(bucket),
                             authorization.mayList(source.key()),
-                            copy.reading(),
+                            copy.versionCheck(),
                             copiesTags ? copy.tags() : given));
         });
     }
 
     /** For root, parses only the settings that restrict ACLs, so that an unparsable policy cannot lock root out. */
     private BucketAccess access(BucketInfo bucket, Caller caller) {
-        return caller.isRoot() ? BucketAccess.of(bucket, NewObjectAcl.RULES) : parsed.of(bucket);
+        return caller.isRoot() ? BucketAccess.of(bucket, NewObjectAcl.ACL_SETTINGS) : parsed.of(bucket);
     }
 
     private RequestContext context(Principal principal, Operation operation, S3Request head, BucketInfo bucket) {

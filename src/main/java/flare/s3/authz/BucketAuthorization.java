@@ -37,7 +37,7 @@ final class BucketAuthorization {
 
     private static final String LIST = "s3:ListBucket";
     /** The action that is required instead if the request specifies a version. */
-    private static final Map<String, String> OF_VERSION = Map.of(
+    private static final Map<String, String> VERSION_ACTIONS = Map.of(
             "s3:GetObject", "s3:GetObjectVersion",
             "s3:DeleteObject", "s3:DeleteObjectVersion",
             "s3:GetObjectAttributes", "s3:GetObjectVersionAttributes",
@@ -47,7 +47,7 @@ final class BucketAuthorization {
             "s3:GetObjectAcl", "s3:GetObjectVersionAcl",
             "s3:PutObjectAcl", "s3:PutObjectVersionAcl");
     /** Actions that are the same with and without a version. */
-    private static final Set<String> OF_ANY_VERSION =
+    private static final Set<String> VERSION_INDEPENDENT_ACTIONS =
             Set.of("s3:GetObjectRetention", "s3:PutObjectRetention", "s3:GetObjectLegalHold", "s3:PutObjectLegalHold");
 
     private static final Set<S3Route> READS = Set.of(
@@ -66,38 +66,38 @@ final class BucketAuthorization {
     private final BucketInfo bucket;
     private final BucketAccess access;
     private final Caller caller;
-    private final Principal who;
-    private final RequestContext facts;
+    private final Principal principal;
+    private final RequestContext context;
 
     BucketAuthorization(
             ObjectService objects,
             BucketInfo bucket,
             BucketAccess access,
             Caller caller,
-            Principal who,
-            RequestContext facts) {
+            Principal principal,
+            RequestContext context) {
         this.objects = objects;
         this.bucket = bucket;
         this.access = access;
         this.caller = caller;
-        this.who = who;
-        this.facts = facts;
+        this.principal = principal;
+        this.context = context;
     }
 
     BucketAccess access() {
         return access;
     }
 
-    Principal who() {
-        return who;
+    Principal principal() {
+        return principal;
     }
 
     static String action(S3Route route, boolean version) {
         String action = route.rule().action();
-        if (!version || OF_ANY_VERSION.contains(action)) {
+        if (!version || VERSION_INDEPENDENT_ACTIONS.contains(action)) {
             return action;
         }
-        String ofVersion = OF_VERSION.get(action);
+        String ofVersion = VERSION_ACTIONS.get(action);
         if (ofVersion == null) {
             throw new IllegalStateException(action + " has no equivalent for versions");
         }
@@ -108,101 +108,102 @@ final class BucketAuthorization {
         if (caller.isRoot()) {
             return CompletableFuture.completedFuture(Rights.ALL.withBucket(bucket));
         }
-        Rights permissions = Rights.ALL.withBucket(bucket).withOthers(this::mayAlso);
-        if (operation instanceof Operation.OfObject of) {
+        Rights permissions = Rights.ALL.withBucket(bucket).withOtherActions(this::isAllowed);
+        if (operation instanceof Operation.OfObject target) {
             Optional<String> version = head.target().parameter("versionId");
-            VersionRef object = new VersionRef(BucketRef.of(bucket), of.key(), version.map(VersionId::parse));
-            String action = action(of.route(), version.isPresent());
-            if (of.route() == ObjectRoute.PUT_TAGGING) {
-                requireSomethingGiven(operation);
-                return CompletableFuture.completedFuture(permissions.with(
-                        mayList(of.key()),
-                        tags -> permit(action, object, WriteConditionKeys.tagged(facts, tags)),
-                        Rights.Keys.ANY));
+            VersionRef object = new VersionRef(BucketRef.of(bucket), target.key(), version.map(VersionId::parse));
+            String action = action(target.route(), version.isPresent());
+            if (target.route() == ObjectRoute.PUT_TAGGING) {
+                requirePossibleGrant(operation);
+                return CompletableFuture.completedFuture(permissions.withChecks(
+                        mayList(target.key()),
+                        tags -> permit(action, object, WriteConditionKeys.withTags(context, tags)),
+                        Rights.DeleteCheck.ANY));
             }
-            if (LOCKS.contains(of.route())) {
-                requireSomethingGiven(operation);
+            if (LOCKS.contains(target.route())) {
+                requirePossibleGrant(operation);
                 return CompletableFuture.completedFuture(permissions
-                        .with(mayList(of.key()), Rights.Tagging.ANY, Rights.Keys.ANY)
-                        .withLocking(lock ->
-                                permit(action, object, WriteConditionKeys.locked(facts, lock, head.arrived()))));
+                        .withChecks(mayList(target.key()), Rights.TagCheck.ANY, Rights.DeleteCheck.ANY)
+                        .withLockCheck(lock ->
+                                permit(action, object, WriteConditionKeys.withLock(context, lock, head.arrived()))));
             }
-            CompletionStage<Consumer<ObjectInfo>> permitted = judge(action, object, facts);
-            if (of.route() == ObjectRoute.GET_ATTRIBUTES) {
+            CompletionStage<Consumer<ObjectInfo>> permitted = check(action, object, context);
+            if (target.route() == ObjectRoute.GET_ATTRIBUTES) {
                 // As in S3, reading the attributes also requires permission to read the object.
                 String read = action(ObjectRoute.GET_OBJECT, version.isPresent());
                 permitted = permitted.thenCompose(
-                        first -> judge(read, object, facts).thenApply(first::andThen));
+                        first -> check(read, object, context).thenApply(first::andThen));
             }
-            return (READS.contains(of.route()) ? orMissing(permitted, object) : permitted)
-                    .thenApply(reading -> permissions
-                            .with(mayList(of.key()), Rights.Tagging.ANY, Rights.Keys.ANY)
-                            .withReading(reading));
+            return (READS.contains(target.route()) ? orNotFound(permitted, object) : permitted)
+                    .thenApply(versionCheck -> permissions
+                            .withChecks(mayList(target.key()), Rights.TagCheck.ANY, Rights.DeleteCheck.ANY)
+                            .withVersionCheck(versionCheck));
         }
         if (operation.route() == BucketRoute.DELETE_OBJECTS) {
-            requireSomethingGiven(operation);
-            return CompletableFuture.completedFuture(permissions.with(true, Rights.Tagging.ANY, this::permitDelete));
+            requirePossibleGrant(operation);
+            return CompletableFuture.completedFuture(
+                    permissions.withChecks(true, Rights.TagCheck.ANY, this::permitDelete));
         }
         String action = operation.route().rule().action();
-        AccessRequest request = question(action, AccessRequest.bucketArn(name()), facts);
+        AccessRequest request = accessRequest(action, AccessRequest.bucketArn(name()), context);
         require(PolicyEvaluator.evaluate(request, access), request);
         return CompletableFuture.completedFuture(permissions);
     }
 
     /** Rejects an anonymous request before its body is read, if no policy or ACL could possibly allow it. */
-    private void requireSomethingGiven(Operation operation) {
-        boolean given =
+    private void requirePossibleGrant(Operation operation) {
+        boolean mayBeGranted =
                 access.policy().isPresent() || (access.hasAcls() && access.acl().isPublic());
-        if (caller.isAnonymous() && !given) {
-            throw Authorization.denied(who, operation.name());
+        if (caller.isAnonymous() && !mayBeGranted) {
+            throw Authorization.denied(principal, operation.name());
         }
     }
 
     /**
      * The result of authorizing the source of a copy.
      *
-     * @param reading the check to apply to the version that is copied
+     * @param versionCheck the check to apply to the version that is copied
      * @param tags the tags that will be copied; empty for root, for whom no decision depends on them
      */
-    record Copying(Consumer<ObjectInfo> reading, Map<String, String> tags) {}
+    record SourceGrant(Consumer<ObjectInfo> versionCheck, Map<String, String> tags) {}
 
-    CompletionStage<Copying> permitCopyOf(CopySource source, boolean withTags) {
+    CompletionStage<SourceGrant> permitCopyOf(CopySource source, boolean withTags) {
         if (caller.isRoot()) {
-            return CompletableFuture.completedFuture(new Copying(Rights.ANY_VERSION, Map.of()));
+            return CompletableFuture.completedFuture(new SourceGrant(Rights.ANY_VERSION, Map.of()));
         }
         boolean version = source.version().isPresent();
         VersionRef object = new VersionRef(BucketRef.of(bucket), source.key(), source.version());
-        RequestContext of = ofVersion(source.version());
-        return orMissing(judge(action(ObjectRoute.GET_OBJECT, version), object, of), object)
-                .thenCompose(reading -> withTags
-                        ? tagsOf(object, action(ObjectRoute.GET_TAGGING, version), of)
-                                .thenApply(
-                                        tags -> new Copying(reading.andThen(copied -> requireTags(tags, copied)), tags))
-                        : CompletableFuture.completedFuture(new Copying(reading, Map.of())));
+        RequestContext target = withVersionKey(source.version());
+        return orNotFound(check(action(ObjectRoute.GET_OBJECT, version), object, target), object)
+                .thenCompose(versionCheck -> withTags
+                        ? tagsOf(object, action(ObjectRoute.GET_TAGGING, version), target)
+                                .thenApply(tags -> new SourceGrant(
+                                        versionCheck.andThen(copied -> requireTags(tags, copied)), tags))
+                        : CompletableFuture.completedFuture(new SourceGrant(versionCheck, Map.of())));
     }
 
     /** Checks that the copied version has the tags that were authorized. The source may have been overwritten. */
-    private static void requireTags(Map<String, String> judged, ObjectInfo copied) {
-        if (!copied.extras().tags().equals(judged)) {
+    private static void requireTags(Map<String, String> authorized, ObjectInfo copied) {
+        if (!copied.extras().tags().equals(authorized)) {
             throw new FlareException(
                     Fault.CONFLICT, "The tags of the source object changed during the copy. Try again");
         }
     }
 
     /** Returns the object's tags. The permission is required only if there are any. */
-    private CompletionStage<Map<String, String>> tagsOf(VersionRef object, String action, RequestContext of) {
-        return look(object).thenCompose(found -> {
+    private CompletionStage<Map<String, String>> tagsOf(VersionRef object, String action, RequestContext target) {
+        return findObject(object).thenCompose(found -> {
             Map<String, String> tags = found.map(info -> info.extras().tags()).orElse(Map.of());
             return tags.isEmpty()
                     ? CompletableFuture.completedFuture(tags)
-                    : permit(action, object, of).thenApply(allowed -> tags);
+                    : permit(action, object, target).thenApply(allowed -> tags);
         });
     }
 
-    private RequestContext ofVersion(Optional<VersionId> version) {
+    private RequestContext withVersionKey(Optional<VersionId> version) {
         return version.map(id ->
-                        facts.toBuilder().put("s3:VersionId", id.toString()).build())
-                .orElse(facts);
+                        context.toBuilder().put("s3:VersionId", id.toString()).build())
+                .orElse(context);
     }
 
     private CompletionStage<Void> permitDelete(String key, Optional<String> version, Optional<String> etag) {
@@ -211,41 +212,44 @@ final class BucketAuthorization {
         return permit(
                 action,
                 object,
-                ofVersion(object.version()).toBuilder().put("s3:if-match", etag).build());
+                withVersionKey(object.version()).toBuilder()
+                        .put("s3:if-match", etag)
+                        .build());
     }
 
     /** Authorizes an action that is part of a write, such as setting the new object's tags. */
     CompletionStage<Void> permitWithWrite(String action, ObjectKey key) {
         return caller.isRoot()
                 ? CompletableFuture.completedFuture(null)
-                : judge(
-                                question(action, resource(key.text()), facts).asPartOfWrite(),
+                : check(
+                                accessRequest(action, resource(key.text()), context)
+                                        .asPartOfWrite(),
                                 new VersionRef(BucketRef.of(bucket), key, Optional.empty()))
                         .thenAccept(allowed -> {});
     }
 
-    private CompletionStage<Void> permit(String action, VersionRef object, RequestContext of) {
-        return judge(action, object, of).thenAccept(allowed -> {});
+    private CompletionStage<Void> permit(String action, VersionRef object, RequestContext target) {
+        return check(action, object, target).thenAccept(allowed -> {});
     }
 
-    private CompletionStage<Consumer<ObjectInfo>> judge(String action, VersionRef object, RequestContext of) {
-        return judge(question(action, resource(object.key().text()), of), object);
+    private CompletionStage<Consumer<ObjectInfo>> check(String action, VersionRef object, RequestContext target) {
+        return check(accessRequest(action, resource(object.key().text()), target), object);
     }
 
     /**
      * Authorizes the request, and returns a check to apply to the version that is actually read. Fails the stage
      * instead of throwing, so that the caller's recovery steps always run.
      */
-    private CompletionStage<Consumer<ObjectInfo>> judge(AccessRequest request, VersionRef object) {
+    private CompletionStage<Consumer<ObjectInfo>> check(AccessRequest request, VersionRef object) {
         try {
-            Decision verdict = PolicyEvaluator.evaluate(request, access);
-            if (verdict == Decision.OBJECT_NEEDED) {
-                return look(object).thenApply(found -> {
+            Decision decision = PolicyEvaluator.evaluate(request, access);
+            if (decision == Decision.OBJECT_NEEDED) {
+                return findObject(object).thenApply(found -> {
                     require(request, found);
                     return read -> require(request, Optional.of(read));
                 });
             }
-            require(verdict, request);
+            require(decision, request);
             return CompletableFuture.completedFuture(Rights.ANY_VERSION);
         } catch (FlareException error) {
             return CompletableFuture.failedFuture(error);
@@ -253,14 +257,14 @@ final class BucketAuthorization {
     }
 
     /** Reports a missing key instead of ACCESS_DENIED if the caller may list the bucket. */
-    private <T> CompletionStage<T> orMissing(CompletionStage<T> permitted, VersionRef object) {
+    private <T> CompletionStage<T> orNotFound(CompletionStage<T> permitted, VersionRef object) {
         return permitted.exceptionallyCompose(error -> mayList(object.key())
                 ? objects.head(object).thenCompose(found -> CompletableFuture.<T>failedFuture(error))
                 : CompletableFuture.failedFuture(error));
     }
 
     /** Returns empty if the object does not exist or is a delete marker. */
-    private CompletionStage<Optional<ObjectInfo>> look(VersionRef object) {
+    private CompletionStage<Optional<ObjectInfo>> findObject(VersionRef object) {
         return objects.head(object).thenApply(Optional::of).exceptionallyCompose(failure -> {
             FlareException error = S3Errors.of(failure);
             return MISSING.contains(error.fault())
@@ -269,28 +273,29 @@ final class BucketAuthorization {
         });
     }
 
-    private boolean mayAlso(String action, String key, Optional<ObjectInfo> object) {
+    private boolean isAllowed(String action, String key, Optional<ObjectInfo> object) {
         // Listings also check permissions on their objects. Those checks must not see the listing's condition keys.
-        RequestContext ofObject = facts.toBuilder()
+        RequestContext ofObject = context.toBuilder()
                 .put("s3:prefix", List.of())
                 .put("s3:delimiter", List.of())
                 .put("s3:max-keys", List.of())
                 .build();
-        AccessRequest request = question(action, resource(key), ofObject);
-        Decision verdict = PolicyEvaluator.evaluate(request, access);
-        return (verdict == Decision.OBJECT_NEEDED && object.isPresent())
+        AccessRequest request = accessRequest(action, resource(key), ofObject);
+        Decision decision = PolicyEvaluator.evaluate(request, access);
+        return (decision == Decision.OBJECT_NEEDED && object.isPresent())
                 ? PolicyEvaluator.evaluate(request, access, object.map(ObjectAccess::of)) == Decision.ALLOWED
-                : verdict == Decision.ALLOWED;
+                : decision == Decision.ALLOWED;
     }
 
     boolean mayList(ObjectKey key) {
-        RequestContext listing = facts.toBuilder().put("s3:prefix", key.text()).build();
-        return PolicyEvaluator.evaluate(question(LIST, AccessRequest.bucketArn(name()), listing), access)
+        RequestContext listing =
+                context.toBuilder().put("s3:prefix", key.text()).build();
+        return PolicyEvaluator.evaluate(accessRequest(LIST, AccessRequest.bucketArn(name()), listing), access)
                 == Decision.ALLOWED;
     }
 
-    private AccessRequest question(String action, String resource, RequestContext of) {
-        return new AccessRequest(caller, action, resource, of);
+    private AccessRequest accessRequest(String action, String resource, RequestContext target) {
+        return new AccessRequest(caller, action, resource, target);
     }
 
     private String resource(String key) {
@@ -305,9 +310,9 @@ final class BucketAuthorization {
         require(PolicyEvaluator.evaluate(request, access, object.map(ObjectAccess::of)), request);
     }
 
-    private void require(Decision verdict, AccessRequest request) {
-        if (verdict != Decision.ALLOWED) {
-            throw Authorization.denied(who, request, Optional.of(access));
+    private void require(Decision decision, AccessRequest request) {
+        if (decision != Decision.ALLOWED) {
+            throw Authorization.denied(principal, request, Optional.of(access));
         }
     }
 }

@@ -28,43 +28,45 @@ import java.util.concurrent.CompletionStage;
 public final class NewObjectAcl {
 
     /** The bucket settings that restrict which ACLs are allowed. */
-    public static final Set<DocumentKind> RULES =
+    public static final Set<DocumentKind> ACL_SETTINGS =
             EnumSet.of(DocumentKind.OWNERSHIP_CONTROLS, DocumentKind.PUBLIC_ACCESS_BLOCK);
 
     private static final Set<S3Route> WRITES =
             Set.of(ObjectRoute.PUT_OBJECT, ObjectRoute.COPY_OBJECT, ObjectRoute.CREATE_UPLOAD);
 
     private final Grantees grantees;
-    private final BucketAuthorization asked;
+    private final BucketAuthorization authorization;
 
-    NewObjectAcl(Grantees grantees, BucketAuthorization asked) {
+    NewObjectAcl(Grantees grantees, BucketAuthorization authorization) {
         this.grantees = grantees;
-        this.asked = asked;
+        this.authorization = authorization;
     }
 
-    static boolean isWrittenBy(Operation operation) {
+    static boolean appliesTo(Operation operation) {
         return WRITES.contains(operation.route());
     }
 
     /** @param tagged true if the object will have tags */
-    CompletionStage<Rights> with(Rights permissions, Operation.OfObject operation, Headers headers, boolean tagged) {
-        CompletionStage<Void> rest = CompletableFuture.completedFuture(null);
-        for (String action : comingWith(headers, tagged)) {
-            rest = rest.thenCompose(allowed -> asked.permitWithWrite(action, operation.key()));
+    CompletionStage<Rights> authorize(
+            Rights permissions, Operation.OfObject operation, Headers headers, boolean tagged) {
+        CompletionStage<Void> checks = CompletableFuture.completedFuture(null);
+        for (String action : extraActions(headers, tagged)) {
+            checks = checks.thenCompose(allowed -> authorization.permitWithWrite(action, operation.key()));
         }
-        CompletionStage<Void> tags = rest;
+        CompletionStage<Void> tags = checks;
         Optional<Acl> parsed = AclHeaders.parse(headers);
         if (parsed.isEmpty()) {
-            return tags.thenApply(allowed -> permissions.withWritten(owner(Acl.DEFAULT), Optional.empty()));
+            return tags.thenApply(allowed -> permissions.withOwnerAndAcl(owner(Acl.DEFAULT), Optional.empty()));
         }
         return tags.thenCompose(allowed -> grantees.requireExisting(parsed.get()))
-                .thenCompose(acl -> (isForOthers(acl)
-                                ? asked.permitWithWrite("s3:PutObjectAcl", operation.key())
+                .thenCompose(acl -> (grantsToOthers(acl)
+                                ? authorization.permitWithWrite("s3:PutObjectAcl", operation.key())
                                 : CompletableFuture.<Void>completedFuture(null))
-                        .thenApply(allowed -> permissions.withWritten(owner(acl), kept(asked.access(), acl))));
+                        .thenApply(allowed ->
+                                permissions.withOwnerAndAcl(owner(acl), toStore(authorization.access(), acl))));
     }
 
-    private static List<String> comingWith(Headers headers, boolean tagged) {
+    private static List<String> extraActions(Headers headers, boolean tagged) {
         List<String> actions = new ArrayList<>();
         if (tagged) {
             actions.add("s3:PutObjectTagging");
@@ -80,9 +82,9 @@ public final class NewObjectAcl {
     }
 
     /** Returns the ACL to store, if any. Throws {@link FlareException} if the bucket does not allow the ACL. */
-    static Optional<Acl> kept(BucketAccess bucket, Acl acl) {
+    static Optional<Acl> toStore(BucketAccess bucket, Acl acl) {
         if (!bucket.hasAcls()) {
-            requireSoAnyway(bucket, acl);
+            requireOwnerOnly(bucket, acl);
             return Optional.empty();
         }
         requireNotBlocked(bucket, acl);
@@ -94,12 +96,12 @@ public final class NewObjectAcl {
      * many clients send with every upload, and full control for the bucket owner. Throws {@link FlareException} with
      * ACLS_DISABLED.
      */
-    public static void requireSoAnyway(BucketAccess bucket, Acl acl) {
-        boolean soAnyway = acl.equals(Acl.DEFAULT)
+    public static void requireOwnerOnly(BucketAccess bucket, Acl acl) {
+        boolean ownerOnly = acl.equals(Acl.DEFAULT)
                 || acl.equals(new Acl.Canned(CannedAcl.BUCKET_OWNER_FULL_CONTROL))
                 || acl.equals(
                         new Acl.Granted(List.of(new Grant(new Grantee.User(bucket.owner()), Permission.FULL_CONTROL))));
-        if (!soAnyway) {
+        if (!ownerOnly) {
             throw new FlareException(
                     Fault.ACLS_DISABLED,
                     "Bucket " + bucket.name() + " does not allow ACLs, because its object ownership is "
@@ -118,18 +120,18 @@ public final class NewObjectAcl {
 
     /** Returns the owner of the new object. Anonymous uploads belong to the bucket owner. */
     private Optional<String> owner(Acl acl) {
-        BucketAccess bucket = asked.access();
-        boolean bucketOwners =
-                bucket.ownershipOrDefault().assignsToBucketOwner(acl) || asked.who() instanceof Principal.Anonymous;
-        return bucketOwners
+        BucketAccess bucket = authorization.access();
+        boolean ownedByBucketOwner = bucket.ownershipOrDefault().assignsToBucketOwner(acl)
+                || authorization.principal() instanceof Principal.Anonymous;
+        return ownedByBucketOwner
                 ? Optional.of(bucket.owner()).filter(id -> !id.isEmpty())
-                : asked.who().owner();
+                : authorization.principal().owner();
     }
 
     /** Returns true if the ACL grants anything to someone other than the writer and the bucket owner. */
-    private boolean isForOthers(Acl acl) {
-        String writer = asked.who().owner().orElse("");
-        String owner = asked.access().owner();
+    private boolean grantsToOthers(Acl acl) {
+        String writer = authorization.principal().owner().orElse("");
+        String owner = authorization.access().owner();
         return acl.grants(writer, owner).stream()
                 .map(Grant::grantee)
                 .anyMatch(grantee ->

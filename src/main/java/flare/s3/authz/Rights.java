@@ -22,9 +22,9 @@ import java.util.stream.Stream;
  * @param writer the owner of a new object, or empty for root
  * @param acl the ACL of a new object, or empty for the default
  * @param mayList true if the caller may learn that a key does not exist
- * @param reading throws ACCESS_DENIED unless the version that is actually read is allowed; it may be newer than the one
+ * @param versionCheck throws ACCESS_DENIED unless the version that is actually read is allowed; it may be newer than the one
  *     that was authorized
- * @param others permissions that affect the operation's behavior or response, but not whether it is allowed
+ * @param otherActions permissions that affect the operation's behavior or response, but not whether it is allowed
  * @param visibleBuckets the buckets that ListBuckets returns
  */
 public record Rights(
@@ -33,19 +33,19 @@ public record Rights(
         Optional<String> writer,
         Optional<Acl> acl,
         boolean mayList,
-        Tagging tagging,
-        Locking locking,
-        Keys keys,
-        Consumer<ObjectInfo> reading,
-        Others others,
+        TagCheck tagCheck,
+        LockCheck lockCheck,
+        DeleteCheck deleteCheck,
+        Consumer<ObjectInfo> versionCheck,
+        OtherActions otherActions,
         VisibleBuckets visibleBuckets) {
 
     static final Consumer<ObjectInfo> ANY_VERSION = version -> {};
 
     /** Authorizes the tags in the request body, once it has been parsed. */
     @FunctionalInterface
-    public interface Tagging {
-        Tagging ANY = tags -> CompletableFuture.completedFuture(null);
+    public interface TagCheck {
+        TagCheck ANY = tags -> CompletableFuture.completedFuture(null);
 
         /** Fails with ACCESS_DENIED. */
         CompletionStage<Void> allow(Map<String, String> tags);
@@ -53,8 +53,8 @@ public record Rights(
 
     /** Authorizes the retention or legal hold in the request body, once it has been parsed. */
     @FunctionalInterface
-    public interface Locking {
-        Locking ANY = lock -> CompletableFuture.completedFuture(null);
+    public interface LockCheck {
+        LockCheck ANY = lock -> CompletableFuture.completedFuture(null);
 
         /** Fails with ACCESS_DENIED. */
         CompletionStage<Void> allow(VersionLock lock);
@@ -62,8 +62,8 @@ public record Rights(
 
     /** Authorizes each key in the body of a DeleteObjects request. */
     @FunctionalInterface
-    public interface Keys {
-        Keys ANY = (key, version, etag) -> CompletableFuture.completedFuture(null);
+    public interface DeleteCheck {
+        DeleteCheck ANY = (key, version, etag) -> CompletableFuture.completedFuture(null);
 
         /**
          * Fails with ACCESS_DENIED.
@@ -75,8 +75,8 @@ public record Rights(
 
     /** Checks whether the caller may perform an additional action on an object in the bucket. */
     @FunctionalInterface
-    public interface Others {
-        Others ANY = (action, key, object) -> true;
+    public interface OtherActions {
+        OtherActions ANY = (action, key, object) -> true;
 
         /** @param object if empty, the result is false where it depends on the object's tags */
         boolean allow(String action, String key, Optional<ObjectInfo> object);
@@ -92,11 +92,11 @@ public record Rights(
             Optional.empty(),
             Optional.empty(),
             true,
-            Tagging.ANY,
-            Locking.ANY,
-            Keys.ANY,
+            TagCheck.ANY,
+            LockCheck.ANY,
+            DeleteCheck.ANY,
             ANY_VERSION,
-            Others.ANY,
+            OtherActions.ANY,
             VisibleBuckets.ALL);
 
     /** Returns a reference to the named bucket, pinned to the authorized bucket if it was read. */
@@ -116,51 +116,116 @@ public record Rights(
                 writer,
                 acl,
                 mayList,
-                tagging,
-                locking,
-                keys,
-                reading,
-                others,
+                tagCheck,
+                lockCheck,
+                deleteCheck,
+                versionCheck,
+                otherActions,
                 visibleBuckets);
     }
 
-    Rights withSource(BucketInfo known, boolean mayListSource, Consumer<ObjectInfo> readingSource) {
+    Rights withSource(BucketInfo known, boolean mayListSource, Consumer<ObjectInfo> sourceCheck) {
         return new Rights(
                 bucket,
                 Optional.of(known),
                 writer,
                 acl,
                 mayListSource,
-                tagging,
-                locking,
-                keys,
-                readingSource,
-                others,
+                tagCheck,
+                lockCheck,
+                deleteCheck,
+                sourceCheck,
+                otherActions,
                 visibleBuckets);
     }
 
-    Rights withWritten(Optional<String> owner, Optional<Acl> with) {
+    Rights withOwnerAndAcl(Optional<String> owner, Optional<Acl> newAcl) {
         return new Rights(
-                bucket, source, owner, with, mayList, tagging, locking, keys, reading, others, visibleBuckets);
+                bucket,
+                source,
+                owner,
+                newAcl,
+                mayList,
+                tagCheck,
+                lockCheck,
+                deleteCheck,
+                versionCheck,
+                otherActions,
+                visibleBuckets);
     }
 
-    Rights with(boolean list, Tagging tags, Keys deletes) {
-        return new Rights(bucket, source, writer, acl, list, tags, locking, deletes, reading, others, visibleBuckets);
+    Rights withChecks(boolean list, TagCheck tags, DeleteCheck deletes) {
+        return new Rights(
+                bucket,
+                source,
+                writer,
+                acl,
+                list,
+                tags,
+                lockCheck,
+                deletes,
+                versionCheck,
+                otherActions,
+                visibleBuckets);
     }
 
-    Rights withLocking(Locking asked) {
-        return new Rights(bucket, source, writer, acl, mayList, tagging, asked, keys, reading, others, visibleBuckets);
+    Rights withLockCheck(LockCheck check) {
+        return new Rights(
+                bucket,
+                source,
+                writer,
+                acl,
+                mayList,
+                tagCheck,
+                check,
+                deleteCheck,
+                versionCheck,
+                otherActions,
+                visibleBuckets);
     }
 
-    Rights withReading(Consumer<ObjectInfo> check) {
-        return new Rights(bucket, source, writer, acl, mayList, tagging, locking, keys, check, others, visibleBuckets);
+    Rights withVersionCheck(Consumer<ObjectInfo> check) {
+        return new Rights(
+                bucket,
+                source,
+                writer,
+                acl,
+                mayList,
+                tagCheck,
+                lockCheck,
+                deleteCheck,
+                check,
+                otherActions,
+                visibleBuckets);
     }
 
-    Rights withOthers(Others more) {
-        return new Rights(bucket, source, writer, acl, mayList, tagging, locking, keys, reading, more, visibleBuckets);
+    Rights withOtherActions(OtherActions actions) {
+        return new Rights(
+                bucket,
+                source,
+                writer,
+                acl,
+                mayList,
+                tagCheck,
+                lockCheck,
+                deleteCheck,
+                versionCheck,
+                actions,
+                visibleBuckets);
     }
 
     Rights withVisibleBuckets(VisibleBuckets visible) {
-        return new Rights(bucket, source, writer, acl, mayList, tagging, locking, keys, reading, others, visible);
+        return new Rights(
+                bucket,
+                source,
+                writer,
+                acl,
+                mayList,
+                tagCheck,
+                lockCheck,
+                deleteCheck,
+                versionCheck,
+                otherActions,
+                visible);
     }
 }

@@ -133,8 +133,8 @@ final class UploadConditionKeys {
         ObjectExtras extras = settings.extras();
         String storageClass = StorageClass.of(settings.attributes());
         Optional<WrappedKey.Mode> encryption = extras.encryption().map(WrappedKey::mode);
-        List<RequestContext> candidates = List.of(WriteConditionKeys.locked(
-                WriteConditionKeys.tagged(request, extras.tags()), extras.lock(), settings.created()));
+        List<RequestContext> candidates = List.of(WriteConditionKeys.withLock(
+                WriteConditionKeys.withTags(request, extras.tags()), extras.lock(), settings.created()));
 
         String redirect = settings.attributes().headers().get(HeaderList.REDIRECT);
         if (redirect != null) {
@@ -183,9 +183,9 @@ final class UploadConditionKeys {
             List<RequestContext> candidates, Consumer<RequestContext.Builder> addition) {
         return candidates.stream()
                 .map(context -> {
-                    RequestContext.Builder more = context.toBuilder();
-                    addition.accept(more);
-                    return more.build();
+                    RequestContext.Builder builder = context.toBuilder();
+                    addition.accept(builder);
+                    return builder.build();
                 })
                 .toList();
     }

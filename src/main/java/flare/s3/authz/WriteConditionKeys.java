@@ -38,7 +38,7 @@ final class WriteConditionKeys {
 
     /** Adds every key except the tags. Throws {@link flare.model.FlareException} for an invalid ACL, lock, directive or precondition. */
     static void add(RequestContext.Builder context, Operation operation, Headers headers, Instant now) {
-        boolean writesObject = NewObjectAcl.isWrittenBy(operation);
+        boolean writesObject = NewObjectAcl.appliesTo(operation);
         if (writesObject || SET_ACL.contains(operation.route())) {
             // Headers name root by its id, so no grantee has the empty id.
             AclHeaders.parse(headers).ifPresent(acl -> addAcl(context, acl, ""));
@@ -61,20 +61,20 @@ final class WriteConditionKeys {
     }
 
     /** Adds the lock that a PutObjectRetention or PutObjectLegalHold document contains. */
-    static RequestContext locked(RequestContext context, VersionLock lock, Instant now) {
-        RequestContext.Builder more = context.toBuilder();
-        addLock(more, lock, now);
-        return more.build();
+    static RequestContext withLock(RequestContext context, VersionLock lock, Instant now) {
+        RequestContext.Builder builder = context.toBuilder();
+        addLock(builder, lock, now);
+        return builder.build();
     }
 
     /** Adds the tags that will be written. */
-    static RequestContext tagged(RequestContext context, Map<String, String> tags) {
+    static RequestContext withTags(RequestContext context, Map<String, String> tags) {
         if (tags.isEmpty()) {
             return context;
         }
-        RequestContext.Builder more = context.toBuilder().put("s3:RequestObjectTagKeys", List.copyOf(tags.keySet()));
-        tags.forEach((key, value) -> more.put("s3:RequestObjectTag/" + key, value));
-        return more.build();
+        RequestContext.Builder builder = context.toBuilder().put("s3:RequestObjectTagKeys", List.copyOf(tags.keySet()));
+        tags.forEach((key, value) -> builder.put("s3:RequestObjectTag/" + key, value));
+        return builder.build();
     }
 
     /**

@@ -204,7 +204,7 @@ public final class AccessHandlers {
 
     public CompletionStage<HttpResponse> putAcl(BucketRef name, AuthorizedRequest request) {
         return buckets.withBucket(name, bucket -> {
-            BucketAccess access = BucketAccess.of(bucket, NewObjectAcl.RULES);
+            BucketAccess access = BucketAccess.of(bucket, NewObjectAcl.ACL_SETTINGS);
             return requestedAcl(request, access.owner()).thenCompose(acl -> {
                 requireAllowed(access, acl);
                 return set(bucket, DocumentKind.ACL, bytes(acl.text()), 200);
@@ -216,7 +216,7 @@ public final class AccessHandlers {
         return buckets.withBucket(
                 object.bucket(),
                 bucket -> services.objects().head(object.in(bucket)).thenCompose(info -> {
-                    request.permissions().reading().accept(info);
+                    request.permissions().versionCheck().accept(info);
                     BucketAccess access = BucketAccess.of(bucket);
                     ObjectAccess objectAccess = ObjectAccess.of(info);
                     return (access.hasAcls()
@@ -230,7 +230,7 @@ public final class AccessHandlers {
 
     public CompletionStage<HttpResponse> putAcl(VersionRef object, AuthorizedRequest request) {
         return buckets.withBucket(object.bucket(), bucket -> {
-            BucketAccess access = BucketAccess.of(bucket, NewObjectAcl.RULES);
+            BucketAccess access = BucketAccess.of(bucket, NewObjectAcl.ACL_SETTINGS);
             CompletionStage<ObjectInfo> found = services.objects().head(object.in(bucket));
             return found.thenCompose(
                             info -> requestedAcl(request, info.extras().owner().orElse("")))
@@ -247,7 +247,7 @@ public final class AccessHandlers {
      */
     private static void requireAllowed(BucketAccess access, Acl acl) {
         if (!access.hasAcls()) {
-            NewObjectAcl.requireSoAnyway(access, acl);
+            NewObjectAcl.requireOwnerOnly(access, acl);
         }
         NewObjectAcl.requireNotBlocked(access, acl);
     }

@@ -81,7 +81,7 @@ public final class AttributesHandler {
                 EncryptionHeaders.keyForRead(headers, request.head().origin());
         return found.thenApply(parts -> {
             ObjectInfo info = parts.info();
-            request.permissions().reading().accept(info);
+            request.permissions().versionCheck().accept(info);
             CustomerKey.require(info.extras().encryption(), customerKey);
             return Responses.xml(200, AttributesXml.of(requested, page, parts))
                     .addHeader(RawHeader.create("Last-Modified", HttpDate.format(info.lastModified())))

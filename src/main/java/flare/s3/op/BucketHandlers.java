@@ -118,7 +118,7 @@ public final class BucketHandlers {
         return readConfiguration(name, request).thenCompose(tags -> {
             CompletionStage<Void> allowed = tags.isEmpty()
                     ? CompletableFuture.completedFuture(null)
-                    : request.permissions().tagging().allow(tags);
+                    : request.permissions().tagCheck().allow(tags);
             return allowed.thenCompose(done -> initialConfig.of(request, tags))
                     .thenCompose(documents -> createBucket(name, documents, request))
                     .thenApply(done -> Responses.empty(200)

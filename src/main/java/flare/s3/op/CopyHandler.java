@@ -149,7 +149,7 @@ public final class CopyHandler {
     static Consumer<ObjectInfo> sourceCheck(AuthorizedRequest request) {
         Conditions conditions = Conditions.exact(sourceConditions(request.head().headers()), Router.COPY_SOURCE + "-");
         Instant arrived = request.head().arrived();
-        return request.permissions().reading().andThen(info -> check(conditions, info, arrived));
+        return request.permissions().versionCheck().andThen(info -> check(conditions, info, arrived));
     }
 
     /** Fails with 412 if a condition is not met, even where a GET would return 304. */

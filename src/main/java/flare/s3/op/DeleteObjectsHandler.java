@@ -109,7 +109,7 @@ public final class DeleteObjectsHandler {
             ObjectService.VersionRef object = new ObjectService.VersionRef(
                     bucket, ObjectKey.of(requested.key()), requested.version().map(VersionId::parse));
             return request.permissions()
-                    .keys()
+                    .deleteCheck()
                     .allowDelete(requested.key(), requested.version(), requested.etag())
                     .thenCompose(allowed -> objects.delete(
                             object, condition, ObjectLockHandler.bypassesGovernance(request, requested.key())))

@@ -39,7 +39,7 @@ public final class ListHandlers {
         RawTarget target = request.head().target();
         ListQuery query = ListQuery.parse(version, bucket, target, limits.maxListPage());
         BiConsumer<XmlWriter, ObjectInfo> extension =
-                MinioListing.elements(version, target, request.permissions().others());
+                MinioListing.elements(version, target, request.permissions().otherActions());
         return objects.list(query.request())
                 .thenCompose(listing -> owners.resolve(query.withOwner() ? owners(listing.objects()) : Stream.empty())
                         .thenApply(named -> Responses.xml(200, ListXml.listing(query, listing, named, extension))

@@ -26,7 +26,7 @@ final class MinioListing {
 
     /** Returns the writer of the additional elements of an entry. It writes nothing unless the request asks for them. */
     static BiConsumer<XmlWriter, ObjectInfo> elements(
-            ListQuery.Version version, RawTarget target, Rights.Others rights) {
+            ListQuery.Version version, RawTarget target, Rights.OtherActions rights) {
         if (version != ListQuery.Version.V2
                 || !target.parameter("metadata").orElse("").equals("true")) {
             return (out, object) -> {};

@@ -185,7 +185,7 @@ public final class ObjectHandlers {
     private static boolean mayReadTags(ObjectInfo info, AuthorizedRequest request) {
         boolean ofVersion = request.head().target().parameter("versionId").isPresent();
         String action = ofVersion ? "s3:GetObjectVersionTagging" : "s3:GetObjectTagging";
-        return request.permissions().others().allow(action, info.key().text(), Optional.of(info));
+        return request.permissions().otherActions().allow(action, info.key().text(), Optional.of(info));
     }
 
     /** Returns the Object Lock headers that the caller has permission to see. */
@@ -194,7 +194,7 @@ public final class ObjectHandlers {
         if (lock.isNone()) {
             return List.of();
         }
-        Rights.Others others = request.permissions().others();
+        Rights.OtherActions others = request.permissions().otherActions();
         String key = info.key().text();
         return LockHeaders.responseHeaders(
                 lock.retention().filter(any -> others.allow("s3:GetObjectRetention", key)),

@@ -58,7 +58,7 @@ public final class ObjectLockHandler {
                         .first(HeaderList.BYPASS)
                         .filter(value -> value.strip().equalsIgnoreCase("true"))
                         .isPresent()
-                && request.permissions().others().allow(BYPASS_ACTION, key);
+                && request.permissions().otherActions().allow(BYPASS_ACTION, key);
     }
 
     public CompletionStage<HttpResponse> get(BucketRef name) {
@@ -157,7 +157,7 @@ public final class ObjectLockHandler {
                                             null))));
             boolean bypass = bypassesGovernance(request, object.key().text());
             return request.permissions()
-                    .locking()
+                    .lockCheck()
                     .allow(new VersionLock(retention, Optional.empty()))
                     .thenCompose(allowed -> objects.setRetention(object, retention, bypass))
                     .thenApply(ObjectLockHandler::okResponse);
@@ -186,7 +186,7 @@ public final class ObjectLockHandler {
                 default -> throw XmlElement.malformed("Status must be ON or OFF", null);
             };
             return request.permissions()
-                    .locking()
+                    .lockCheck()
                     .allow(new VersionLock(Optional.empty(), Optional.of(on)))
                     .thenCompose(allowed -> objects.setLegalHold(object, on))
                     .thenApply(ObjectLockHandler::okResponse);

@@ -26,7 +26,7 @@ final class ReadDecision implements Function<ObjectInfo, Optional<ByteRange>> {
 
     ReadDecision(AuthorizedRequest request) {
         this.headers = request.head().headers();
-        this.permitted = request.permissions().reading();
+        this.permitted = request.permissions().versionCheck();
         this.conditions = Conditions.of(headers);
         this.customerKey = EncryptionHeaders.keyForRead(headers, request.head().origin());
         this.arrived = request.head().arrived();

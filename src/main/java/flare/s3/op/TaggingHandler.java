@@ -28,7 +28,7 @@ public final class TaggingHandler {
 
     public CompletionStage<HttpResponse> get(VersionRef object, AuthorizedRequest request) {
         return objects.head(object).thenApply(info -> {
-            request.permissions().reading().accept(info);
+            request.permissions().versionCheck().accept(info);
             return Responses.xml(200, S3Xml.tagging(info.extras().tags())).addHeaders(ObjectHeaders.version(info));
         });
     }
@@ -38,7 +38,7 @@ public final class TaggingHandler {
                 .thenCompose(document -> {
                     Map<String, String> tags = TagSet.ofDocument(document);
                     return request.permissions()
-                            .tagging()
+                            .tagCheck()
                             .allow(tags)
                             .thenCompose(allowed -> objects.setTags(object, tags));
                 })

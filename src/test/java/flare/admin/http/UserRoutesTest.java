@@ -98,7 +98,7 @@ class UserRoutesTest extends AdminPortFixture {
                         .join()
                         .orElseThrow()
                         .key()
-                        .pair()
+                        .credentials()
                         .secret())
                 .isEqualTo(SECRET);
     }

@@ -58,7 +58,7 @@ final class ModelUsers {
         } else if (command instanceof Command.EnableUserKey enable) {
             UserInfo user = get(enable.user());
             UserKey old = key(user, enable.accessKey());
-            putKey(user, version, new UserKey(old.pair(), old.created(), enable.enabled()));
+            putKey(user, version, new UserKey(old.credentials(), old.created(), enable.enabled()));
         } else if (command instanceof Command.SetUserPolicy set) {
             UserInfo user = get(set.user());
             Map<PolicyName, Document> policies = new HashMap<>(user.policies());

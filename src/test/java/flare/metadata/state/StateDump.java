@@ -114,7 +114,7 @@ final class StateDump {
                     state.query(new Query.FindAccessKey(accessKey))
                             .map(user -> String.valueOf(user.keys().get(accessKey))
                                     + user.keys().values().stream()
-                                            .map(one -> one.pair().secret())
+                                            .map(one -> one.credentials().secret())
                                             .toList())
                             .orElse("none"));
         }

@@ -93,7 +93,7 @@ final class UserRulesTest {
         UserInfo anna = anna();
         assertThat(anna.enabled()).isTrue();
         assertThat(anna.created()).isEqualTo(Instant.ofEpochMilli(1_000));
-        assertThat(anna.key("A1").orElseThrow().pair()).isEqualTo(pair("A1"));
+        assertThat(anna.key("A1").orElseThrow().credentials()).isEqualTo(pair("A1"));
         assertThat(anna.key("A1").orElseThrow().enabled()).isTrue();
         assertThat(holder("A1")).contains(anna);
         assertThat(state.query(new Query.FindUser(new UserName("anna")))).contains(anna);
