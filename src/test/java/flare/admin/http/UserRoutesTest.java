@@ -110,11 +110,11 @@ class UserRoutesTest extends AdminPortFixture {
                 "{'id':'x'} | Invalid canonical id 'x': expected 64 lower-case hexadecimal digits",
                 "{'accessKey':'A'} | access key A without a secret key is not allowed: both or neither are",
                 "{'secretKey':'a secret of anna'} | a secret key without an access key is not allowed",
-                "{'accessKey':'a b','secretKey':'a secret of anna'} | the access key 'a b' is not allowed",
-                "{'accessKey':'A','secretKey':'short'} | the secret key has 5 bytes: 8 to 128 are allowed",
+                "{'accessKey':'a b','secretKey':'a secret of anna'} | Invalid access key 'a b'",
+                "{'accessKey':'A','secretKey':'short'} | The secret key must be 8 to 128 bytes long, but has 5 bytes",
                 "{'displayname':'a secret of anna'} | The request body must be a JSON object with only these optional string fields: id, displayName, email,",
                 "{'secretKey':['a secret of anna']} | The request body must be a JSON object with only these optional string fields: id, displayName, email,",
-                "{'email':' '} | the e-mail address ' ' is not allowed",
+                "{'email':' '} | Invalid email address ' '",
             })
     void refusesWhatIsNoUser(String body, String saying) throws Exception {
         assertThat(refused(400, add("anna", body.replace('\'', '"'))))
