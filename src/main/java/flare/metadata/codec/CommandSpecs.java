@@ -61,7 +61,7 @@ public final class CommandSpecs {
     static Command<?> read(Operation from) throws MalformedEntryException {
         CommandSpec<?, ?> spec = BY_CASE.get(from.getCommandCase());
         if (spec == null) {
-            throw new MalformedEntryException("command", " is missing or unknown to this version", null);
+            throw Field.missing("command");
         }
         return spec.read(from);
     }

@@ -27,8 +27,12 @@ final class Field {
 
     static void require(boolean present, String name) throws MalformedEntryException {
         if (!present) {
-            throw new MalformedEntryException(name, " is missing or unknown to this version", null);
+            throw missing(name);
         }
+    }
+
+    static MalformedEntryException missing(String name) {
+        return new MalformedEntryException(name, " is missing or unknown to this version", null);
     }
 
     static BucketId bucket(long id) throws MalformedEntryException {

@@ -1,6 +1,5 @@
 package flare.metadata.codec;
 
-import com.google.protobuf.ByteString;
 import flare.metadata.Command;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.AmendVersionOrder;
@@ -133,23 +132,14 @@ final class ObjectSpecs {
         if (!put.extras().isNone()) {
             order.setExtras(ValueCodec.encode(put.extras()));
         }
-        Command.NewContent content = put.content();
-        if (content instanceof Command.NewContent.Encrypted sealed) {
-            order.setSalt(KeyCodec.encode(sealed.salt()));
-            content = sealed.stored();
-        }
-        if (content instanceof Command.NewContent.Inline inline) {
-            order.setInline(ByteString.copyFrom(inline.bytes()));
-        } else if (content instanceof Command.NewContent.Blob blob) {
-            order.setBlob(ValueCodec.encode(blob));
-        }
+        ContentCodec.write(put.content(), order::setInline, order::setBlob, order::setSalt);
     }
 
     private static Command.PutObject read(PutObjectOrder put) throws MalformedEntryException {
-        Field.require(put.hasInline() || put.hasBlob(), "content");
-        Command.NewContent content = put.hasInline()
-                ? new Command.NewContent.Inline(put.getInline().toByteArray())
-                : Field.of("blob", () -> ValueCodec.decode(put.getBlob()));
+        Command.NewContent content = ContentCodec.read(
+                put.hasInline() ? put.getInline() : null,
+                put.hasBlob() ? put.getBlob() : null,
+                put.hasSalt() ? put.getSalt() : null);
         return new Command.PutObject(
                 Field.bucket(put.getBucket()),
                 Field.key(put.getKey()),
@@ -157,7 +147,7 @@ final class ObjectSpecs {
                 put.getEtag(),
                 Field.of("attributes", () -> ValueCodec.decode(put.getAttributes())),
                 put.hasExtras() ? ValueCodec.decode(put.getExtras()) : ObjectExtras.NONE,
-                put.hasSalt() ? new Command.NewContent.Encrypted(content, KeyCodec.decode(put.getSalt())) : content,
+                content,
                 read(put.getCondition()));
     }
 

@@ -1,6 +1,5 @@
 package flare.metadata.codec;
 
-import com.google.protobuf.ByteString;
 import flare.metadata.Command;
 import flare.metadata.codec.CommandSpec.Trait;
 import flare.metadata.wire.CompleteUploadOrder;
@@ -111,30 +110,21 @@ final class UploadSpecs {
                 .setSize(put.size())
                 .setEtag(put.etag());
         put.checksum().ifPresent(checksum -> order.setChecksum(ValueCodec.encode(checksum)));
-        Command.NewContent content = put.content();
-        if (content instanceof Command.NewContent.Encrypted sealed) {
-            order.setSalt(KeyCodec.encode(sealed.salt()));
-            content = sealed.stored();
-        }
-        if (content instanceof Command.NewContent.Inline inline) {
-            order.setInline(ByteString.copyFrom(inline.bytes()));
-        } else if (content instanceof Command.NewContent.Blob blob) {
-            order.setBlob(ValueCodec.encode(blob));
-        }
+        ContentCodec.write(put.content(), order::setInline, order::setBlob, order::setSalt);
     }
 
     private static Command.PutPart read(PutPartOrder put) throws MalformedEntryException {
-        Field.require(put.hasInline() || put.hasBlob(), "content");
-        Command.NewContent content = put.hasInline()
-                ? new Command.NewContent.Inline(put.getInline().toByteArray())
-                : ValueCodec.decode(put.getBlob());
+        Command.NewContent content = ContentCodec.read(
+                put.hasInline() ? put.getInline() : null,
+                put.hasBlob() ? put.getBlob() : null,
+                put.hasSalt() ? put.getSalt() : null);
         return new Command.PutPart(
                 read(put.getUpload()),
                 put.getNumber(),
                 put.getSize(),
                 put.getEtag(),
                 put.hasChecksum() ? Optional.of(ValueCodec.decode(put.getChecksum())) : Optional.empty(),
-                put.hasSalt() ? new Command.NewContent.Encrypted(content, KeyCodec.decode(put.getSalt())) : content);
+                content);
     }
 
     private static void check(Command.PutPart put) {

@@ -44,7 +44,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Dispatches every query on one snapshot, and runs the queries about objects and the cluster itself. */
+/** Dispatches queries to their handlers on one snapshot. Contains the handlers for objects and the cluster. */
 final class StateQueries {
 
     static final HandlerTable<StateQueries> HANDLERS = new HandlerTable<StateQueries>()

@@ -1,0 +1,43 @@
+package flare.metadata.codec;
+
+import com.google.protobuf.ByteString;
+import flare.metadata.Command.NewContent;
+import flare.metadata.wire.NewBlobValue;
+import flare.metadata.wire.UuidValue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes the content of an object or a part. Both messages have the same three fields under different numbers. */
+final class ContentCodec {
+
+    private ContentCodec() {}
+
+    static void write(
+            NewContent content,
+            Consumer<ByteString> setInline,
+            Consumer<NewBlobValue> setBlob,
+            Consumer<UuidValue> setSalt) {
+        if (content instanceof NewContent.Encrypted encrypted) {
+            setSalt.accept(KeyCodec.encode(encrypted.salt()));
+            write(encrypted.stored(), setInline, setBlob, setSalt);
+        } else if (content instanceof NewContent.Inline inline) {
+            setInline.accept(ByteString.copyFrom(inline.bytes()));
+        } else if (content instanceof NewContent.Blob blob) {
+            setBlob.accept(ValueCodec.encode(blob));
+        }
+    }
+
+    /** Decodes the content from the three fields. An absent field is passed as null. */
+    static NewContent read(@Nullable ByteString inline, @Nullable NewBlobValue blob, @Nullable UuidValue salt)
+            throws MalformedEntryException {
+        NewContent stored;
+        if (inline != null) {
+            stored = new NewContent.Inline(inline.toByteArray());
+        } else if (blob != null) {
+            stored = Field.of("blob", () -> ValueCodec.decode(blob));
+        } else {
+            throw Field.missing("content");
+        }
+        return salt == null ? stored : new NewContent.Encrypted(stored, KeyCodec.decode(salt));
+    }
+}
