@@ -90,6 +90,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     private final Handlers handlers;
     private final RequestTelemetry telemetry;
     private final Materializer materializer;
+    private final ObjectApiRoute objectApi;
 
     /** @param root the root credentials; if empty, all requests are allowed without authentication */
     public S3Endpoint(
@@ -126,6 +127,13 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         this.handlers = handlers.apply(access);
         this.telemetry = telemetry;
         this.materializer = materializer;
+        this.objectApi = new ObjectApiRoute(this, materializer);
+    }
+
+    /** Selects the operation of a request. The S3 route table is {@link Router#route}. */
+    @FunctionalInterface
+    interface Routing {
+        Operation route(String method, RawTarget target, Headers headers, Optional<BucketName> hostBucket);
     }
 
     /**
@@ -160,7 +168,14 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     @Override
     public CompletionStage<HttpResponse> apply(HttpRequest received) {
         HttpRequest request = ConsoleCookies.removeFrom(received);
-        return serve(request, Headers.of(request.getHeaders()), access.requests());
+        Headers headers = Headers.of(request.getHeaders());
+        return ObjectApiRoute.matches(headers) && !hosts.isBelowDomain(headers)
+                ? objectApi.apply(request, headers)
+                : serve(request, headers, Router::route);
+    }
+
+    CompletionStage<HttpResponse> serve(HttpRequest request, Headers headers, Routing routing) {
+        return serve(request, headers, routing, access.requests());
     }
 
     /**
@@ -173,10 +188,11 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
         Headers headers = Headers.of(request.getHeaders())
                 .only(name -> !CONSOLE_HEADERS.contains(name))
                 .with(GuardHeaders.RAW_TARGET, target);
-        return serve(request, headers, new LoginAuthenticator(login.principal()));
+        return serve(request, headers, Router::route, new LoginAuthenticator(login.principal()));
     }
 
-    private CompletionStage<HttpResponse> serve(HttpRequest request, Headers headers, Authenticator authenticator) {
+    private CompletionStage<HttpResponse> serve(
+            HttpRequest request, Headers headers, Routing routing, Authenticator authenticator) {
         RequestBody body = new RequestBody(
                 request.entity(),
                 headers,
@@ -184,7 +200,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
                 settings.object().maxObjectSize().bytes(),
                 handlers::isUnderPressure);
         Exchange exchange = new Exchange(telemetry, clientAddresses.of(peer(request), headers), request, headers, body);
-        return handle(exchange, headers, authenticator)
+        return handle(exchange, headers, routing, authenticator)
                 .exceptionally(failure -> errorResponse(exchange, failure))
                 .thenCompose(exchange::withExtraHeaders)
                 .thenCompose(response -> body.settle(materializer).thenApply(done -> exchange.finish(response)));
@@ -199,7 +215,8 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
                 request.getAttribute(HttpServer.TLS_VERSION).orElse(null));
     }
 
-    private CompletionStage<HttpResponse> handle(Exchange exchange, Headers headers, Authenticator authenticator) {
+    private CompletionStage<HttpResponse> handle(
+            Exchange exchange, Headers headers, Routing routing, Authenticator authenticator) {
         return step(exchange, () -> {
             if (hosts.isBelowDomain(headers)) {
                 exchange.setVirtualHost(headers.first(GuardHeaders.HOST).orElseThrow());
@@ -210,19 +227,23 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
             if (hostBucket.isEmpty() && MinioAdminApi.matches(target)) {
                 return handlers.minioAdminApi()
                         .requireObjectRequest(target, headers)
-                        .thenCompose(
-                                passed -> step(exchange, () -> route(exchange, target, hostBucket, authenticator)));
+                        .thenCompose(passed ->
+                                step(exchange, () -> route(exchange, target, hostBucket, routing, authenticator)));
             }
-            return route(exchange, target, hostBucket, authenticator);
+            return route(exchange, target, hostBucket, routing, authenticator);
         });
     }
 
     private CompletionStage<HttpResponse> route(
-            Exchange exchange, RawTarget target, Optional<BucketName> hostBucket, Authenticator authenticator) {
+            Exchange exchange,
+            RawTarget target,
+            Optional<BucketName> hostBucket,
+            Routing routing,
+            Authenticator authenticator) {
         RequestInfo info = exchange.requestInfo();
         String method = info.method();
         Headers headers = info.headers();
-        Operation operation = Router.route(method, target, headers, hostBucket);
+        Operation operation = routing.route(method, target, headers, hostBucket);
         exchange.setOperation(operation, settings.s3().region());
         RequestFraming.requireLength(operation, headers);
         RequestFraming.requireWholeBody(operation, headers, exchange.body().declaredLength());

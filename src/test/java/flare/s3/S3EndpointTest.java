@@ -241,6 +241,26 @@ class S3EndpointTest {
                 }));
     }
 
+    /** A query sends a request through the S3 route table instead of {@link ObjectApiRoute}. */
+    @Test
+    void objectRouteAndRouteTableRespondAlike() throws IOException {
+        for (String key : List.of("alike", "../alike", "%FF", "k".repeat(1025))) {
+            for (String method : List.of("PUT", "GET", "HEAD", "DELETE", "OPTIONS", "PATCH")) {
+                String request = method + " /object/" + key;
+                String rest = " HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n";
+                RawClient.Response byRoute = port.send(request + rest);
+                RawClient.Response byTable = port.send(request + "?x-table" + rest);
+                assertThat(byRoute.status()).as(request).isEqualTo(byTable.status());
+                assertThat(byRoute.headers().keySet())
+                        .as(request)
+                        .isEqualTo(byTable.headers().keySet());
+                assertThat(byRoute.body().replaceFirst("<RequestId>.*", ""))
+                        .as(request)
+                        .isEqualTo(byTable.body().replaceFirst("<RequestId>.*", ""));
+            }
+        }
+    }
+
     @Test
     void keepsKeysByteForByte() throws IOException {
         List<String> targets = List.of(
