@@ -29,7 +29,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Time is manual: a probe happens when the test moves the clock by one interval. */
+/** Uses a manual clock. Advancing it by one interval triggers a probe. */
 class NodeMapActorTest {
 
     private static final DiskSpace ROOM = new DiskSpace(70, 100, 5, 1, "");
@@ -53,11 +53,11 @@ class NodeMapActorTest {
     }
 
     @Test
-    void offersANodeAfterItsFirstGoodAnswerAndNoneBefore() {
+    void offersANodeOnlyAfterItsFirstSuccessfulProbe() {
         answers.put(ONE.id(), CompletableFuture::new);
         list(ONE);
         assertThat(candidates()).containsExactly(candidate(ONE, false));
-        // Else its time may begin only after it has passed.
+        // Wait for the probe, or its timer could start after the clock has been advanced.
         Awaitility.await().until(() -> !asked.isEmpty());
         answer(ONE, Probe.Disk.OK);
         time.timePasses(SETTINGS.timeout());
@@ -88,7 +88,7 @@ class NodeMapActorTest {
     }
 
     @Test
-    void aSuccessBetweenFailuresBeginsTheCountAnew() {
+    void aSuccessResetsTheFailureCount() {
         healthy(ONE);
         for (int i = 0; i < 4; i++) {
             fail(ONE);
@@ -102,7 +102,7 @@ class NodeMapActorTest {
     }
 
     @Test
-    void anAnswerThatTakesTooLongIsAFailureAndItsLateArrivalIsIgnored() {
+    void aSlowResponseIsAFailureAndIsIgnoredWhenItArrives() {
         healthy(ONE);
         CompletableFuture<Probe> late = new CompletableFuture<>();
         answers.put(ONE.id(), () -> late);
@@ -118,7 +118,7 @@ class NodeMapActorTest {
     }
 
     @Test
-    void aFullNodeStaysHealthyButTakesNoCopies() {
+    void aFullNodeStaysHealthyButGetsNoCopies() {
         healthy(ONE);
         answer(ONE, Probe.Disk.FULL);
         tick();
@@ -129,7 +129,7 @@ class NodeMapActorTest {
     }
 
     @Test
-    void aFailedDiskCountsAtOnce() {
+    void aFailedDiskMakesTheNodeUnhealthyImmediately() {
         healthy(ONE);
         answer(ONE, Probe.Disk.FAILED);
         tick();
@@ -154,7 +154,7 @@ class NodeMapActorTest {
     }
 
     @Test
-    void anotherIdentityAtTheAddressCountsAtOnceAndIsNamed() {
+    void aWrongIdentityMakesTheNodeUnhealthyImmediatelyAndIsReported() {
         healthy(ONE);
         UUID stranger = new UUID(9, 9);
         answers.put(ONE.id(), () -> CompletableFuture.completedStage(new Probe(stranger, 5, ROOM, Probe.Disk.OK)));
@@ -175,7 +175,7 @@ class NodeMapActorTest {
     }
 
     @Test
-    void aDrainingOrLostNodeIsProbedAndNotOfferedARemovedOneIsNotEvenProbed() {
+    void probesDrainingAndLostNodesWithoutOfferingThemAndIgnoresRemovedNodes() {
         healthy(ONE);
         list(with(ONE, NodeState.DRAINING));
         assertThat(candidates()).containsExactly(candidate(ONE, false));
@@ -202,7 +202,7 @@ class NodeMapActorTest {
     }
 
     @Test
-    void aDistrustedNodeIsNotOfferedHoweverWellItAnswers() {
+    void doesNotOfferADistrustedNodeEvenIfItIsHealthy() {
         healthy(ONE);
         actor.tell(new NodeMapActor.Distrust(ONE.id(), "two processes"));
         assertThat(candidates()).containsExactly(candidate(ONE, false));
@@ -226,7 +226,7 @@ class NodeMapActorTest {
     }
 
     @Test
-    void aProberThatThrowsIsAFailedProbeNotTheEndOfProbing() {
+    void treatsAProberExceptionAsAFailedProbeAndKeepsProbing() {
         healthy(ONE);
         answers.put(ONE.id(), () -> {
             throw new IllegalStateException("thrown by test");
@@ -242,7 +242,7 @@ class NodeMapActorTest {
     }
 
     @Test
-    void oneNodesTroubleLeavesTheOthersAlone() {
+    void aFailingNodeDoesNotAffectTheOthers() {
         answer(ONE, Probe.Disk.OK);
         answer(TWO, Probe.Disk.OK);
         list(ONE, TWO);
@@ -273,13 +273,13 @@ class NodeMapActorTest {
                         : FishingOutcomes.continueAndIgnore());
     }
 
-    /** Moves the clock by one interval and waits until what came of it has been taken in. */
+    /** Advances the clock by one interval and waits until the probe's result has been processed. */
     private void tick() {
         time.timePasses(SETTINGS.interval());
         settle();
     }
 
-    /** Long enough for an answer to reach the health actor and its finding the parent; both do no work to speak of. */
+    /** Waits long enough for a response to reach the health actor, and for its result to reach the parent. */
     private void settle() {
         kit.createTestProbe().expectNoMessage(Duration.ofMillis(30));
     }

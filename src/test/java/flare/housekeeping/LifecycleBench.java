@@ -28,12 +28,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Measures a midnight at which a hundredth of all objects is due, beside a walk over all of them; a main, not a test. Figures are in
- * docs/decisions/0035-versions-expire-by-an-index-of-age.md. Arguments: buckets, objects in each.
+ * Benchmark (not a test) that compares a lifecycle pass that expires 1 % of all objects with a full scan. Arguments:
+ * number of buckets, objects per bucket. Results are in docs/decisions/0035-versions-expire-by-an-index-of-age.md.
  */
 public final class LifecycleBench {
 
-    /** On which a hundredth each is written. */
+    /** Number of days over which the objects are written, 1 % per day. */
     private static final int DAYS = 100;
 
     private static final byte[] NONE = {};
@@ -108,13 +108,13 @@ public final class LifecycleBench {
                 StoredMetadata.TERM);
         long start = System.nanoTime();
         while (!(worker.step() instanceof Step.Idle)) {
-            // Goes on at once.
+            // Run the next step without a pause.
         }
         print(what + ", expired " + worker.tally().done(), System.nanoTime() - start, (long)
                 meters.counter("flare.lifecycle.read").count());
     }
 
-    /** What would have to be read without ages, and judged. */
+    /** Finds the expired versions with a full scan, as would be necessary without the age index. */
     private void walk() {
         long start = System.nanoTime();
         long read = 0;
@@ -132,7 +132,7 @@ public final class LifecycleBench {
         print("a walk over all, due " + due, System.nanoTime() - start, read);
     }
 
-    /** The same by their ages. */
+    /** Finds the expired versions with the age index. */
     private void find() {
         long start = System.nanoTime();
         long read = 0;
@@ -153,7 +153,7 @@ public final class LifecycleBench {
                 .isPresent();
     }
 
-    @SuppressWarnings("SystemOut") // a main
+    @SuppressWarnings("SystemOut") // benchmark output
     private static void print(String what, long nanos, long rows) {
         System.out.printf(Locale.ROOT, "%-70s %10.1f ms, %9d rows%n", what, nanos / 1e6, rows);
     }

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rules acted on over days, in a store whose clock only the test moves. */
+/** Applies lifecycle rules over many days, using a manual clock. */
 class LifecycleWorkerTest {
 
     private static final ObjectKey KEY = ObjectKey.of("logs/one");
@@ -79,7 +79,7 @@ class LifecycleWorkerTest {
         metadata.close();
     }
 
-    /** As the next leader does. */
+    /** Creates a new worker, as a new leader does. */
     private void lead() {
         worker = new LifecycleWorker(
                 ask,
@@ -91,7 +91,7 @@ class LifecycleWorkerTest {
 
     private void pass(int days) {
         metadata.now = metadata.now.plus(Duration.ofDays(days));
-        // The log's time moves with its entries.
+        // Log time advances only when an entry is appended.
         metadata.order(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
         for (int step = 0; !(worker.step() instanceof Step.Idle); step++) {
             assertThat(step).isLessThan(10_000);
@@ -154,7 +154,7 @@ class LifecycleWorkerTest {
     }
 
     @Test
-    void objectsGoAtTheMidnightAfterTheirDaysAndNotBefore() {
+    void expiresObjectsAtTheMidnightAfterTheirAgeAndNotBefore() {
         for (int i = 0; i < 10; i++) {
             put(ObjectKey.of("logs/" + i));
         }
@@ -171,9 +171,9 @@ class LifecycleWorkerTest {
                 .isEqualTo(10);
     }
 
-    /** What is read at a midnight depends on what became due, not on how much there is. */
+    /** The cost of a pass depends on the number of expired versions, not on the total. */
     @Test
-    void readsOnlyWhatBecameDue() {
+    void readsOnlyExpiredVersions() {
         rules(expire(Filter.prefix(""), 5));
         for (int day = 0; day < 8; day++) {
             for (int i = 0; i < 4; i++) {
@@ -188,7 +188,7 @@ class LifecycleWorkerTest {
     }
 
     @Test
-    void whereThereAreVersionsAMarkerComesThenTheObjectGoesThenTheMarker() {
+    void versionedExpiryAddsAMarkerThenRemovesTheVersionThenTheMarker() {
         versioned();
         put(KEY);
         rules(
@@ -242,7 +242,7 @@ class LifecycleWorkerTest {
     }
 
     @Test
-    void aTagThatComesLateBringsAnOldObjectUnderARule() {
+    void expiresAnOldObjectThatIsTaggedLater() {
         Filter tagged = new Filter(
                 Form.SINGLE, Optional.empty(), Map.of("temporary", "yes"), Optional.empty(), Optional.empty());
         put(KEY);
@@ -255,9 +255,9 @@ class LifecycleWorkerTest {
         assertThat(versions()).isEmpty();
     }
 
-    /** Between the moment when a version was found to be due and the one when it would go. */
+    /** The change happens after the worker finds the version and before it submits the expiry. */
     @Test
-    void whatChangedMeanwhileStays() {
+    void keepsAVersionThatChangedAfterItWasFound() {
         Filter tagged = new Filter(
                 Form.SINGLE, Optional.empty(), Map.of("temporary", "yes"), Optional.empty(), Optional.empty());
         List<Runnable> changes = List.of(
@@ -273,7 +273,7 @@ class LifecycleWorkerTest {
             metadata.now = metadata.now.plus(Duration.ofDays(2));
             metadata.order(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
             Runnable change = changes.get(i);
-            // The first step looks for buckets, the second begins with one, the third reads and then orders.
+            // The first step lists the buckets, the second starts a pass, and the third reads and then submits.
             worker.step();
             worker.step();
             metadata.meanwhile = change;
@@ -288,7 +288,7 @@ class LifecycleWorkerTest {
     }
 
     @Test
-    void nothingGoesWhileItIsNotCertainThatMidnightHasCome() {
+    void expiresNothingUntilMidnightHasCertainlyPassed() {
         put(KEY);
         rules(expire(Filter.prefix(""), 1));
         pass(0);
@@ -359,7 +359,7 @@ class LifecycleWorkerTest {
     }
 
     @Test
-    void aLockThatEndedInTheWrongFutureHoldsAgainAndItsVersionExpiresAfterIt() {
+    void aLockThatExpiredUnderAWrongClockAppliesAgainAfterAReset() {
         bucket = metadata.order(new Command.CreateBucket(new BucketName("locked"), "", Map.of(), true));
         Retention retention = new Retention(Mode.COMPLIANCE, metadata.now.plus(Duration.ofDays(10)));
         put(KEY, ObjectExtras.NONE.withLock(new VersionLock(Optional.of(retention), Optional.empty())));
@@ -374,7 +374,7 @@ class LifecycleWorkerTest {
     }
 
     @Test
-    void versionsKeepTheirOrderAndAllExpireAroundOneFromTheFuture() {
+    void expiresAllVersionsInOrderDespiteOneDatedInTheFuture() {
         versioned();
         rules(noncurrent(1, null));
         long first = put(KEY).version();
@@ -392,7 +392,7 @@ class LifecycleWorkerTest {
     }
 
     @Test
-    void agesAreRemovedWithTheRulesAndEnteredAgain() {
+    void removesTheAgeIndexWithTheRulesAndRebuildsIt() {
         for (int i = 0; i < 10; i++) {
             put(ObjectKey.of("k" + i));
         }
@@ -410,7 +410,7 @@ class LifecycleWorkerTest {
     }
 
     @Test
-    void tellsWhatIsLeftToDoAndWhatWentLast() {
+    void reportsPendingBucketsAndTheLastPass() {
         Lifecycle door =
                 new Lifecycle(metadata, new LifecycleSettings(Duration.ofDays(1), 1_000), new SimpleMeterRegistry());
         put(KEY);
@@ -433,7 +433,7 @@ class LifecycleWorkerTest {
     }
 
     @Test
-    void aRuleAboutUploadsWinsOverTheSettingInBothDirections() {
+    void anUploadRuleOverridesTheSettingInBothDirections() {
         rules(
                 new LifecycleRule(
                         "short", true, Filter.prefix("s"), Optional.empty(), Optional.empty(), Optional.of(1)),
@@ -476,11 +476,11 @@ class LifecycleWorkerTest {
     }
 
     /**
-     * Days of random writes, changes, deletes and rules. Each midnight a dumb twin reads all versions: what went was due, and nothing
-     * that is due is left.
+     * Runs days of random writes, changes, deletes and rules. At each midnight a reference implementation scans all
+     * versions, to check that exactly the expired ones were removed.
      */
     @Test
-    void removesExactlyWhatAFullWalkWouldRemove() {
+    void removesExactlyWhatAFullScanWouldRemove() {
         for (int seed = 1; seed <= 20; seed++) {
             Random random = new Random(seed);
             bucket = metadata.order(
@@ -524,8 +524,7 @@ class LifecycleWorkerTest {
         pass(0);
         List<ObjectInfo> left = versions();
         Set<Long> stayed = due(left, rules, Set.of());
-        // A marker that has just come may push a version out of the number that is kept: that one has until the next
-        // midnight.
+        // A new delete marker may push a version beyond the retained count. That version expires at the next midnight.
         stayed.removeIf(version -> !due.contains(version)
                 && left.stream()
                         .anyMatch(info ->
@@ -534,8 +533,7 @@ class LifecycleWorkerTest {
         Set<Long> gone = new HashSet<>();
         before.forEach(info -> gone.add(info.version()));
         left.forEach(info -> gone.remove(info.version()));
-        // Where versioning is suspended the marker that hides a key takes the place of its null version, as any delete
-        // has it.
+        // With versioning suspended, the new delete marker replaces the null version, as with any delete.
         before.stream()
                 .filter(info -> info.versionId().isNull()
                         && left.stream()
@@ -543,7 +541,7 @@ class LifecycleWorkerTest {
                                         && marker.versionId().isNull()
                                         && marker.mark().deleteMarker()))
                 .forEach(info -> gone.remove(info.version()));
-        // A marker may be alone, and so due, only since the others went.
+        // A delete marker may have expired only because this pass removed the key's other versions.
         before.stream()
                 .filter(info -> info.mark().deleteMarker() && info.mark().latest())
                 .forEach(info -> gone.remove(info.version()));

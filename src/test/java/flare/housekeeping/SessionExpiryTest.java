@@ -25,7 +25,7 @@ class SessionExpiryTest {
     }
 
     @Test
-    void endsASessionNotSeenRenewedForTheSetTime() {
+    void expiresASessionThatIsNotRenewedInTime() {
         pass(30, false);
         assertThat(live()).isEqualTo(1);
         pass(3, false);
@@ -48,7 +48,7 @@ class SessionExpiryTest {
     }
 
     @Test
-    void countsFromItsOwnElection() {
+    void measuresTimeFromItsOwnElection() {
         pass(25, false);
         world.metadata.elect();
         expiry = expiry();
@@ -59,7 +59,7 @@ class SessionExpiryTest {
     }
 
     @Test
-    void timeItCouldNotSeeCountsForNoOne() {
+    void ignoresTimeInWhichTheLeaderWasPaused() {
         pass(20, false);
         world.nowNanos += Duration.ofMinutes(10).toNanos();
         expiry.step();
@@ -69,7 +69,7 @@ class SessionExpiryTest {
     }
 
     @Test
-    void endsSessionsAlsoWhereTheyAreRenewedAsRarelyAsIsAllowed() {
+    void expiresSessionsWithTheLongestAllowedRenewalInterval() {
         SessionSettings rare = new SessionSettings(
                 Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofHours(6), new ByteSize(1024));
         expiry = new SessionExpiry(world.ask, rare, () -> world.nowNanos, world.metadata.term());
@@ -82,7 +82,7 @@ class SessionExpiryTest {
     }
 
     @Test
-    void timeInWhichTheLogStoodStillCountsForNoOne() {
+    void ignoresTimeInWhichTheLogWasStalled() {
         pass(10, true);
         for (int i = 0; i < 120; i++) {
             world.nowNanos += Duration.ofSeconds(1).toNanos();
@@ -94,7 +94,7 @@ class SessionExpiryTest {
         assertThat(live()).isZero();
     }
 
-    /** By whatever others do. */
+    /** Advances the log with an unrelated command. */
     private void logMoves() {
         world.ask.submit(new Command.ControlWorker(RepairOrders.ORPHAN_SWEEP, Command.WorkerAction.START));
     }

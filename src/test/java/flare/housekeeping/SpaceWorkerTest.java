@@ -16,7 +16,7 @@ class SpaceWorkerTest {
     }
 
     @Test
-    void countsWhatWasStoredBeforeAndIsDone() {
+    void countsExistingDataAndFinishes() {
         for (int i = 0; i < 9; i++) {
             world.put("key" + i, 1, 2, 1, 2);
         }
@@ -26,7 +26,7 @@ class SpaceWorkerTest {
         while (worker.step() instanceof Worker.Step.Busy) {
             assertThat(space().counted()).isFalse();
             assertThat(worker.tally().left()).isEqualTo(-1);
-            // Another coordinator goes on where this one is.
+            // A new coordinator resumes from the same position.
             world.metadata.elect();
             worker = new SpaceWorker(world.ask, 4, world.metadata.term());
             steps++;

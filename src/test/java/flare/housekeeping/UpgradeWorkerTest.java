@@ -3,6 +3,10 @@ package flare.housekeeping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import flare.metadata.ClusterSettings;
 import flare.metadata.ClusterState;
 import flare.metadata.Command;
@@ -17,6 +21,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class UpgradeWorkerTest {
 
@@ -55,7 +60,7 @@ class UpgradeWorkerTest {
     }
 
     @Test
-    void aClusterThatIsSeveralLevelsBehindGoesThroughAllAfterOneWait() {
+    void raisesSeveralLevelsAfterOneWait() {
         join("api-2", FeatureLevel.SUPPORTED);
         pass(0);
         pass(24);
@@ -63,7 +68,7 @@ class UpgradeWorkerTest {
     }
 
     @Test
-    void aLevelThatANewerVersionBringsIsWaitedForAnew() {
+    void waitsSeparatelyForALevelThatIsSupportedLater() {
         long older = join("api-2", 2);
         pass(0);
         pass(23);
@@ -78,7 +83,7 @@ class UpgradeWorkerTest {
     }
 
     @Test
-    void anOlderProcessBeginsTheCountAnew() {
+    void anOlderProcessRestartsTheWait() {
         join("api-2", 2);
         pass(0);
         pass(23);
@@ -95,7 +100,7 @@ class UpgradeWorkerTest {
     }
 
     @Test
-    void waitsForAVoterThatIsAwayWhoeverElseIsThere() {
+    void waitsForAStoppedVoterEvenIfOtherProcessesAreRunning() {
         join("api-3", 2);
         pass(0);
         pass(25);
@@ -112,6 +117,30 @@ class UpgradeWorkerTest {
         pass(0);
         pass(25);
         assertThat(worker.tally()).isEqualTo(new Worker.Tally(0, 0, "", Optional.empty()));
+    }
+
+    @Test
+    void logsAnUpgradeButNotTheLevelsOfANewCluster() {
+        Logger log = (Logger) LoggerFactory.getLogger(UpgradeWorker.class);
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        log.addAppender(logged);
+        log.setLevel(Level.INFO);
+        try {
+            long older = join("api-2", 2);
+            new UpgradeWorker(ask, () -> voters, Duration.ofSeconds(2), Duration.ZERO, () -> nowNanos).step();
+            assertThat(level()).isEqualTo(2);
+            assertThat(logged.list).isEmpty();
+
+            ask.submit(new Command.CloseSession(older));
+            join("api-2", 3);
+            pass(0);
+            pass(24);
+            assertThat(logged.list).singleElement().asString().contains("feature level to 3");
+        } finally {
+            log.setLevel(null);
+            log.detachAppender(logged);
+        }
     }
 
     private long join(String peer, int featureLevel) {

@@ -37,7 +37,7 @@ final class UploadExpiryTest {
     private final BlockingMetadata ask = new BlockingMetadata(metadata, Duration.ofSeconds(5));
 
     @Test
-    void anUploadThatIsNeverFinishedGivesItsPartsBack() {
+    void freesThePartsOfAnUploadThatIsNeverCompleted() {
         UploadRef old = begin();
         BlobId blob = metadata.session().newBlob();
         ChunkRecord chunk = new ChunkRecord(new ChunkId(blob, 0), 4, 1, List.of(new NodeId(1)));

@@ -15,14 +15,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Commands that take effect long after what they rest on was seen, and may be refused then. */
+/** Commands that are applied long after their preconditions were observed, and may then be rejected. */
 final class LateCommands {
 
     private final Random random;
     private final BlockingMetadata ask;
-    /** Of bad copies, by readers that met them. */
+    /** Reports of bad copies from readers. */
     private final List<Command.DropCopy> reports = new ArrayList<>();
-    /** Waited for in vain. */
+    /** Commands whose senders timed out. */
     private final Deque<Command<?>> unanswered = new ArrayDeque<>();
 
     LateCommands(Random random, BlockingMetadata ask) {
@@ -38,7 +38,7 @@ final class LateCommands {
         unanswered.add(command);
     }
 
-    /** Of a reader's process: at once, or after others have made the copy anew. */
+    /** Applies one reader's report, which may arrive after the copy has been rebuilt. */
     void reportOne() {
         if (!reports.isEmpty()) {
             submit(reports.remove(random.nextInt(reports.size())));
@@ -64,7 +64,7 @@ final class LateCommands {
         }
     }
 
-    /** Chunks of which a copy is to go because others were verified just before. */
+    /** Returns the chunks with a delayed command that drops a copy because other copies were verified. */
     Set<ChunkId> resting() {
         return unanswered.stream()
                 .filter(Command.RetireCopy.class::isInstance)

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Metadata whose first PlanCopy is not answered in time, and is committed when the test says so. */
+/** Metadata whose first PlanCopy times out and is committed later, when the test chooses. */
 public final class LatePlan implements Metadata {
 
     private final InMemoryMetadata metadata;

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The metadata as the simulation's workers see it: before and after each call others may act. */
+/** The metadata as the simulated workers see it. Other actors may run before and after each call. */
 final class MeddledMetadata implements Metadata {
 
     private final Metadata metadata;

@@ -2,10 +2,10 @@ package flare.repair;
 
 import java.util.Random;
 
-/** Lets other things happen in the middle of what is under way, or ends it there. */
+/** Interleaves other simulated actions with a running operation, or kills the operation. */
 final class Meddling {
 
-    /** Ends a step at any call, as a power cut does; an Error, so that no handler of bad days takes it for one. */
+    /** Simulates a crash during a step. It is an Error, so that no exception handler catches it. */
     static final class Died extends Error {
         Died() {
             super("the coordinator died");
@@ -22,7 +22,7 @@ final class Meddling {
         this.anything = anything;
     }
 
-    /** From now on nothing happens unasked. */
+    /** Stops interleaving. */
     void end() {
         calm = true;
     }
@@ -31,7 +31,7 @@ final class Meddling {
         return !calm && random.nextInt(oneIn) == 0;
     }
 
-    /** Anything may happen at any call of a worker. */
+    /** Runs random other actions at this point. */
     void meddle() {
         if (depth > 1 || !happens(6)) {
             return;
@@ -44,7 +44,7 @@ final class Meddling {
         }
     }
 
-    /** Between any two calls of a worker its process may die, too. */
+    /** Like {@link #meddle}, but may also kill the worker's process. */
     void meddleWithWorker() {
         if (happens(60)) {
             throw new Died();

@@ -18,10 +18,10 @@ import org.apache.pekko.Done;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
-/** A data node as maps: copies by chunk, each with its generation and what its bytes would sum up to. */
+/** An in-memory data node that stores only the generation and the checksum of each copy. */
 public final class MemoryNode implements DataNode {
 
-    /** What the simulation does around a call. */
+    /** Callbacks that let the simulation act around a call. */
     @FunctionalInterface
     public interface Hooks {
         void before(String call);
@@ -38,14 +38,14 @@ public final class MemoryNode implements DataNode {
     private final Map<UUID, MemoryNode> peers;
     private final Hooks hooks;
     public volatile boolean up = true;
-    /** Whether it takes pulls and answers none, be it healthy or not. */
+    /** If true, pulls never complete, even if the node looks healthy. */
     public boolean hangs;
 
-    /** Nodes that this one can't reach, though others do. */
+    /** Nodes that this node cannot reach, although other nodes can. */
     public final Set<Integer> cutOff = new HashSet<>();
 
     long incarnation = 1;
-    /** Drawn at each start. */
+    /** Changes at each restart. */
     public UUID process = UUID.randomUUID();
 
     public int trashEmptied;

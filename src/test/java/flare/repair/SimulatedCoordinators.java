@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The coordinator that leads, and deposed ones that go on for a while unaware. */
+/** The current coordinator, and deposed coordinators that keep running for a while. */
 final class SimulatedCoordinators {
 
     private final Random random;
@@ -22,7 +22,7 @@ final class SimulatedCoordinators {
     private final Set<Worker> stepping = new HashSet<>();
     private SimulatedWorkers leading;
 
-    /** @param elected makes the workers of a new term */
+    /** @param elected creates the workers for a new term */
     SimulatedCoordinators(Random random, World world, Supplier<SimulatedWorkers> elected) {
         this.random = random;
         this.world = world;
@@ -44,7 +44,7 @@ final class SimulatedCoordinators {
         }
     }
 
-    /** A new term begins, with workers of its own. */
+    /** Starts a new term with new workers. */
     void replace() {
         world.metadata.elect();
         leading = elected.get();
@@ -56,7 +56,7 @@ final class SimulatedCoordinators {
         Worker worker = workers.all().get(random.nextInt(workers.all().size()));
         if (workers.planCopies().anyMatch(worker::equals)
                 && workers.planCopies().anyMatch(stepping::contains)) {
-            // Those that plan copies take turns.
+            // Workers that plan copies never run concurrently.
             return;
         }
         step(worker);

@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Nodes that go down and come back, and copies on them that are lost or go bad. */
+/** Injects faults: nodes go down and come back, and copies are lost or corrupted. */
 final class SimulatedFaults {
 
     private final Random random;
@@ -34,7 +34,7 @@ final class SimulatedFaults {
         }
     }
 
-    /** A copy is lost or goes bad where another good one counts, and readers that met it say so. */
+    /** Loses or corrupts a copy of a chunk that has another good copy, and has readers report it. */
     void rot() {
         Set<Integer> lost = world.ask.read(new Query.ListNodes()).stream()
                 .map(Query.NodeUsage::node)

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** One coordinator's workers, in the term it was elected for. */
+/** The workers of one coordinator term. */
 final class SimulatedWorkers {
 
     private static final Duration LOST_AFTER = Duration.ofSeconds(6);
@@ -62,12 +62,12 @@ final class SimulatedWorkers {
         return Stream.of(heal, rebalance);
     }
 
-    /** Until nothing is left to do. */
+    /** Runs the workers until there is no work left. */
     void finish() {
         expiry.step();
         World.untilIdle(heal);
         World.untilIdle(rebalance);
-        // Many uploads were cut off without a word; an operator says that their chunks may go.
+        // Crashed uploads left many orphans, so an operator confirms that they may be deleted.
         if (sweep.alarm().isPresent()) {
             world.resumeSweep();
         }
@@ -80,7 +80,7 @@ final class SimulatedWorkers {
         List<NodeId> usable = new ArrayList<>();
         for (MemoryNode node : world.nodes) {
             NodeId id = new NodeId(node.number);
-            // Now and then a node that just went down is still taken for healthy.
+            // Occasionally a node that has just gone down is still considered healthy.
             if (!barred.contains(id) && (node.up || random.nextInt(10) == 0)) {
                 usable.add(id);
             }

@@ -16,9 +16,9 @@ import java.util.Random;
 import java.util.function.BiFunction;
 
 /**
- * A cluster in one thread under one seed: {@link SimulatedApis} write and read, {@link SimulatedFaults} befall the
- * nodes, {@link SimulatedCoordinators} repair, are deposed or die between any two calls, and {@link SimulationRules}
- * judge. Other things happen in the middle of a worker's step, since every call of it may let them.
+ * A deterministic, single-threaded cluster simulation. {@link SimulatedApis} write and read, {@link SimulatedFaults}
+ * break nodes and copies, {@link SimulatedCoordinators} repair and may be deposed or crash between any two calls, and
+ * {@link SimulationRules} check the invariants. Other actions can be interleaved at every call that a worker makes.
  */
 final class Simulation implements MemoryNode.Hooks {
 
@@ -36,7 +36,7 @@ final class Simulation implements MemoryNode.Hooks {
     long lost;
     long returned;
 
-    /** @param reclaims makes the reclaim worker, so that a test can plant a bug */
+    /** @param reclaims creates the reclaim worker, so that a test can inject a bug */
     Simulation(long seed, BiFunction<World, Metadata, ReclaimWorker> reclaims) {
         random = new Random(seed);
         meddling = new Meddling(random, this::act);
@@ -63,7 +63,7 @@ final class Simulation implements MemoryNode.Hooks {
         rules.allHasConverged(coordinators.leading());
     }
 
-    /** As often as a real one looks, compared with its limits. */
+    /** Runs the node watch as often, relative to its timeouts, as in production. */
     private void watchNodes() {
         long before = lostNodes();
         coordinators.step(coordinators.leading().watch);

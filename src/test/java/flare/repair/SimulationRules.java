@@ -12,7 +12,7 @@ import flare.model.NodeState;
 import flare.repair.heal.Rebalance;
 import java.util.List;
 
-/** What must hold in the simulation: at each deletion, after each step, and at the end. */
+/** The invariants that are checked at each deletion, after each step, and at the end of the simulation. */
 final class SimulationRules {
 
     private final World world;
@@ -23,10 +23,7 @@ final class SimulationRules {
         this.apis = apis;
     }
 
-    /**
-     * The copy is FREED below every live session's read mark, nothing locates it, and no live reader may still turn to
-     * it.
-     */
+    /** Checks that the copy is FREED below every read mark, is in no record, and is not needed by a live reader. */
     void mayDelete(MemoryNode node, ChunkId chunk, long freedIndex) {
         CopyStatus standing = world.ask
                 .read(new Query.ExplainCopies(new NodeId(node.number), List.of(chunk)))
@@ -48,14 +45,14 @@ final class SimulationRules {
 
     void everyChunkHasAGoodCopy() {
         for (ChunkRecord record : world.records()) {
-            // Without a place: of a dead blob, and freed already.
+            // A chunk without nodes belongs to a dead blob and is already freed.
             if (!record.nodes().isEmpty() && world.good(record).findAny().isEmpty()) {
                 throw new AssertionError("no good copy of chunk " + record.id() + " on any of " + record.nodes());
             }
         }
     }
 
-    /** When all has converged, each disk holds what is referenced, exactly. */
+    /** Checks that each disk holds exactly the referenced copies. */
     void allHasConverged(SimulatedWorkers leading) {
         for (MemoryNode node : world.nodes) {
             assertThat(node.copies.keySet())

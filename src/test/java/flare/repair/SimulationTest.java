@@ -17,7 +17,7 @@ class SimulationTest {
     private static final int STEPS = 400;
 
     @Test
-    void neverDeletesWhatSomeoneNeedsAndEndsWithExactlyWhatIsReferenced() {
+    void neverDeletesNeededDataAndEndsWithExactlyTheReferencedCopies() {
         Tally all = LongStream.range(FIRST, FIRST + SEEDS)
                 .parallel()
                 .mapToObj(SimulationTest::run)
@@ -51,7 +51,7 @@ class SimulationTest {
     }
 
     @Test
-    void noticesAReclaimThatIgnoresTheReadMarks() {
+    void detectsAReclaimThatIgnoresTheReadMarks() {
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
             Simulation simulation = new Simulation(
                     seed,

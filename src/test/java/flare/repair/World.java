@@ -48,12 +48,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** An in-memory cluster that workers act on, one step at a time, on a clock that only tests move. */
+/** An in-memory cluster with a manual clock, on which tests run workers step by step. */
 public final class World {
 
     static final BucketId BUCKET = new BucketId(1);
     public static final int CHUNK_BYTES = 64 * 1024;
-    /** So fast that no step waits for it. */
+    /** High enough that no step is rate-limited. */
     private static final ByteSize RATE = ByteSize.mebibytes(1024);
 
     public static final RepairSettings SETTINGS = settings(Duration.ofMinutes(10), Duration.ofMinutes(1));
@@ -62,7 +62,7 @@ public final class World {
     public final List<MemoryNode> nodes = new ArrayList<>();
     public final BlockingMetadata ask;
     public long nowNanos;
-    /** How far the leader's wall clock was set back. */
+    /** The amount by which the leader's wall clock was set back. */
     public long setBackMillis;
 
     public LostChunks.ReferentSearch referents = (chunks, limit) -> CompletableFuture.completedStage(List.of());
@@ -124,7 +124,7 @@ public final class World {
         };
     }
 
-    /** The lowest nodes that are up. */
+    /** Returns a placement that picks the running nodes with the lowest ids. */
     public Placement placement() {
         return (chunk, copies, barred) -> CompletableFuture.completedStage(nodes.stream()
                 .filter(node -> node.up)
@@ -187,7 +187,7 @@ public final class World {
         return new DiskFsck(ask, dataNodes(), verifier(), repair, referents, batch);
     }
 
-    /** An operator's word that what a stopped sweep has found may go. */
+    /** Confirms, as an operator would, that a stopped sweep may delete the orphans that it found. */
     public void resumeSweep() {
         ask.submit(new Command.ControlWorker(RepairOrders.ORPHAN_SWEEP, Command.WorkerAction.START));
     }
@@ -231,7 +231,7 @@ public final class World {
         return rebalance(through, () -> 0);
     }
 
-    /** @param healed copies that healing has taken from nodes that leave */
+    /** @param healed number of copies that healing has moved off leaving nodes */
     public RebalanceWorker rebalance(Metadata through, LongSupplier healed) {
         BlockingMetadata asked = new BlockingMetadata(through, SETTINGS.callTimeout());
         return new RebalanceWorker(
@@ -243,7 +243,7 @@ public final class World {
                 metadata.term());
     }
 
-    /** Steps until the worker rests; fails if it never does. */
+    /** Runs the worker until it is idle, and fails if it never is. */
     public static void untilIdle(Worker worker) {
         for (int i = 0; i < 10_000; i++) {
             Worker.Step step = worker.step();
@@ -254,7 +254,7 @@ public final class World {
         throw new AssertionError(worker.name() + " never rests: " + worker.tally());
     }
 
-    /** Chunks of a blob with their copies on the nodes. */
+    /** Writes the chunks of a blob to the given nodes. */
     public List<ChunkRecord> write(BlobId blob, int chunks, int... on) {
         List<ChunkRecord> records = new ArrayList<>();
         for (int ordinal = 0; ordinal < chunks; ordinal++) {
@@ -299,7 +299,7 @@ public final class World {
         return ask.read(new Query.ScanChunks(Optional.empty(), 1_000_000));
     }
 
-    /** Nodes whose copy counts, and has the chunk's bytes. */
+    /** Returns the nodes whose copy is recorded and intact. */
     public Stream<MemoryNode> good(ChunkRecord record) {
         return record.nodes().stream().map(id -> node(id.value())).filter(node -> isGood(record, node));
     }

@@ -52,7 +52,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void aStepThatFailsIsReportedAndTriedAgain() {
+    void reportsAndRetriesAFailedStep() {
         leading = OptionalLong.of(1);
         coordinate(() -> {
             throw new IllegalStateException("thrown by test");
@@ -64,10 +64,10 @@ class CoordinatorTest {
     }
 
     @Test
-    void aStepThatMovedBytesIsFollowedByThePauseItsRateAsksFor() {
+    void rateLimitsStepsThatMoveBytes() {
         leading = OptionalLong.of(1);
         List<Long> at = new CopyOnWriteArrayList<>();
-        // Before the first step, and not in it: a pause counts from when its step began.
+        // Take the time before the first step starts, because the delay is measured from the start of the step.
         long begun = System.nanoTime();
         coordinate(() -> {
             at.add(System.nanoTime());

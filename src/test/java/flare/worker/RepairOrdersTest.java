@@ -41,7 +41,7 @@ class RepairOrdersTest {
     }
 
     @Test
-    void aPauseHoldsForTheNextLeader() {
+    void staysPausedAfterALeaderChange() {
         world.put("short", 1, 2, 1);
         world.ask.await(orders.pause());
         world.metadata.elect();
@@ -54,7 +54,7 @@ class RepairOrdersTest {
     }
 
     @Test
-    void rebalancingRestsWithHealing() {
+    void pausesRebalancingTogetherWithHealing() {
         Worker rebalance = RepairOrders.obeying(world.rebalance(world.metadata), world.ask, World.SETTINGS.interval());
         world.ask.await(orders.pause());
         assertThat(rebalance.step()).isInstanceOf(Worker.Step.Idle.class);
@@ -62,7 +62,7 @@ class RepairOrdersTest {
     }
 
     @Test
-    void onlyAResumptionThatSaysSoIsAWordToTheOrphanSweep() {
+    void restartsTheOrphanSweepOnlyWhenAskedTo() {
         long before = sweepOrder();
         world.ask.await(orders.resume(false));
         assertThat(sweepOrder()).isEqualTo(before);
@@ -70,10 +70,10 @@ class RepairOrdersTest {
         assertThat(sweepOrder()).isGreaterThan(before);
     }
 
-    /** Reclaim, which clears what is in the way, rests until an operator's word. */
+    /** After a restore, reclaim is paused and does not clear the FREED row that blocks the new copy. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void afterARestoreACopyIsMadeAgainWhereOneWaitsToBeDeleted(boolean isStillThere) {
+    void healsOverAFreedCopyAfterARestore(boolean isStillThere) {
         ChunkId chunk = dropCopyOnNode3();
         if (!isStillThere) {
             world.node(3).copies.remove(chunk);
@@ -88,9 +88,9 @@ class RepairOrdersTest {
     }
 
     @Test
-    void whileCopiesAreDeletedHealingWaitsForReclaim() {
+    void healingWaitsForReclaimWhileACopyIsBeingDeleted() {
         dropCopyOnNode3();
-        // No read under way began before the copy was dropped: it may be going just now.
+        // No read in flight started before the copy was dropped, so reclaim may be deleting it right now.
         world.metadata.renew();
         world.metadata.renew();
         World.untilIdle(heal);
@@ -98,9 +98,9 @@ class RepairOrdersTest {
         assertThat(world.freed(3)).hasSize(1);
     }
 
-    /** Reclaim leaves it alone as long as that read goes on, perhaps for hours. */
+    /** Reclaim keeps the FREED copy for as long as the read lasts, which may be hours. */
     @Test
-    void aCopyThatReadsMayNeedKeepsItsNodeFromNoNewOne() {
+    void healsOverAFreedCopyThatAReadStillPins() {
         ChunkId chunk = dropCopyOnNode3();
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(1), new NodeId(2), new NodeId(3));
@@ -108,7 +108,7 @@ class RepairOrdersTest {
                 .isPositive();
     }
 
-    /** No other node can take one in its place. */
+    /** Drops a copy that only node 3 can replace. */
     private ChunkId dropCopyOnNode3() {
         ChunkId chunk = new ChunkId(world.put("key", 1, 3, 1, 2, 3), 0);
         world.ask.submit(new Command.DropCopy(chunk, new NodeId(3), OptionalLong.empty()));

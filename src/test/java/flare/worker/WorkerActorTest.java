@@ -30,14 +30,14 @@ class WorkerActorTest {
     }
 
     @Test
-    void waitsForAsLongAsItsBytesTakeAtTheRate() {
+    void delaysTheNextStepAccordingToTheRateLimit() {
         start(Duration.ZERO);
         steps.expectMessage("step");
         steps.expectNoMessage(SHORT);
     }
 
     @Test
-    void countsTheStepsOwnTimeToTheRate() {
+    void subtractsTheStepDurationFromTheDelay() {
         start(Duration.ofHours(1));
         for (int i = 0; i < 5; i++) {
             steps.expectMessage("step");
@@ -46,7 +46,7 @@ class WorkerActorTest {
     }
 
     @Test
-    void warnsOfMetadataThatIsOutOfReachOnlyOnceThatLasts() {
+    void warnsOfUnavailableMetadataOnlyIfTheOutageLasts() {
         Supplier<Worker.Step> failing = () -> {
             steps.ref().tell("step");
             throw new FlareException(Fault.UNAVAILABLE, "no session at " + nowNanos.get());
@@ -63,7 +63,7 @@ class WorkerActorTest {
                         () -> nowNanos.addAndGet(Duration.ofSeconds(10).toNanos()));
     }
 
-    /** Of steps that move as many bytes as an hour allows, and take so long. */
+    /** Starts a worker whose steps move one hour's worth of bytes and take the given time. */
     private void start(Duration taken) {
         start(
                 () -> {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DirectorySyncTest {
 
     @Test
-    void tellsAProgramThatIsNotThereFromAFileSystemThatRefuses(@TempDir Path directory) {
+    void distinguishesAMissingProgramFromAnUnsupportedFileSystem(@TempDir Path directory) {
         assertThat(new DirectorySync("no-such-program").set(directory)).isEqualTo(DirectorySync.Outcome.NO_PROGRAM);
         assertThat(new DirectorySync("false").set(directory)).isEqualTo(DirectorySync.Outcome.NOT_SUPPORTED);
         assertThat(new DirectorySync("true").set(directory)).isEqualTo(DirectorySync.Outcome.SET);
@@ -18,7 +18,7 @@ class DirectorySyncTest {
     }
 
     @Test
-    void keepsTheWorstOfSeveral() {
+    void combinesOutcomesToTheWorst() {
         assertThat(DirectorySync.Outcome.SET.and(DirectorySync.Outcome.NOT_SUPPORTED))
                 .isEqualTo(DirectorySync.Outcome.NOT_SUPPORTED);
         assertThat(DirectorySync.Outcome.NO_PROGRAM.and(DirectorySync.Outcome.SET))

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A log damaged while its peer was down (reliability catalogue A9, B8): told, and never silently shortened. */
+/** Checks that log corruption is reported and never silently truncated (reliability catalogue A9, B8). */
 class LogDamageTest {
 
     private static final String PEER = "a";
@@ -63,7 +63,7 @@ class LogDamageTest {
     }
 
     @Test
-    void aFlippedBitInTheMiddleRefusesTheStartAndLeavesTheLogAsItIs() throws Exception {
+    void aFlippedBitInTheMiddleFailsStartupAndLeavesTheLogUnchanged() throws Exception {
         Path log = openLog();
         byte[] bytes = Files.readAllBytes(log);
         byte[] name = "bucket-25".getBytes(StandardCharsets.UTF_8);
@@ -74,7 +74,7 @@ class LogDamageTest {
     }
 
     @Test
-    void aFlippedBitInTheLastEntryIsNoTornOne() throws Exception {
+    void aFlippedBitInTheLastEntryIsNotATornWrite() throws Exception {
         Path log = openLog();
         byte[] bytes = Files.readAllBytes(log);
         bytes[endOfEntries(bytes) - 8] ^= 1;
@@ -83,10 +83,10 @@ class LogDamageTest {
         assertRefusedUntouched(log, bytes);
     }
 
-    /** Ratis alone takes what is behind it for an entry that was cut off, and drops it. */
+    /** Ratis would mistake the rest of the file for a truncated entry and drop it. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aFlippedBitInTheLastLengthIsNoTornEntry(boolean zerosFollow) throws Exception {
+    void aFlippedBitInTheLastLengthIsNotATornWrite(boolean zerosFollow) throws Exception {
         Path log = openLog();
         byte[] bytes = Files.readAllBytes(log);
         List<Integer> bounds = SegmentBytes.bounds(bytes);
@@ -94,7 +94,7 @@ class LogDamageTest {
         while (bytes[lengthEnd] < 0) {
             lengthEnd++;
         }
-        // It grows into what follows.
+        // Increase the length, so that the entry extends into the following bytes.
         bytes[lengthEnd] |= (byte) Integer.highestOneBit(~bytes[lengthEnd] & 0x7f);
         byte[] damaged = zerosFollow ? bytes : Arrays.copyOf(bytes, bounds.get(bounds.size() - 1));
         Files.write(log, damaged);
@@ -111,7 +111,7 @@ class LogDamageTest {
     }
 
     @Test
-    void anEntryTornAtTheEndIsForgottenAndNoOther() throws Exception {
+    void discardsOnlyTheTornLastEntry() throws Exception {
         Path log = openLog();
         byte[] bytes = Files.readAllBytes(log);
         List<Integer> bounds = SegmentBytes.bounds(bytes);
@@ -121,7 +121,7 @@ class LogDamageTest {
         byte[] entry = SegmentBytes.entry(bounds.size() - 1, data);
         byte[] torn = Arrays.copyOf(bytes, Math.max(bytes.length, end + entry.length));
         System.arraycopy(entry, 0, torn, end, entry.length);
-        // The sector in its middle is missing.
+        // Zero a sector in the middle of the entry.
         int missing = (end / SECTOR + 2) * SECTOR;
         Arrays.fill(torn, missing, missing + SECTOR, (byte) 0);
         Files.write(log, torn);
@@ -135,15 +135,15 @@ class LogDamageTest {
         assertThat(Objects.requireNonNull(cluster.states.get(PEER)).ledger()).hasSize(COMMANDS);
     }
 
-    /** As a damaged disk reads: the same missing sector is what a crash leaves of an entry that nobody was answered for. */
+    /** A failing disk can return a zeroed sector, which looks like a torn write of an unacknowledged entry. */
     @Test
-    void anAppliedEntryThatLacksASectorIsNoTornOne() throws Exception {
+    void anAppliedEntryWithAMissingSectorIsNotATornWrite() throws Exception {
         create(startReady());
         cluster.stop(PEER);
         Path log = openLog();
         byte[] bytes = Files.readAllBytes(log);
         List<Integer> bounds = SegmentBytes.bounds(bytes);
-        // One that begins in a sector and ends in the next.
+        // Find an entry that spans two sectors.
         int entry = bounds.size() - 2;
         while (bounds.get(entry) / SECTOR == (bounds.get(entry + 1) - 1) / SECTOR || bounds.get(entry) % SECTOR == 0) {
             entry--;
@@ -159,9 +159,9 @@ class LogDamageTest {
                 .hasMessageContaining("import a backup");
     }
 
-    /** Ratis cuts entries that a new leader lacks off a closed segment, and renames it then. */
+    /** Ratis first truncates the entries that a new leader lacks from a closed segment, and then renames it. */
     @Test
-    void aCutThatACrashLeftHalfDoneIsFinished() throws Exception {
+    void completesATruncationThatACrashInterrupted() throws Exception {
         Path log = openLog();
         byte[] bytes = Files.readAllBytes(log);
         int last = SegmentBytes.bounds(bytes).size() - 2;
@@ -175,7 +175,7 @@ class LogDamageTest {
     }
 
     @Test
-    void entriesMissingBetweenTwoFilesAreNamed() throws Exception {
+    void reportsEntriesMissingBetweenTwoSegments() throws Exception {
         Path log = openLog();
         byte[] bytes = Files.readAllBytes(log);
         Path head = Files.write(log.resolveSibling("log_0-19"), entries(bytes, 0, 20));
@@ -194,7 +194,7 @@ class LogDamageTest {
     }
 
     @Test
-    void whatIsLeftBeforeAGapThatTheSnapshotHasIsDeleted() throws Exception {
+    void deletesSegmentsBeforeAGapThatTheSnapshotCovers() throws Exception {
         byte[] bytes = Files.readAllBytes(openLog());
         create(startReady());
         cluster.stop(PEER);
@@ -204,7 +204,7 @@ class LogDamageTest {
                 Files.delete(segment.file());
             }
         }
-        // Purged under the name that it should have had.
+        // This segment was left behind because the purge used the name that it should have had.
         Path left = Files.write(log.resolveSibling("log_0-19"), entries(bytes, 0, 10));
 
         startReady();

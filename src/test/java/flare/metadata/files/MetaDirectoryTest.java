@@ -22,7 +22,7 @@ class MetaDirectoryTest {
     Path root;
 
     @Test
-    void aPeerThatJoinedHasItsNameWithARandomEndAndNoOtherName() throws Exception {
+    void aJoinedPeerMatchesOnlyItsNameWithARandomSuffix() throws Exception {
         Identity joined = new Identity("api-0a1b2c3d", GROUP);
         initialise(joined);
 
@@ -35,7 +35,7 @@ class MetaDirectoryTest {
     }
 
     @Test
-    void aFounderWhoseNameBeginsAsAnotherIsNotThatOne() throws Exception {
+    void aFounderDoesNotMatchANameThatIsAPrefixOfItsId() throws Exception {
         initialise(new Identity("api-1-east", GROUP));
 
         try (MetaDirectory directory = MetaDirectory.open(root)) {
@@ -45,7 +45,7 @@ class MetaDirectoryTest {
     }
 
     @Test
-    void saysHowAPeerWithoutItsLogComesBack() throws Exception {
+    void explainsHowAPeerWithoutItsLogCanRejoin() throws Exception {
         Identity identity = new Identity("a", GROUP);
         initialise(identity);
         DurableFiles.deleteTree(root.resolve("raft"));
@@ -60,7 +60,7 @@ class MetaDirectoryTest {
     }
 
     @Test
-    void theMarkOfAFounderEndsWithItsIdentity() throws Exception {
+    void writingTheIdentityRemovesTheBootstrapMarker() throws Exception {
         Identity identity = new Identity("a", GROUP);
         try (MetaDirectory directory = MetaDirectory.open(root)) {
             directory.markFounding(identity);
@@ -70,16 +70,16 @@ class MetaDirectoryTest {
         initialise(identity);
         try (MetaDirectory directory = MetaDirectory.open(root)) {
             assertThat(directory.founding(identity)).isFalse();
-            // Left by a crash between the two.
+            // Simulate a crash between writing the identity and removing the marker.
             directory.markFounding(identity);
             assertThat(directory.identity("a")).contains(identity);
             assertThat(directory.founding(identity)).isFalse();
         }
     }
 
-    /** Closing another descriptor of the file would give up the lock that this process has on it. */
+    /** Closing another descriptor of the file would release this process's lock on it. */
     @Test
-    void aSecondOneInThisProcessIsRefusedAndTheFirstStaysLockedForOthers() throws Exception {
+    void aSecondOpenInThisProcessFailsAndKeepsTheLock() throws Exception {
         Path link = Files.createSymbolicLink(root.resolveSibling(root.getFileName() + "-link"), root);
         try (MetaDirectory directory = MetaDirectory.open(root)) {
             assertThat(directory.root()).isEqualTo(root);
@@ -97,7 +97,7 @@ class MetaDirectoryTest {
         MetaDirectory.open(root).close();
     }
 
-    /** What the kernel knows of locks on the file. */
+    /** Returns the kernel's locks on the file. */
     private List<String> locks() throws IOException {
         String inode = ":" + Files.getAttribute(root.resolve("lock"), "unix:ino") + " ";
         return Files.readAllLines(Path.of("/proc/locks")).stream()

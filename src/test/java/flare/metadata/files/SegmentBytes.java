@@ -14,7 +14,7 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 
-/** Entries in a segment of the log, as Ratis 3.3.0 writes them. */
+/** Encodes and parses log segment entries in the format of Ratis 3.3.0. */
 final class SegmentBytes {
 
     static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
@@ -40,7 +40,7 @@ final class SegmentBytes {
         return bytes.toByteArray();
     }
 
-    /** Where each entry begins, and the last one ends. */
+    /** Returns the start offset of each entry, followed by the end offset of the last. */
     static List<Integer> bounds(byte[] segment) throws IOException {
         List<Integer> bounds = new ArrayList<>();
         int at = HEADER.length;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots that a start finds in another state than it left them. */
+/** Tests startup with damaged snapshots and interrupted installations. */
 class SnapshotsTest {
 
     private static final String PEER = "a";
@@ -47,7 +47,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void aStartWithoutAReadableSnapshotTakesOneWhereTheLogIsPurged() throws Exception {
+    void startupTakesASnapshotIfNoneIsReadableAndTheLogIsPurged() throws Exception {
         cluster.snapshotEntries = 100;
         RaftMetadata metadata = startReady();
         int commands = 30_000;
@@ -58,7 +58,7 @@ class SnapshotsTest {
         assertThat(LogFiles.firstIndex(group().resolve("current")).orElseThrow())
                 .isPositive();
         for (Path snapshot : snapshots(group().resolve("sm"))) {
-            // No hexadecimal digit.
+            // Insert a character that is not a hexadecimal digit.
             Path digests = snapshot.resolve(SnapshotDigests.FILE);
             Files.writeString(digests, Files.readString(digests).replaceFirst("\n.", "\nx"));
         }
@@ -72,7 +72,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void aStartDeletesWhatTransfersAndInstallationsLeft() throws Exception {
+    void startupDeletesLeftoversOfTransfersAndInstallations() throws Exception {
         create(startReady(), 0, 1);
         cluster.stop(PEER);
         Path aborted = plant(group().resolve("tmp").resolve("snapshot-1f0c").resolve("snapshot.1_9"));
@@ -86,7 +86,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void anInstallationDeletesTheTransfersBeforeTheLastOneAndNoLaterOne() throws Exception {
+    void anInstallationDeletesOnlyTransfersFromBeforeThePreviousOne() throws Exception {
         Path directory = Files.createDirectory(root.resolve("group"));
         Path transfers = directory.resolve("tmp");
         Snapshots snapshots = new Snapshots();
@@ -104,7 +104,7 @@ class SnapshotsTest {
         assertThat(transfers).isDirectoryNotContaining("glob:**aborted").isDirectoryContaining("glob:**next");
     }
 
-    /** Ratis moves the old ones aside first. */
+    /** Ratis first moves the old snapshots aside. */
     @Test
     void aCrashBetweenTheStepsOfAnInstallationLosesNoSnapshot() throws Exception {
         create(startReady(), 0, 3);
@@ -120,9 +120,9 @@ class SnapshotsTest {
         assertThat(ledger()).hasSize(3);
     }
 
-    /** Ratis closes the log that the installed one has passed only then. */
+    /** Ratis closes the outdated log segment only after the installation. */
     @Test
-    void aCrashRightAfterAnInstallationLeavesALogThatGoesOn() throws Exception {
+    void aCrashRightAfterAnInstallationLeavesAUsableLog() throws Exception {
         RaftMetadata metadata = startReady();
         create(metadata, 0, 3);
         Path current = group().resolve("current");
@@ -165,7 +165,7 @@ class SnapshotsTest {
         return Objects.requireNonNull(cluster.states.get(PEER)).ledger();
     }
 
-    /** With names as long as they may be: only closed segments are purged. */
+    /** Creates buckets with names of maximum length to fill segments, because only closed segments are purged. */
     private static void create(RaftMetadata metadata, int from, int count) throws Exception {
         List<CompletableFuture<BucketId>> all = new ArrayList<>();
         for (int i = from; i < from + count; i++) {

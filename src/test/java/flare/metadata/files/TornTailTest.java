@@ -12,7 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a power cut can do to the end of the log, and what it can't. */
+/** Tests which kinds of damage at the end of the log are attributed to a power loss. */
 class TornTailTest {
 
     private static final int SECTOR = 512;
@@ -25,9 +25,9 @@ class TornTailTest {
     @TempDir
     Path directory;
 
-    /** Entries that begin anywhere in a sector, and end four further on. */
+    /** Covers entries that start at any offset in a sector and end four sectors later. */
     @Test
-    void anEntryThatLacksAnyOfItsSectorsIsCleared() throws Exception {
+    void discardsAnEntryWithAnyMissingSector() throws Exception {
         for (int before = 1; before < SECTOR; before += 51) {
             byte[] synced = segment(random(before), random(30));
             byte[] whole = append(synced, random(4 * SECTOR));
@@ -51,7 +51,7 @@ class TornTailTest {
     }
 
     @Test
-    void anEntryIsTornToWhereTheFileWasGrownTo() throws Exception {
+    void discardsAnEntryThatExtendsPastTheEndOfTheFile() throws Exception {
         byte[] synced = segment(random(100));
         byte[] torn = Arrays.copyOf(append(synced, random(3 * SECTOR)), 2 * SECTOR);
         Files.write(open(), torn);
@@ -59,19 +59,19 @@ class TornTailTest {
         assertThat(Files.readAllBytes(open())).isEqualTo(Arrays.copyOf(synced, torn.length));
     }
 
-    /** The last one holds a sector of zeros, as a torn one does. */
+    /** The last entry contains a sector of zeros, like a torn entry. */
     @Test
     void aFlippedBitInAnyEntryIsDamage() throws Exception {
         byte[] zeros = Arrays.copyOf(random(20), 3 * SECTOR);
         byte[] sound = segment(random(40), random(300), zeros);
         int checked = 0;
         for (int start : SegmentBytes.bounds(sound).subList(0, 3)) {
-            // The length and the first fields bit by bit, of the rest some.
+            // Flip every bit of the length and the first fields, and a sample of the rest.
             for (int bit = start * 8; bit < sound.length * 8; bit += bit < (start + 12) * 8 ? 1 : 41) {
                 byte[] flipped = sound.clone();
                 flipped[bit / 8] ^= (byte) (1 << bit % 8);
                 refuses(open(), Arrays.copyOf(flipped, ALLOCATED));
-                // As after a start: Ratis cuts the file to its entries.
+                // Also check without trailing zeros, because Ratis truncates the file to its entries at startup.
                 refuses(open(), flipped);
                 checked++;
             }
@@ -79,7 +79,7 @@ class TornTailTest {
         assertThat(checked).isGreaterThan(500);
     }
 
-    /** Only what was synced is applied. */
+    /** An applied entry must have been synced. */
     @Test
     void anAppliedEntryThatLacksASectorIsDamage() throws Exception {
         byte[] damaged = segment(random(40), random(3 * SECTOR));
@@ -93,7 +93,7 @@ class TornTailTest {
     }
 
     @Test
-    void whatWasSyncedWithATornEntryIsClearedToo() throws Exception {
+    void discardsEntriesFromTheSameSyncAsATornEntry() throws Exception {
         byte[] synced = segment(random(40));
         byte[] torn = append(synced, random(3 * SECTOR));
         for (int i = 0; i < TornTail.SYNCED_AT_ONCE; i++) {
@@ -107,15 +107,15 @@ class TornTailTest {
     }
 
     @Test
-    void damageIsNotTakenForATornEntryThoughALaterOneHoldsZeros() throws Exception {
+    void damageIsNotMistakenForATornWriteIfALaterEntryContainsZeros() throws Exception {
         byte[] bytes = segment(random(40), random(SECTOR), new byte[3 * SECTOR]);
         bytes[100] ^= 0x11;
         refuses(open(), Arrays.copyOf(bytes, ALLOCATED));
     }
 
-    /** The last one's end is where what is written ends, however many bits of its length are wrong. */
+    /** The last entry ends where the data ends, however many bits of its length are wrong. */
     @Test
-    void aLengthThatIsWrongAltogetherIsDamage() throws Exception {
+    void aCompletelyWrongLengthIsDamage() throws Exception {
         byte[] sound = segment(random(40), random(300), Arrays.copyOf(random(20), 3 * SECTOR));
         for (int start : SegmentBytes.bounds(sound).subList(0, 3)) {
             for (int length = 1; length < 1 << 14; length += 97) {
@@ -129,7 +129,7 @@ class TornTailTest {
         }
     }
 
-    /** Large, with zeros in it as a torn one has, and acknowledged ones behind it. */
+    /** The entry is large, contains zeros like a torn entry, and is followed by acknowledged entries. */
     @Test
     void aFlippedBitInALargeEntryThatOthersFollowIsDamage() throws Exception {
         byte[] large = Arrays.copyOf(random(60 * SECTOR), 200 * SECTOR);
@@ -139,7 +139,7 @@ class TornTailTest {
     }
 
     @Test
-    void aSegmentThatWasMadeAndNotWrittenToHasNoEntry() throws Exception {
+    void aNewSegmentWithoutWritesHasNoEntries() throws Exception {
         Files.write(open(), new byte[0]);
         clear();
         assertThat(TornTail.check(directory, NOTHING).get(0).last()).isEqualTo(FIRST - 1);
@@ -164,11 +164,11 @@ class TornTailTest {
         flipped[last + 1] |= 0x40;
         refuses(closed, flipped);
 
-        // Zeros from an entry's begin on.
+        // Zero everything from the start of an entry.
         refuses(closed, Arrays.copyOf(Arrays.copyOf(sound, last), sound.length));
         refuses(closed, SegmentBytes.HEADER);
 
-        // Killed between the cut of entries that a new leader does not have and the new name.
+        // Simulate a kill between truncating the segment for a new leader and renaming it.
         Files.write(closed, Arrays.copyOf(sound, last));
         clear();
         assertThat(closed).hasSize(last);

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Every order in which three founders can start, ask, decide, crash and be emptied. */
+/** Model-checks every order in which three founders can start, query each other, decide, crash and be wiped. */
 class BootstrapRuleTest {
 
     private static final int FOUNDERS = 3;
@@ -26,14 +26,14 @@ class BootstrapRuleTest {
     }
 
     @Test
-    void noEmptiedFounderTakesTheGroupOnceAnEntryCanHaveBeenAcknowledged() {
+    void aWipedFounderNeverRejoinsOnceAnEntryMayHaveBeenAcknowledged() {
         Exploration seen = new Exploration(BootstrapRule::next, true);
         assertThat(seen.lost.stream().limit(3)).isEmpty();
         assertThat(seen.states.size()).isGreaterThan(10_000);
     }
 
     @Test
-    void aFirstStartRefusesNobodyAndConvergesFromWhereverItWasCut() {
+    void aFirstStartRejectsNoFounderAndConvergesAfterAnyInterruption() {
         Exploration seen = new Exploration(BootstrapRule::next, false);
         assertThat(seen.refused.stream().limit(3)).isEmpty();
         for (Founders state : seen.states) {
@@ -51,15 +51,15 @@ class BootstrapRuleTest {
         assertThat(BootstrapRule.next(Stage.MARKED, List.of())).isEqualTo(Step.TAKE);
     }
 
-    /** The model itself: it finds what is wrong with rules that are. */
+    /** Negative control: the model checker must find the flaws in incorrect rules. */
     @Test
-    void absenceIsNoProof() {
+    void detectsARuleThatIgnoresUnreachableFounders() {
         Rule absence = (own, others) -> others.contains(Optional.of(Stage.HAS)) ? Step.REFUSE : Step.TAKE;
         assertThat(new Exploration(absence, true).lost).isNotEmpty();
     }
 
     @Test
-    void oneRoundRefusesASlowFirstComer() {
+    void detectsThatASingleRoundRejectsASlowFounder() {
         Rule oneRound = (own, others) -> others.contains(Optional.of(Stage.HAS))
                 ? Step.REFUSE
                 : others.contains(Optional.<Stage>empty()) ? Step.WAIT : Step.TAKE;
@@ -67,14 +67,14 @@ class BootstrapRuleTest {
     }
 
     @Test
-    void marksWithoutEveryAnswerAreNoProof() {
+    void detectsARuleThatMarksWithoutAllResponses() {
         Rule hasty = (own, others) -> own == Stage.FRESH && !others.contains(Optional.of(Stage.HAS))
                 ? Step.MARK
                 : BootstrapRule.next(own, others);
         assertThat(new Exploration(hasty, true).lost).isNotEmpty();
     }
 
-    /** All that can be reached from three empty directories. */
+    /** Explores all states that are reachable from three empty directories. */
     private static final class Exploration {
         private final Set<Founders> states = new HashSet<>();
         private final List<String> lost = new ArrayList<>();
@@ -129,7 +129,8 @@ class BootstrapRuleTest {
     }
 
     /**
-     * @param acknowledged whether two had the group at once, which is when an entry can be, and one of them has it still
+     * @param acknowledged true if two founders had the group at once (so an entry may be committed) and one still has
+     *     it
      */
     private record Founders(Founder[] founders, boolean acknowledged) {
 
@@ -138,13 +139,13 @@ class BootstrapRuleTest {
             all[i] = founder;
             long have = Arrays.stream(all).filter(one -> one.stage == Stage.HAS).count();
             if (have == 0) {
-                // Nothing was acknowledged, or all of it is gone: no rule brings that back.
+                // Either nothing was acknowledged or all copies are gone, which no rule can fix.
                 return new Founders(Arrays.stream(all).map(Founder::withoutPast).toArray(Founder[]::new), false);
             }
             return new Founders(all, acknowledged || have > 1);
         }
 
-        /** The answer is of now, and may be used much later. */
+        /** Records the other founder's current stage, which may be acted on much later. */
         Founders asked(int i, int other) {
             return with(i, founders[i].saw(other, founders[other].runs ? founders[other].stage : null));
         }
@@ -159,7 +160,7 @@ class BootstrapRuleTest {
             };
         }
 
-        /** Whether all take the group when all run from now on. */
+        /** Returns true if all founders create the group when none of them fails from now on. */
         boolean settle(Rule rule, int[] order) {
             Founders state = this;
             for (int i = 0; i < FOUNDERS; i++) {
@@ -198,8 +199,8 @@ class BootstrapRuleTest {
     }
 
     /**
-     * @param seen of each founder the last answer since this one started
-     * @param forgot whether its directory was emptied since an entry could have been acknowledged
+     * @param seen the last response from each founder since this one started
+     * @param forgot true if the directory was wiped after an entry may have been acknowledged
      */
     private record Founder(Stage stage, boolean runs, List<Optional<Stage>> seen, boolean forgot) {
 

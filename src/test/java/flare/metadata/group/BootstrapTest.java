@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real peers at their first start, and where one comes with an empty directory. */
+/** Tests real peers at their first start, and when one restarts with an empty directory. */
 class BootstrapTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -47,7 +47,7 @@ class BootstrapTest {
     }
 
     @Test
-    void anEmptiedFounderThatComesFirstNeverVotesAndTheOthersGoOn() throws Exception {
+    void aWipedFounderThatStartsFirstNeverVotesAndTheOthersContinue() throws Exception {
         cluster.startAll(PEERS);
         awaitSessions(PEERS);
         for (int i = 0; i < 20; i++) {
@@ -59,7 +59,7 @@ class BootstrapTest {
         CompletableFuture<RaftMetadata> wiped = cluster.startAsync("c");
         await().atMost(LIMIT).until(() -> Files.exists(cluster.directory("c").resolve("lock")));
         assertThatThrownBy(() -> wiped.get(1, SECONDS)).isInstanceOf(java.util.concurrent.TimeoutException.class);
-        // One that has the group is enough.
+        // One peer that has the group is enough to detect the loss.
         cluster.start("a");
         assertThat(wiped)
                 .failsWithin(LIMIT)
@@ -82,7 +82,7 @@ class BootstrapTest {
     }
 
     @Test
-    void twoOfThreeFoundNothingUntilTheThirdIsThereOnce() throws Exception {
+    void twoOfThreeFoundersWaitUntilTheThirdHasStartedOnce() throws Exception {
         CompletableFuture<RaftMetadata> a = cluster.startAsync("a");
         CompletableFuture<RaftMetadata> b = cluster.startAsync("b");
         assertThatThrownBy(() -> CompletableFuture.anyOf(a, b).get(1, SECONDS))
@@ -100,7 +100,7 @@ class BootstrapTest {
                     .as(peer)
                     .isFalse();
         }
-        // From now on two do.
+        // After the bootstrap, two peers are enough.
         cluster.stopAll();
         cluster.start("b");
         cluster.start("c");
@@ -108,9 +108,9 @@ class BootstrapTest {
         assertThat(find("b", 1)).isTrue();
     }
 
-    /** Cut off after its mark, when the others have the group already. */
+    /** The founder is interrupted after writing its marker, and restarts when the others have the group. */
     @Test
-    void aMarkedFounderTakesTheGroupAfterTheOthers() throws Exception {
+    void aMarkedFounderCanCreateItsGroupAfterTheOthers() throws Exception {
         cluster.startAll(PEERS);
         awaitSessions(PEERS);
         create("a", 1);
@@ -131,7 +131,7 @@ class BootstrapTest {
     }
 
     @Test
-    void aMarkOfAnotherPeerOrOtherFoundersIsNone() throws Exception {
+    void ignoresTheMarkerOfAnotherPeerOrGroup() throws Exception {
         MetaDirectory.Identity own = new MetaDirectory.Identity("a", java.util.UUID.randomUUID());
         try (MetaDirectory directory = MetaDirectory.open(root.resolve("marks"))) {
             assertThat(directory.founding(own)).isFalse();

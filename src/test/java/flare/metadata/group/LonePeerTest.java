@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A peer that began alone, and what others find of it once they join. */
+/** Tests a group that starts with a single peer, which others join later. */
 class LonePeerTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -46,7 +46,7 @@ class LonePeerTest {
     }
 
     @Test
-    void isJoinedWhereItsSettingsSayNow() throws Exception {
+    void canBeJoinedAtItsNewAddress() throws Exception {
         String old = peers(live(cluster.start("a"))).get(0).address();
         cluster.stop("a");
 
@@ -61,7 +61,7 @@ class LonePeerTest {
     }
 
     @Test
-    void handsItsPlaceToAnother() throws Exception {
+    void canBeReplacedByAnotherPeer() throws Exception {
         live(cluster.start("a"));
         RaftMetadata other = join("b");
 
@@ -72,9 +72,9 @@ class LonePeerTest {
         create(other, 0);
     }
 
-    /** Such a copy names nobody who could be asked. */
+    /** Such a copy of the directory lists no other peers to ask. */
     @Test
-    void isRefusedWithACopyFromWhenItWasAlone() throws Exception {
+    void failsToStartFromACopyTakenWhenItWasAlone() throws Exception {
         create(live(cluster.start("a")), 0);
         cluster.stop("a");
         Path older = root.resolve("older");
@@ -96,9 +96,9 @@ class LonePeerTest {
                 .hasMessageContaining("was restored from an older copy");
     }
 
-    /** One that joins knows only the peers of its settings, and none of these need lead. */
+    /** A joining peer knows only its configured peers, and none of them has to be the leader. */
     @Test
-    void tellsOthersWhoLeads() throws Exception {
+    void directsJoiningPeersToTheLeader() throws Exception {
         RaftMetadata first = live(cluster.start("a"));
         join("b");
         join("c");
@@ -119,7 +119,7 @@ class LonePeerTest {
         }
     }
 
-    /** It is served while it is brought up to date, before it is a member. */
+    /** Waits for membership, because a peer already receives entries while it is catching up. */
     private RaftMetadata join(String name) throws Exception {
         RaftMetadata joined = live(cluster.join(name));
         await().atMost(LIMIT)

@@ -30,7 +30,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void refusesASecondVoterUnlessItIsMeant() {
+    void rejectsASecondVoterWithoutTheEvenFlag() {
         voters("a");
         listener("b", 0);
 
@@ -41,7 +41,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void exchangesASilentVoterInOneStep() {
+    void replacesAnUnreachableVoterInOneStep() {
         voters("a", "b");
         silent("c", true);
         listener("d", 3);
@@ -51,9 +51,9 @@ class MembershipPlanTest {
         assertThat(plan.steps()).containsExactly(List.of("a", "b", "d"));
     }
 
-    /** Ratis refuses to exchange half of all voters at once. */
+    /** Ratis rejects a change that replaces half of the voters at once. */
     @Test
-    void addsBeforeItRemovesWhereThereAreFew() {
+    void addsBeforeRemovingInASmallGroup() {
         voters("a");
         listener("b-0a1b2c3d", 0);
         assertThat(MembershipPlan.of(new Add(List.of("b"), Optional.of("a"), false), members)
@@ -62,7 +62,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void addsOnlyListenersThatAnswerAndHaveCaughtUp() {
+    void promotesOnlyListenersThatRespondAndHaveCaughtUp() {
         voters("a", "b", "c");
         silent("d", false);
         listener("e", MembershipPlan.MAX_LAG + 1);
@@ -77,7 +77,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void removesNobodyTheMajorityNeeds() {
+    void neverRemovesAVoterThatTheMajorityNeeds() {
         voters("a", "b", "c");
         silent("d", true);
         silent("e", true);
@@ -89,7 +89,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void aVoterFarBehindIsNoneThatAMajorityCanCountOn() {
+    void aLaggingVoterDoesNotCountTowardTheMajority() {
         voters("a");
         member("b", "follower", true, MembershipPlan.MAX_LAG + 1);
         voters("c", "d");
@@ -109,7 +109,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void tellsHowToGoOnFromHalfWay() {
+    void explainsHowToContinueAPartialChange() {
         assertThat(MembershipPlan.reached(List.of("a"), List.of("a", "b"), List.of("a", "b", "c")))
                 .isEqualTo(
                         "The voters are now: a, b. To continue, run 'flare raft add c'; to undo, run 'flare raft remove b'."
@@ -138,7 +138,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void wantsTheWholeIdWhereAShortOneMayBeSeveral() {
+    void requiresTheFullIdIfTheShortIdIsAmbiguous() {
         voters("a", "b", "c");
         listener("d-00000001", 0);
         silent("d-00000002", false);
@@ -148,7 +148,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void handsTheLeadToAVoterThatAnswers() {
+    void transfersLeadershipToAReachableVoter() {
         voters("a", "b");
         silent("c", true);
         listener("d", 0);
@@ -166,7 +166,7 @@ class MembershipPlanTest {
     }
 
     @Test
-    void namesEachPeerOnce() {
+    void rejectsAChangeWithoutPeersOrWithDuplicates() {
         refused(() -> remove(), "at least one peer");
         refused(() -> add("a", "a"), "each peer only once");
     }
@@ -183,7 +183,7 @@ class MembershipPlanTest {
         return new Remove(List.of(peers), false);
     }
 
-    /** The first one leads. */
+    /** Adds voters, of which the first is the leader. */
     private void voters(String... ids) {
         for (String id : ids) {
             member(id, members.isEmpty() ? "leader" : "follower", true, 0);

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Peers that come and go, in one JVM. */
+/** Tests membership changes with several peers in one JVM. */
 class MembershipTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -70,7 +70,7 @@ class MembershipTest {
     }
 
     @Test
-    void oneGrowsToThreeUnderLoadAndThenLosesItsFirst() throws Exception {
+    void growsFromOneToThreeUnderLoadAndThenLosesTheFirstPeer() throws Exception {
         cluster.start("a");
         await().atMost(LIMIT).until(() -> metadata("a").status().sessionLive());
         try (Load load = new Load()) {
@@ -81,7 +81,7 @@ class MembershipTest {
 
             change("b", new Add(List.of("b", "c"), Optional.empty(), false));
             assertThat(voters("a")).containsExactlyInAnyOrder("a", b, c);
-            // The leader that took them in would go on taking them for newcomers.
+            // Leadership must move, because the leader that added them would keep treating them as catching up.
             await().atMost(LIMIT)
                     .until(() -> metadata("a")
                             .status()
@@ -112,7 +112,7 @@ class MembershipTest {
     }
 
     @Test
-    void aListenerWritesReadsAndLeavesTheVoteToOthers() throws Exception {
+    void aListenerWritesAndReadsButDoesNotVote() throws Exception {
         cluster.start("a");
         String b = join("b");
 
@@ -122,7 +122,7 @@ class MembershipTest {
         assertThat(peers("b").stream().filter(peer -> peer.id().equals(b)))
                 .singleElement()
                 .matches(peer -> peer.role().equals("listener") && !peer.voter());
-        // Without it nothing changes for the voters.
+        // Stopping the listener does not affect the voters.
         cluster.stop("b");
         create("a", 2).get(20, SECONDS);
         cluster.start("b");
@@ -133,7 +133,7 @@ class MembershipTest {
         await().atMost(LIMIT).until(() -> cluster.failures.containsKey("b"));
     }
 
-    /** Ratis logs the change of role with the server's lock held: held for longer than a timer sleeps. */
+    /** Ratis logs the role change while holding the server lock. The test holds it until the timer wakes up. */
     @Test
     void aListenerIsMadeAVoterEvenIfItsElectionTimerWakesJustThen() throws Exception {
         cluster.start("a");
@@ -159,13 +159,13 @@ class MembershipTest {
         assertThat(slow.seen.get()).isEqualTo(1);
         assertThat(voters("a")).containsExactlyInAnyOrder("a", b);
         await().atMost(LIMIT).until(() -> recordedVoters("b") == 2);
-        // Started again it is not alone, whatever its settings say: no haste with the first election.
+        // After a restart it is not a sole voter, despite its settings, so it must use the normal election timeout.
         assertThat(recordedVoters("a")).isEqualTo(2);
         create("b", 1).get(20, SECONDS);
         assertThat(find("b", 1)).isPresent();
     }
 
-    /** Ratis stops sending to all that joined in the leader's term when it gives up on one of them. */
+    /** When Ratis gives up on one listener, it stops replicating to all that joined in the leader's term. */
     @Test
     void aListenerJoinsAgainWhenTheLeaderHasStoppedSendingToIt() throws Exception {
         cluster.joinSilence = Duration.ofMillis(1_500);
@@ -213,7 +213,7 @@ class MembershipTest {
     }
 
     @Test
-    void theLeadIsHandedOver() throws Exception {
+    void transfersLeadership() throws Exception {
         cluster.close();
         cluster = new RaftCluster(root, 3);
         cluster.startAll(List.of("a", "b", "c"));
@@ -230,7 +230,7 @@ class MembershipTest {
     }
 
     @Test
-    void aNewPeerGetsTheSnapshotWhereTheLogIsPurged() throws Exception {
+    void aNewPeerGetsTheSnapshotIfTheLogIsPurged() throws Exception {
         cluster.snapshotEntries = 30;
         cluster.start("a");
         await().atMost(LIMIT).until(() -> metadata("a").status().sessionLive());
@@ -256,12 +256,12 @@ class MembershipTest {
         assertThat(cluster.failures).isEmpty();
     }
 
-    /** The id it got. */
+    /** Starts a joining peer and returns its id. */
     private String join(String name) throws Exception {
         cluster.join(name);
         await().atMost(LIMIT).until(() -> metadata(name).status().sessionLive());
         String id = metadata(name).status().peer();
-        // It is served while it is brought up to date, before it is a member.
+        // Wait for membership, because a peer already receives entries while it is catching up.
         await().atMost(LIMIT)
                 .until(() -> peers(name).stream().anyMatch(peer -> peer.id().equals(id)));
         return id;
@@ -274,7 +274,7 @@ class MembershipTest {
                 .toList();
     }
 
-    /** Of the log; above 0 where the beginning is purged, or never came. */
+    /** Returns the first log index, which is above 0 if the log was purged or started from a snapshot. */
     private long firstIndex(String peer) throws IOException {
         return LogFiles.firstIndex(current(peer)).orElse(0);
     }
@@ -339,7 +339,7 @@ class MembershipTest {
         }
     }
 
-    /** Commands, one after the other, on the peer last named. */
+    /** Submits commands sequentially to the most recently selected peer. */
     private final class Load implements AutoCloseable {
         private final Set<String> answered = ConcurrentHashMap.newKeySet();
         private final AtomicBoolean stopped = new AtomicBoolean();

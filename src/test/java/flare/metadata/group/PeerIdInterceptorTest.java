@@ -30,7 +30,7 @@ class PeerIdInterceptorTest {
     Path root;
 
     @Test
-    void aNewcomerDoesNotAnswerForTheVoterThatWasThere() throws Exception {
+    void aNewPeerDoesNotRespondForTheVoterThatHadItsAddress() throws Exception {
         try (RaftCluster cluster = new RaftCluster(root, 3)) {
             cluster.startAll(List.of("a", "b", "c"));
             RaftMetadata a = Objects.requireNonNull(cluster.running.get("a"));

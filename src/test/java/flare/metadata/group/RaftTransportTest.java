@@ -18,7 +18,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Raft port over TLS, while the certificates of the nodes change. */
+/** Tests the Raft port over TLS while the nodes' certificates are rotated. */
 class RaftTransportTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -27,8 +27,8 @@ class RaftTransportTest {
     Path directory;
 
     @Test
-    @SuppressWarnings("try") // the port is only called
-    void aPeerOfANewAuthorityIsTakenByOneThatStartedWithTheOldOne() throws Exception {
+    @SuppressWarnings("try") // the port is only used by the client
+    void acceptsAPeerFromANewCertificateAuthorityWithoutARestart() throws Exception {
         Path ca = Files.copy(TlsFiles.path("nodes-ca.crt"), directory.resolve("ca.crt"));
         NodeCertificate old = node(ca, "node");
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.one());

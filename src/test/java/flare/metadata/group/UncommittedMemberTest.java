@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** A leader names a new member as soon as its own log does; another leader may undo that. */
+/** A leader lists a new member as soon as the entry is in its own log, but the next leader may undo that entry. */
 class UncommittedMemberTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -36,7 +36,7 @@ class UncommittedMemberTest {
     Path root;
 
     @Test
-    void hasNotJoinedYet() throws Exception {
+    void hasNotJoinedUntilTheChangeIsCommitted() throws Exception {
         Logger divisions = (Logger) LoggerFactory.getLogger(RaftServer.Division.class);
         try (RaftCluster cluster = new RaftCluster(root, FOUNDERS.size())) {
             cluster.startAll(FOUNDERS);
@@ -66,7 +66,7 @@ class UncommittedMemberTest {
         }
     }
 
-    /** A leader that hears of no follower for long leads no more, and says neither. */
+    /** A leader that hears from no follower for long steps down, and the call then fails. */
     private static boolean isMember(GroupAdmin admin, RaftPeer peer) {
         try {
             return admin.joinAsListener(peer);
@@ -91,7 +91,7 @@ class UncommittedMemberTest {
         }
     }
 
-    /** Ratis logs new members with the server's lock held, before it answers the leader. */
+    /** Blocks the followers. Ratis logs a new configuration under the server lock before it responds to the leader. */
     private static final class HeldFollowers extends UnsynchronizedAppenderBase<ILoggingEvent> {
         private final CountDownLatch reached = new CountDownLatch(FOUNDERS.size() - 1);
         private final CountDownLatch released = new CountDownLatch(1);

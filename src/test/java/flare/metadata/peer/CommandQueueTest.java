@@ -34,14 +34,14 @@ class CommandQueueTest {
     }
 
     @Test
-    void packsNoMoreThanItIsTold() {
+    void packsNoMoreThanTheGivenLimit() {
         add(bucket(1));
         add(bucket(2));
         assertThat(queue.pack(1, SESSION, NOW).batch().commands()).hasSize(1);
     }
 
     @Test
-    void packsAlonesAlone() {
+    void packsACommandWithTheAloneTraitByItself() {
         Submit before = add(bucket(1));
         Submit alone = add(new Command.RaiseFeatureLevel(2));
         Submit behind = add(bucket(2));
@@ -51,7 +51,7 @@ class CommandQueueTest {
     }
 
     @Test
-    void numbersWhatNeedsASessionAndNamesTheLowestWithoutAnAnswer() {
+    void numbersSessionCommandsAndReportsTheLowestPendingSequence() {
         add(bucket(1));
         Batch first = pack(SESSION);
         add(bucket(2));
@@ -70,7 +70,7 @@ class CommandQueueTest {
     }
 
     @Test
-    void refusesWithoutASessionWhatNeedsOne() {
+    void rejectsSessionCommandsWithoutASession() {
         Submit refused = add(bucket(1));
         Submit opening = add(new Command.OpenSession(new UUID(1, 2), Optional.empty()));
         Packed packed = queue.pack(MOST, 0, NOW);
@@ -82,7 +82,7 @@ class CommandQueueTest {
     }
 
     @Test
-    void givesUpWhatWaitedTooLongWithoutCountingItsBytes() {
+    void rejectsTimedOutCommandsWithoutCountingTheirBytes() {
         for (int i = 0; i < 4; i++) {
             add(bucket(i), NOW - 1);
         }
@@ -96,7 +96,7 @@ class CommandQueueTest {
     }
 
     @Test
-    void whatIsGivenUpOnceItWasProposedKeepsItsIdAndHasNoEffect() {
+    void replacesAProposedCommandThatTimedOutWithANoOpOfTheSameId() {
         add(bucket(1), NOW);
         add(bucket(2), NOW + 9);
         Batch batch = pack(SESSION);
@@ -107,7 +107,7 @@ class CommandQueueTest {
     }
 
     @Test
-    void hasAllWithoutAnOutcome() {
+    void listsAllCommandsWithoutAnOutcome() {
         Submit answered = add(bucket(1));
         queue.settle(pack(SESSION));
         Submit proposed = add(bucket(2));

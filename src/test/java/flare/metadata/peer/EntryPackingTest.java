@@ -24,14 +24,14 @@ import java.util.stream.LongStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 
-/** What waits for the log, and how much of it goes into one entry. */
+/** Tests the limits on queued commands and on the size of a log entry. */
 class EntryPackingTest extends MetadataActorFixture {
 
-    /** What a chunk takes of a command at least. */
+    /** Lower bound on the encoded size of one chunk in a command. */
     private static final int CHUNK_BYTES = 10;
 
     @Test
-    void packsWhatQueuesWhileEntriesAreInFlight() throws Exception {
+    void batchesCommandsThatArriveWhileEntriesAreInFlight() throws Exception {
         ActorRef<MetadataActor.Message> actor = actor(log);
         queue(actor, 1);
         queue(actor, 2);
@@ -77,7 +77,7 @@ class EntryPackingTest extends MetadataActorFixture {
     }
 
     @Test
-    void boundsAnEntryByBytesButTakesOneLargerCommand() {
+    void boundsAnEntryByBytesButAcceptsOneLargerCommand() {
         ActorRef<MetadataActor.Message> actor = actor(log);
         queue(actor, 1);
         queue(actor, 2);
@@ -106,9 +106,9 @@ class EntryPackingTest extends MetadataActorFixture {
         assertThat(log.next().commands()).hasSize(2);
     }
 
-    /** The log would refuse it each time it is proposed, and everything packed with it would never have an outcome. */
+    /** The log would reject it on every retry, and the commands in the same batch would never get an outcome. */
     @Test
-    void refusesACommandThatFitsNoEntryAndGoesOn() {
+    void rejectsACommandThatFitsNoEntryAndContinues() {
         ActorRef<MetadataActor.Message> actor = actor(log);
         CompletableFuture<Object> huge = tell(actor, large(5 << 20));
         assertThat(fault(huge)).isEqualTo(Fault.ENTITY_TOO_LARGE);
@@ -117,7 +117,7 @@ class EntryPackingTest extends MetadataActorFixture {
     }
 
     @Test
-    void refusesBeyondMaxPendingButKeepsTheSessionGoing() {
+    void rejectsCommandsBeyondMaxPendingExceptSessionCommands() {
         ActorRef<MetadataActor.Message> actor = actor(log);
         for (int i = 0; i < MAX_PENDING; i++) {
             queue(actor, i);
@@ -143,7 +143,7 @@ class EntryPackingTest extends MetadataActorFixture {
                 WriteCondition.NONE);
     }
 
-    /** An object of so many chunks that the command takes at least the bytes. */
+    /** Returns a command with enough chunks to have at least the given size. */
     private static Command<?> large(int bytes) {
         BlobId blob = new BlobId(1, 1);
         List<ChunkRecord> chunks = IntStream.rangeClosed(0, bytes / CHUNK_BYTES)

@@ -30,7 +30,7 @@ class ExportsTest {
     private final Exports exports = new Exports(() -> now);
 
     @Test
-    void refusesASecondWhileOneIsRead() throws IOException {
+    void rejectsASecondExportWhileOneIsBeingRead() throws IOException {
         BackupSource first = exports.begin(this::backup);
         assertThat(first.next()).isPresent();
 
@@ -44,7 +44,7 @@ class ExportsTest {
     }
 
     @Test
-    void givesUpOneThatNobodyBeganToRead() {
+    void abandonsAnExportThatIsNeverRead() {
         BackupSource first = exports.begin(this::backup);
         now += Duration.ofSeconds(9).toNanos();
         assertThatThrownBy(() -> exports.begin(this::backup))
@@ -60,7 +60,7 @@ class ExportsTest {
     }
 
     @Test
-    void endsTheOneThatIsReadWithTheProcess() throws IOException {
+    void closesTheRunningExportAtShutdown() throws IOException {
         BackupSource first = exports.begin(this::backup);
         assertThat(first.next()).isPresent();
 
@@ -69,9 +69,9 @@ class ExportsTest {
         assertThatThrownBy(first::next).isInstanceOf(IOException.class).hasMessageContaining("given up");
     }
 
-    /** Both have their files in the same place. */
+    /** Both exports use the same directory. */
     @Test
-    void waitsForTheFilesOfTheOneBefore() throws Exception {
+    void waitsUntilThePreviousExportsFilesAreDeleted() throws Exception {
         CountDownLatch closing = new CountDownLatch(1);
         AtomicBoolean gone = new AtomicBoolean();
         BackupSource first = exports.begin(() -> backup(() -> {

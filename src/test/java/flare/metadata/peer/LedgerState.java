@@ -32,8 +32,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replicated state that is a list: each CreateBucket adds its name, whether or not it is there, so that a command
- * applied twice shows. In memory; written to its directory when closed, so that a crash forgets.
+ * A replicated state that appends the name of every CreateBucket to a list, so that a command that is applied twice is
+ * visible. It is kept in memory and written to its directory only on close, so a crash loses it.
  */
 public final class LedgerState implements ReplicatedState {
 
@@ -68,32 +68,32 @@ public final class LedgerState implements ReplicatedState {
         return List.copyOf(ledger);
     }
 
-    /** The next apply fails as a broken disk does. */
+    /** Makes the next apply fail with a disk error. */
     synchronized void breakDisk() {
         broken = true;
     }
 
-    /** Queries meet a damaged block. */
+    /** Makes queries fail with a damaged block. */
     synchronized void damage() {
         unreadable = true;
     }
 
-    /** Whether checkpoints fail. */
+    /** Makes checkpoints fail as on a full disk, or succeed again. */
     synchronized void fill(boolean isFull) {
         full = isFull;
     }
 
-    /** What checkpoints throw. */
+    /** Makes checkpoints throw the given exception. */
     synchronized void failCheckpoints(RuntimeException thrown) {
         fault = thrown;
     }
 
-    /** Begun so far. */
+    /** Returns the number of checkpoints started so far. */
     synchronized int checkpoints() {
         return checkpoints;
     }
 
-    /** Closing writes nothing, as after a power loss. */
+    /** Makes close write nothing, to simulate a power loss. */
     public synchronized void forget() {
         forgetful = true;
     }
@@ -103,7 +103,7 @@ public final class LedgerState implements ReplicatedState {
         return applied;
     }
 
-    /** It keeps no time. */
+    /** This state does not track log time. */
     @Override
     public long stampMillis() {
         return 0;
@@ -211,7 +211,7 @@ public final class LedgerState implements ReplicatedState {
         }
     }
 
-    /** For a test that wants a session ended by another. */
+    /** Expires a session, as another process would. */
     synchronized void expire(long session) {
         sessions.remove(session);
     }

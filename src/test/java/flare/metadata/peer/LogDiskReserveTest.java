@@ -23,7 +23,7 @@ class LogDiskReserveTest {
     private final LogDiskReserve room = new LogDiskReserve(RESERVE, this::measure, nanos::get);
 
     @Test
-    void refusesBelowTheReserveAndNamesIt() {
+    void rejectsBelowTheReserveAndNamesTheSetting() {
         free = 0.049;
         assertThat(room.refusal()).hasValueSatisfying(refusal -> {
             assertThat(refusal.fault()).isEqualTo(Fault.INSUFFICIENT_STORAGE);
@@ -34,7 +34,7 @@ class LogDiskReserveTest {
     }
 
     @Test
-    void takesWhatComesAtTheReserveAndOnceThereIsRoomAgain() {
+    void acceptsAtTheReserveAndWhenSpaceIsFreeAgain() {
         free = RESERVE;
         assertThat(room.refusal()).isEmpty();
         free = 0;
@@ -46,7 +46,7 @@ class LogDiskReserveTest {
     }
 
     @Test
-    void measuresAtMostOnceInItsTime() {
+    void measuresAtMostOncePerInterval() {
         for (int i = 0; i < 10; i++) {
             room.refusal();
             nanos.addAndGet(LogDiskReserve.MAX_AGE_NANOS / 5);
@@ -55,7 +55,7 @@ class LogDiskReserveTest {
     }
 
     @Test
-    void keepsWhatItKnewWhenTheDiskDoesNotSay() {
+    void keepsTheLastResultIfTheMeasurementFails() {
         free = 0;
         assertThat(room.refusal()).isPresent();
         broken = true;
@@ -64,7 +64,7 @@ class LogDiskReserveTest {
     }
 
     @Test
-    void keepsOutWhatGrowsAndNotWhatMakesRoom() {
+    void rejectsCommandsThatGrowTheMetadataButNotDeletes() {
         assertThat(CommandSpecs.of(new Command.CreateBucket(LedgerState.name(1)))
                         .is(Trait.GROWS))
                 .isTrue();

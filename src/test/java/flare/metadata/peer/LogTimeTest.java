@@ -30,7 +30,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three peers, of which one has a wrong clock: what is recorded in the metadata has the time of the others. */
+/** Checks that the metadata records the majority's time when one of three peers has a wrong clock. */
 class LogTimeTest {
 
     private static final Duration DAY = Duration.ofDays(1);
@@ -44,7 +44,7 @@ class LogTimeTest {
     private int buckets;
 
     @Test
-    void aLeaderWhoseClockIsWrongMovesNothing() throws Exception {
+    void aLeaderWithAWrongClockDoesNotMoveLogTime() throws Exception {
         try {
             startAll();
             submit(new Command.InitCluster(UUID.randomUUID(), new ClusterSettings(1, 8 << 20, "round-robin")));
@@ -58,7 +58,7 @@ class LogTimeTest {
                 before = created;
             }
             assertThat(leader()).isEqualTo(leader);
-            // A new leader has heard nobody yet, and its own clock is the wrong one.
+            // A new leader knows no other clocks yet, and its own clock is the wrong one.
             clock.wrongBy(Duration.ZERO);
             for (String peer : running.keySet()) {
                 if (!peer.equals(leader)) {
@@ -149,7 +149,7 @@ class LogTimeTest {
                 .orElseThrow();
     }
 
-    /** When a bucket that is made now was made, according to the metadata. */
+    /** Creates a bucket and returns its recorded creation time. */
     private Instant created() throws Exception {
         BucketName name = new BucketName("bucket-" + buckets++);
         submit(new Command.CreateBucket(name));

@@ -25,7 +25,7 @@ class LostFilesTest {
     private Path root;
 
     @Test
-    void aLonePeerIsReadOnlyWhileAnyOfItsFilesIsAway() throws Exception {
+    void aLonePeerIsReadOnlyWhileAnyOfItsFilesIsMissing() throws Exception {
         try (RaftCluster cluster = new RaftCluster(root, 1)) {
             RaftMetadata peer = startWithOneWrite(cluster);
             Path meta = cluster.directory("a");
@@ -44,7 +44,7 @@ class LostFilesTest {
 
     /** A move to another file system and back has the same effect, as has a restore with tar or rsync. */
     @Test
-    void aCopyInThePlaceOfTheOpenSegmentIsALoss() throws Exception {
+    void detectsThatTheOpenSegmentWasReplacedByACopy() throws Exception {
         try (RaftCluster cluster = new RaftCluster(root, 1)) {
             RaftMetadata peer = startWithOneWrite(cluster);
             Path meta = cluster.directory("a");

@@ -22,7 +22,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** The actor that submits commands, over a log whose answers the test gives. */
+/** Runs a {@link MetadataActor} on a log whose responses the test controls. */
 abstract class MetadataActorFixture {
 
     static final long SESSION = 7;

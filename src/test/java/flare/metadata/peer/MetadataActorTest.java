@@ -25,11 +25,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each command gets its outcome, however often its entry is proposed, or is refused. */
+/** Checks that each command gets its outcome or an error, however often its entry is proposed. */
 class MetadataActorTest extends MetadataActorFixture {
 
     @Test
-    void proposesAgainUnderTheSameOperationIdsUntilAnswered() {
+    void retriesWithTheSameOperationIdsUntilThereIsAnOutcome() {
         ActorRef<MetadataActor.Message> actor = actor(log);
         CompletableFuture<Object> result = submit(actor, 1);
         Proposal first = log.next();
@@ -45,7 +45,7 @@ class MetadataActorTest extends MetadataActorFixture {
     }
 
     @Test
-    void aCommandGivenUpIsNotProposedAgainButItsOutcomeIsAskedFor() throws Exception {
+    void asksForTheOutcomeOfATimedOutCommandInsteadOfProposingItAgain() throws Exception {
         ActorRef<MetadataActor.Message> actor = actor(log);
         for (Outcome outcome : List.of(
                 new Outcome.Accepted(new BucketId(5)), new Outcome.Rejected(Fault.CONFLICT, "no copy is pending"))) {
@@ -66,7 +66,7 @@ class MetadataActorTest extends MetadataActorFixture {
     }
 
     @Test
-    void aCommandGivenUpInTheQueueIsNeverProposed() throws Exception {
+    void neverProposesACommandThatTimedOutInTheQueue() throws Exception {
         ActorRef<MetadataActor.Message> actor = actor(log);
         queue(actor, 1);
         queue(actor, 2);
@@ -82,7 +82,7 @@ class MetadataActorTest extends MetadataActorFixture {
     }
 
     @Test
-    void namesTheLowestSequenceWithoutAnAnswer() {
+    void reportsTheLowestPendingSequence() {
         ActorRef<MetadataActor.Message> actor = actor(log);
         queue(actor, 1);
         queue(actor, 2);
@@ -100,7 +100,7 @@ class MetadataActorTest extends MetadataActorFixture {
     }
 
     @Test
-    void startsSequencesAnewInANewSession() {
+    void restartsSequencesInANewSession() {
         ActorRef<MetadataActor.Message> actor = actor(log);
         queue(actor, 1);
         log.next().commitAll();
@@ -111,7 +111,7 @@ class MetadataActorTest extends MetadataActorFixture {
     }
 
     @Test
-    void refusesWithoutASessionWhatNeedsOne() {
+    void rejectsSessionCommandsWithoutASession() {
         ActorRef<MetadataActor.Message> actor = actor(log);
         session.set(0);
         assertThat(fault(submit(actor, 1))).isEqualTo(Fault.UNAVAILABLE);
@@ -138,9 +138,9 @@ class MetadataActorTest extends MetadataActorFixture {
         assertThat(fault(refused)).isEqualTo(Fault.BUCKET_ALREADY_EXISTS);
     }
 
-    /** As where each deletes an object of thousands of parts: reads wait for the entry. */
+    /** Reads wait while an entry is applied, which is slow if each command deletes thousands of parts. */
     @Test
-    void packsFewCommandsThatAreMuchWork() {
+    void packsFewerCommandsWhenTheyAreExpensive() {
         log.nanosACommand = Duration.ofMillis(25).toNanos();
         ActorRef<MetadataActor.Message> actor = actor(log);
         List<CompletableFuture<Object>> submitted = IntStream.range(0, MAX_PENDING)
@@ -155,7 +155,7 @@ class MetadataActorTest extends MetadataActorFixture {
     }
 
     @Test
-    void refusesWhatHasNoOutcomeWhenStopped() {
+    void failsPendingCommandsWhenStopped() {
         ActorRef<MetadataActor.Message> actor = actor(log);
         List<CompletableFuture<Object>> results =
                 IntStream.range(0, 5).mapToObj(i -> submit(actor, i)).toList();
@@ -163,7 +163,7 @@ class MetadataActorTest extends MetadataActorFixture {
         results.forEach(result -> assertThat(fault(result)).isEqualTo(Fault.UNAVAILABLE));
     }
 
-    /** Every answer is lost once after it took effect, as when a leader dies between commit and reply. */
+    /** Each response is lost once after the command was applied, as when a leader dies between commit and reply. */
     @Test
     void aRetriedCommandTakesEffectOnce(@TempDir Path directory) throws Exception {
         LedgerState state = LedgerState.open(directory);

@@ -17,7 +17,7 @@ class MetadataImportTest {
     private static final long ENTRIES_A_SECOND = 30_000;
 
     @Test
-    void theLogGoesOnAboveWhatWasWrittenSinceAnEarlierRestore() throws IOException {
+    void theLogContinuesAboveEntriesWrittenSinceAnEarlierRestore() throws IOException {
         BackupHeader backup = backup(5_000);
         Instant restored = TAKEN.plusSeconds(60);
         long index = MetadataImport.goesOnAt(backup, restored);
@@ -30,13 +30,13 @@ class MetadataImportTest {
     }
 
     @Test
-    void versionsHaveRoomForDecades() throws IOException {
+    void versionIdsDoNotOverflowForDecades() throws IOException {
         long index = MetadataImport.goesOnAt(backup(5_000), Instant.parse("2100-01-01T00:00:00Z"));
         assertThat(Math.multiplyExact(index, (long) EntryCodec.MAX_COMMANDS)).isPositive();
     }
 
     @Test
-    void refusesAClockThatIsBehindTheBackup() throws IOException {
+    void rejectsAClockThatIsBehindTheBackup() throws IOException {
         assertThatThrownBy(() -> MetadataImport.goesOnAt(backup(5_000), TAKEN.minusSeconds(1)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(

@@ -15,8 +15,8 @@ import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
 /**
- * Commands and reads a second through actors, Ratis and its synced log over a state that costs nothing. Not a test: run by
- * hand with {@code peers directory seconds}, such as {@code 1 /var/tmp 4}.
+ * Benchmark (not a test) of commands and reads per second through the actors, Ratis and its synced log, with a trivial
+ * state. Arguments: {@code peers directory seconds}, for example {@code 1 /var/tmp 4}.
  */
 final class RaftBench {
 

@@ -24,7 +24,7 @@ import java.util.concurrent.Executors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Peers of one group in this JVM, over {@link LedgerState}. */
+/** Runs the peers of one Raft group in this JVM, with a {@link LedgerState} each. */
 public final class RaftCluster implements AutoCloseable {
 
     public static final Duration ELECTION_MAX = Duration.ofMillis(600);
@@ -34,13 +34,13 @@ public final class RaftCluster implements AutoCloseable {
     public final Map<String, RaftMetadata> running = new ConcurrentSkipListMap<>();
     public final Map<String, LedgerState> states = new ConcurrentHashMap<>();
     public final Map<String, Throwable> failures = new ConcurrentHashMap<>();
-    /** Each start at once: the first one of founders ends when all are there. */
+    /** Peers start concurrently, because a founder's first start waits for all other founders. */
     private final ExecutorService starts = Executors.newCachedThreadPool();
 
     private String bind = LOOPBACK;
     private final Path root;
     private final List<String> peers = new ArrayList<>();
-    /** Ports of those that found nothing. */
+    /** Ports of the peers that join later. */
     private final Map<String, Integer> joining = new ConcurrentHashMap<>();
 
     public long snapshotEntries = 100_000;
@@ -50,7 +50,7 @@ public final class RaftCluster implements AutoCloseable {
         this(root, size, size > 1);
     }
 
-    /** @param listed whether the peers are named in the settings, so that others can reach them */
+    /** @param listed true to list the peers in the settings, so that others can reach them */
     private RaftCluster(Path root, int size, boolean listed) {
         this.root = root;
         for (int i = 0; i < size && listed; i++) {
@@ -58,17 +58,17 @@ public final class RaftCluster implements AutoCloseable {
         }
     }
 
-    /** One peer that others can join. */
+    /** Creates a cluster of one peer that others can join. */
     public static RaftCluster ofOne(Path root) {
         return new RaftCluster(root, 1, true);
     }
 
-    /** Names one that joined in the settings of those started from now on. */
+    /** Adds a joined peer to the settings of peers that start later. */
     public void name(String joined) {
         peers.add(joined + "@" + bind + ":" + joining.get(joined));
     }
 
-    /** Starts a peer that is none of the founders, at the address of one. */
+    /** Starts a joining peer at a founder's address. */
     public RaftMetadata joinInPlaceOf(String founder, String name) throws IOException {
         String address = peers.stream()
                 .filter(peer -> peer.startsWith(founder + "@"))
@@ -78,13 +78,13 @@ public final class RaftCluster implements AutoCloseable {
         return start(name);
     }
 
-    /** Peers started from now on are reached at another address of this machine. */
+    /** Binds peers that start later to another local address. */
     public void moveTo(String address) {
         peers.replaceAll(peer -> peer.replace("@" + bind + ":", "@" + address + ":"));
         bind = address;
     }
 
-    /** Starts a peer that is none of the founders. */
+    /** Starts a joining peer. */
     public RaftMetadata join(String name) throws IOException {
         joining.put(name, FreePorts.one());
         return start(name);
@@ -119,14 +119,14 @@ public final class RaftCluster implements AutoCloseable {
         return started;
     }
 
-    /** As founders need at their first start. */
+    /** Starts the peers concurrently, which founders need at their first start. */
     public void startAll(List<String> all) {
         List<CompletableFuture<RaftMetadata>> started =
                 all.stream().map(this::startAsync).toList();
         started.forEach(CompletableFuture::join);
     }
 
-    /** At once: the last one would wait for a majority to close its session. */
+    /** Stops the peers concurrently, or the last one would wait for a majority to close its session. */
     public void stopAll() {
         List<RaftMetadata> all = List.copyOf(running.values());
         running.clear();

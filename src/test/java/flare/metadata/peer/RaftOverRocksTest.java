@@ -41,7 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The whole of the metadata, as a process starts it. */
+/** Tests the complete metadata stack, as a server starts it. */
 class RaftOverRocksTest {
 
     private static final BucketName NAME = new BucketName("object");
@@ -81,7 +81,7 @@ class RaftOverRocksTest {
     }
 
     @Test
-    void checksItsRowsWhileWritesGoOnAndLeavesNothingBehind() throws Exception {
+    void checksItsRowsDuringWritesAndLeavesNoFilesBehind() throws Exception {
         try (RaftMetadata metadata = start()) {
             BucketId bucket = bucket(metadata);
             for (int round = 0; round < 3; round++) {
@@ -92,7 +92,7 @@ class RaftOverRocksTest {
                 CompletableFuture<FsckReport> checked = metadata.fsck().toCompletableFuture();
                 CompletableFuture<FsckReport> second = metadata.fsck().toCompletableFuture();
                 assertThat(checked.get(20, SECONDS).first()).isEmpty();
-                // Two at once only if the first is over already.
+                // The second check succeeds only if the first has already finished.
                 assertThat(second.handle((report, failure) -> failure == null ? "" : failure.getMessage())
                                 .get(20, SECONDS))
                         .matches("|.*A metadata check is already running. Wait for it to finish.");
@@ -116,7 +116,7 @@ class RaftOverRocksTest {
         }
     }
 
-    /** As where a host calls off a start while Ratis opens its files. */
+    /** Simulates an embedding application that cancels the start while Ratis opens its files. */
     @Test
     void anInterruptLeavesTheDirectoryUsable() throws Exception {
         start().close();
@@ -138,7 +138,7 @@ class RaftOverRocksTest {
     }
 
     @Test
-    void refusesACommandThatMustNotReachTheLog() throws Exception {
+    void rejectsACommandThatMustNotReachTheLog() throws Exception {
         try (RaftMetadata metadata = start()) {
             CompletableFuture<Boolean> freed = metadata.submit(new Command.FreeBlob(new BlobId(1, 1), 0, 1))
                     .toCompletableFuture();
@@ -152,14 +152,14 @@ class RaftOverRocksTest {
     }
 
     @Test
-    void tellsTheLogNothingThatIsNewerThanTheCluster() throws Exception {
+    void proposesNothingAboveTheClustersFeatureLevel() throws Exception {
         Command<Command.Done> drain = new Command.DrainNode(new NodeId(1), 99);
         Command<Command.Done> retire =
                 new Command.RetireCopy(new ChunkId(new BlobId(1, 1), 0), new NodeId(1), List.of(), 99);
         try (RaftMetadata metadata = start()) {
             bucket(metadata);
             assertThat(refusal(metadata, drain).fault()).isEqualTo(Fault.NOT_IMPLEMENTED);
-            // What stands in for it knows no term.
+            // The older command that replaces it is not fenced by a term.
             assertThat(refusal(metadata, retire)).hasMessageContaining("is gone");
             metadata.submit(new Command.RaiseFeatureLevel(2))
                     .toCompletableFuture()

@@ -27,7 +27,7 @@ class ReadActorTest {
     }
 
     @Test
-    void oneConfirmationServesAllThatWaitedWhenItWasAskedAndNoLater() throws Exception {
+    void oneConfirmationCoversEarlierReadsButNotLaterOnes() throws Exception {
         CompletableFuture<Void> first = read();
         CompletableFuture<Void> confirmation = log.nextConfirmation();
         CompletableFuture<Void> second = read();
@@ -44,7 +44,7 @@ class ReadActorTest {
     }
 
     @Test
-    void asksAgainAndThenRefusesWhatIsNotConfirmedInTime() {
+    void retriesAndThenFailsReadsThatAreNotConfirmedInTime() {
         CompletableFuture<Void> read = read();
         log.nextConfirmation().completeExceptionally(Unavailable.because("no leader"));
         CompletableFuture<Void> again = log.nextConfirmation();
@@ -58,7 +58,7 @@ class ReadActorTest {
     }
 
     @Test
-    void refusesWhatWaitsWhenStopped() {
+    void failsWaitingReadsWhenStopped() {
         CompletableFuture<Void> asked = read();
         CompletableFuture<Void> unanswered = log.nextConfirmation();
         CompletableFuture<Void> waiting = read();

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A log whose answers the test gives. */
+/** A log whose responses the test controls. */
 final class ScriptedLog implements CommandLog {
 
     record Proposal(List<Envelope> commands, CompletableFuture<Committed> answer) {

@@ -76,7 +76,7 @@ class SessionKeeperTest {
     }
 
     @Test
-    void renewsWithTheMarksOfWhatIsUnderWay() throws Exception {
+    void renewsWithTheMarksOfOperationsInFlight() throws Exception {
         open(7);
         BlobId first = session.newBlob();
         BlobId second = session.newBlob();
@@ -116,7 +116,7 @@ class SessionKeeperTest {
     }
 
     @Test
-    void reportsWhatACommittedBlobWentWithoutAndLetsTheMarkRise() throws Exception {
+    void reportsLeftoverCopiesOfACommittedBlobAndAdvancesTheWriteMark() throws Exception {
         open(7);
         BlobId blob = session.newBlob();
         session.settle(blob);
@@ -139,7 +139,7 @@ class SessionKeeperTest {
     }
 
     @Test
-    void boundsTheChunksThatOneRenewalNames() throws Exception {
+    void boundsTheChunksPerRenewal() throws Exception {
         open(7);
         for (int i = 0; i < 2; i++) {
             BlobId blob = session.newBlob();

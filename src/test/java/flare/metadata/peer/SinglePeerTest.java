@@ -47,7 +47,7 @@ public class SinglePeerTest {
     }
 
     @Test
-    void keepsWhatItAnsweredAcrossARestart() throws Exception {
+    void keepsAcknowledgedWritesAcrossARestart() throws Exception {
         RaftMetadata metadata = startReady();
         assertThat(create(metadata, 1).get(10, SECONDS)).isEqualTo(new BucketId(1));
         cluster.stop(PEER);
@@ -58,10 +58,10 @@ public class SinglePeerTest {
     }
 
     @Test
-    void replaysTheLogWhenTheStateForgot() throws Exception {
+    void replaysTheLogWhenTheStateIsLost() throws Exception {
         RaftMetadata metadata = startReady();
         createMany(metadata, 1, 50);
-        // Nothing of the state reaches the disk, and stopping takes no snapshot any more.
+        // The state is not written to disk, and no snapshot is taken at shutdown.
         states().forget();
         killWithoutSnapshot();
 
@@ -103,7 +103,7 @@ public class SinglePeerTest {
     }
 
     @Test
-    void aSnapshotThatFailsIsToldAndNotTriedAgainWithEachEntry() throws Exception {
+    void reportsAFailedSnapshotAndDoesNotRetryOnEveryEntry() throws Exception {
         cluster.snapshotEntries = 10;
         RaftMetadata metadata = startReady();
         SimpleMeterRegistry metrics = new SimpleMeterRegistry();
@@ -123,7 +123,7 @@ public class SinglePeerTest {
     }
 
     @Test
-    void goesOnWhenAFolderCannotBeListedForASnapshot() throws Exception {
+    void keepsRunningWhenADirectoryCannotBeListedForASnapshot() throws Exception {
         cluster.snapshotEntries = 10;
         RaftMetadata metadata = startReady();
         states().failCheckpoints(new UncheckedIOException(new IOException("Input/output error")));
@@ -136,7 +136,7 @@ public class SinglePeerTest {
     }
 
     @Test
-    void doesNotSayThatItWasRemovedWhenRatisStopsAtAFault() throws Exception {
+    void doesNotReportRemovalWhenRatisStopsAfterAFailure() throws Exception {
         cluster.snapshotEntries = 10;
         RaftMetadata metadata = startReady();
         states().failCheckpoints(new IllegalStateException("planted"));
@@ -220,7 +220,7 @@ public class SinglePeerTest {
     }
 
     @Test
-    void namesTheTermItLeadsIn() throws Exception {
+    void reportsItsTermAsLeader() throws Exception {
         RaftMetadata metadata = startReady();
         RaftStatus status = metadata.status();
         assertThat(status.leadingTerm()).hasValue(status.term());
@@ -241,7 +241,7 @@ public class SinglePeerTest {
         return Objects.requireNonNull(cluster.states.get(PEER));
     }
 
-    /** What a kill leaves on disk, read by the next start: a copy of the running peer's files. */
+    /** Simulates a kill by copying the running peer's files for the next start. */
     private void killWithoutSnapshot() throws IOException {
         Path saved = root.resolve("saved");
         copyTree(cluster.directory(PEER), saved);

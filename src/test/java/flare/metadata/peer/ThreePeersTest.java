@@ -42,7 +42,7 @@ class ThreePeersTest {
     }
 
     @Test
-    void goesOnWithoutItsLeaderAndEveryPeerHasTheSameLedger() throws Exception {
+    void survivesTheLossOfItsLeaderAndAllPeersAgree() throws Exception {
         startAll();
         for (String peer : PEERS) {
             create(peer, PEERS.indexOf(peer)).get(20, SECONDS);
@@ -60,7 +60,7 @@ class ThreePeersTest {
         for (CompletableFuture<BucketId> command : during) {
             command.get(30, SECONDS);
         }
-        // Read where it was not written.
+        // Read from a different peer than the one that wrote.
         assertThat(find(others.get(0), 249)).isPresent();
         assertThat(find(others.get(1), 248)).isPresent();
 
@@ -71,11 +71,11 @@ class ThreePeersTest {
     }
 
     @Test
-    void anIsolatedLeaderAnswersNothing() throws Exception {
+    void anIsolatedLeaderServesNothing() throws Exception {
         startAll();
         String leader = leader();
         create(leader, 1).get(20, SECONDS);
-        // An answered read first: one acknowledgement must not serve for later reads.
+        // Read successfully first, to check that this confirmation is not reused for later reads.
         assertThat(find(leader, 1)).isPresent();
         for (String other : others(leader)) {
             cluster.stop(other);
@@ -91,7 +91,7 @@ class ThreePeersTest {
     }
 
     @Test
-    void readsSeeWhatWasCommittedAndWriteNothing() throws Exception {
+    void readsSeeCommittedWritesAndAppendNoEntries() throws Exception {
         startAll();
         String leader = leader();
         create(leader, 1).get(20, SECONDS);
@@ -106,7 +106,7 @@ class ThreePeersTest {
         for (int i = 0; i < reads; i++) {
             assertThat(find(peers.get(i % peers.size()), 1)).isPresent();
         }
-        // Sessions are renewed meanwhile, with an entry each: many, where the machine is slow.
+        // Each session renewal appends an entry, and there are many on a slow machine.
         long renewals = peers.size()
                 * (System.nanoTime() - begin)
                 / RaftCluster.sessions().renewEvery().toNanos();
@@ -126,7 +126,7 @@ class ThreePeersTest {
         String late = others(leader).get(0);
         create(leader, 0).get(20, SECONDS);
         cluster.stop(late);
-        // Closed segments are needed for a purge: each of these entries is large.
+        // The entries are large, because only closed segments can be purged.
         for (int i = 1; i <= 60; i++) {
             List<CompletableFuture<BucketId>> batch = new ArrayList<>();
             for (int j = 0; j < 1000; j++) {

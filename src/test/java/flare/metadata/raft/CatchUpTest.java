@@ -14,7 +14,7 @@ class CatchUpTest {
     }
 
     @Test
-    void onePeerThatStillNeedsWhatASnapshotWouldPurgeIsWaitedFor() {
+    void waitsForAFollowerThatNeedsEntriesASnapshotWouldPurge() {
         assertThat(isUnderWay(0, 40)).as("gets the snapshot").isTrue();
         assertThat(isUnderWay(SNAPSHOT + 1, 40)).as("has it").isTrue();
         assertThat(isUnderWay(APPLIED - 20, 40)).as("keeps up").isFalse();

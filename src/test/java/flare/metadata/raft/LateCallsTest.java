@@ -23,7 +23,7 @@ class LateCallsTest {
     }
 
     @Test
-    void oneThatComesLaterThanItsCallerWaitsIsLateAndTheNextOneIsNot() {
+    void aCallOlderThanTheTimeoutIsLateAndTheNextIsNot() {
         assertThat(calls.isLate(CALLER, numbers.next())).isFalse();
         pass(Duration.ofHours(1));
         long cut = numbers.next();
@@ -37,7 +37,7 @@ class LateCallsTest {
     }
 
     @Test
-    void theFirstToComeAfterALongCutMayBeLate() {
+    void theFirstCallAfterALongPartitionCanBeLate() {
         assertThat(calls.isLate(CALLER, numbers.next())).isFalse();
         pass(Duration.ofMinutes(10));
         long cut = numbers.next();
@@ -65,9 +65,9 @@ class LateCallsTest {
         }
     }
 
-    /** After a machine stood still, its clock is made to run faster until it is right again. */
+    /** After a machine is suspended, its clock is slewed until it is correct again. */
     @Test
-    void aClockThatIsPutRightMakesNobodyLate() {
+    void slewingAClockMakesNoCallLate() {
         for (int second = 0; second < 12 * 60; second++) {
             assertThat(calls.isLate(CALLER, numbers.next())).isFalse();
             nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(1_083));
@@ -76,7 +76,7 @@ class LateCallsTest {
     }
 
     @Test
-    void aCallerWhoseMachineWasSuspendedIsHeardAgain() {
+    void acceptsACallerAgainAfterItsMachineWasSuspended() {
         assertThat(calls.isLate(CALLER, numbers.next())).isFalse();
         nanos.addAndGet(TimeUnit.DAYS.toNanos(1));
         pass(Duration.ofSeconds(1));
@@ -90,7 +90,7 @@ class LateCallsTest {
     }
 
     @Test
-    void nothingIsSaidOfAVersionThatCountsItsCalls() {
+    void callsFromOlderVersionsAreNeverLate() {
         for (long call = 0; call < 3; call++) {
             assertThat(calls.isLate(CALLER, call)).isFalse();
             pass(Duration.ofMinutes(1));
@@ -98,7 +98,7 @@ class LateCallsTest {
     }
 
     @Test
-    void numbersAreNeverGivenTwice() {
+    void callIdsAreUnique() {
         long first = numbers.next();
         assertThat(numbers.next()).isGreaterThan(first);
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Requests to a leader that takes connections and answers nothing, as one does that is cut off or stopped. */
+/** Sends requests to a leader that accepts connections but never responds, like a partitioned or paused peer. */
 class LeaderClientTest {
 
     private static final Duration SOON = Duration.ofSeconds(1);
@@ -52,13 +52,13 @@ class LeaderClientTest {
     }
 
     @Test
-    void oneThatAnswersNothingHoldsUpNoOtherTimeout() throws Exception {
+    void anUnresponsiveLeaderDoesNotDelayOtherTimeouts() throws Exception {
         CompletableFuture<RaftClientReply> request = send(1);
         Duration afterIt = RatisProperties.REQUEST_TIMEOUT.plusMillis(200);
         CompletableFuture<Void> other =
                 new CompletableFuture<Void>().orTimeout(afterIt.toMillis(), TimeUnit.MILLISECONDS);
 
-        // Ratis' own timeout may come first.
+        // The Ratis timeout may fire first.
         assertThatThrownBy(() -> request.get(afterIt.plus(SOON).toMillis(), TimeUnit.MILLISECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasMessageContaining("Timeout");
@@ -67,7 +67,7 @@ class LeaderClientTest {
     }
 
     @Test
-    void isWaitedForNoLongerOnceAnotherLeads() {
+    void failsRequestsInFlightWhenTheLeaderChanges() {
         CompletableFuture<RaftClientReply> request = send(1);
 
         client.ledBy(peer.getId());

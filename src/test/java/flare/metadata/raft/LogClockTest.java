@@ -20,33 +20,33 @@ class LogClockTest {
     private long nanos = 123_000_000_000L;
     private final LogClock clock = new LogClock(1, own, () -> nanos);
 
-    /** Time goes by for all. */
+    /** Advances all clocks. */
     private void pass(long millis) {
         nanos += millis * 1_000_000;
         own.move(Duration.ofMillis(millis));
     }
 
     @Test
-    void aloneItsOwnClockCounts() {
+    void aSoleVoterUsesItsOwnClock() {
         assertThat(clock.stampMillis(List.of(1L), LOG)).isEqualTo(NOW);
     }
 
     @Test
-    void aloneItCantEndLocksByAClockThatJumpsAhead() {
+    void aSoleVoterDoesNotExpireLocksAfterAClockJump() {
         assertThat(clock.now(List.of(1L), LOG)).isEqualTo(LogTime.of(NOW));
         own.move(Duration.ofDays(3650));
         long later = NOW + Duration.ofDays(3650).toMillis();
         LogTime jumped = clock.now(List.of(1L), LOG);
         assertThat(jumped.stampMillis()).isEqualTo(later);
         assertThat(jumped.earliestMillis()).isBetween(NOW, NOW + 60_000);
-        // Put right, the log's time stays where it was, and locks still go by the clock.
+        // After the clock is corrected, log time stays ahead, and locks still follow the clock.
         own.set(SetClock.START);
         pass(5_000);
         assertThat(clock.now(List.of(1L), later)).isEqualTo(new LogTime(NOW + 5_000, NOW + 5_000));
     }
 
     @Test
-    void whereOthersVouchForItTheMedianIsCertain() {
+    void theMedianIsTrustedWhenOtherVotersAgree() {
         clock.heard(2, NOW);
         clock.heard(3, NOW);
         own.move(Duration.ofDays(3650));
@@ -54,7 +54,7 @@ class LogClockTest {
     }
 
     @Test
-    void timeStandsStillUntilAMajoritysClocksAreKnown() {
+    void timeDoesNotAdvanceUntilTheClocksOfAMajorityAreKnown() {
         assertThat(clock.stampMillis(List.of(1L, 2L), LOG)).isEqualTo(LOG);
         assertThat(clock.stampMillis(List.of(1L, 2L, 3L), LOG)).isEqualTo(LOG);
         clock.heard(9, NOW);
@@ -76,7 +76,7 @@ class LogClockTest {
     }
 
     @Test
-    void oneWrongClockOfThreeMovesNothingWhosesoeverItIs() {
+    void anySingleWrongClockOfThreeHasNoEffect() {
         clock.heard(2, NOW + 10);
         clock.heard(3, NOW + 20);
         for (long wrong : List.of(DAY, -DAY, 900_000L, -900_000L)) {
@@ -90,7 +90,7 @@ class LogClockTest {
     }
 
     @Test
-    void ofTwoTheEarlierCounts() {
+    void usesTheEarlierOfTwoClocks() {
         clock.heard(2, NOW + 10);
         own.set(Instant.ofEpochMilli(NOW + DAY));
         assertThat(clock.stampMillis(List.of(1L, 2L, 3L), LOG)).isEqualTo(NOW + 10);
@@ -99,7 +99,7 @@ class LogClockTest {
     }
 
     @Test
-    void whatOthersSaidGoesOnWithTimeAndNotWithTheOwnClock() {
+    void reportedClocksAdvanceWithMonotonicTimeNotTheLocalWallClock() {
         clock.heard(2, NOW);
         clock.heard(3, NOW);
         pass(60_000);
@@ -109,7 +109,7 @@ class LogClockTest {
     }
 
     @Test
-    void fewerThanHalfWrongNeverMoveItBeyondTheRightOnes() {
+    void aMinorityOfWrongClocksNeverMovesTimeBeyondTheCorrectOnes() {
         Random random = new Random(1);
         for (int round = 0; round < 1_000; round++) {
             int members = 3 + 2 * random.nextInt(3);

@@ -43,7 +43,7 @@ class LogDiskWatchTest {
     }
 
     @Test
-    void aLeaderWhoseDiskTakesNothingGivesUpTheLeadAndTriesAgain() {
+    void aLeaderWithAHungDiskKeepsTryingToTransferLeadership() {
         assertThat(lookFor(60)).as("nothing to write").isZero();
         appended = 9;
         assertThat(lookFor(7)).isZero();
@@ -54,7 +54,7 @@ class LogDiskWatchTest {
     }
 
     @Test
-    void aSlowDiskIsKeptAndSoIsAFollowers() {
+    void ignoresASlowDiskAndAFollowersDisk() {
         appended = 1000;
         for (int i = 0; i < 20; i++) {
             flushed++;

@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A peer loses its power as soon as it has granted a vote (reliability catalogue A12): back again, it must not grant another
- * one in that term, or two peers could lead in it. What it answered over the wire is compared with what its disk has kept.
+ * Cuts a peer's power right after it grants a vote (reliability catalogue A12). After the restart it must not grant
+ * another vote in that term, or two leaders could be elected. Compares its responses with the contents of its disk.
  * Needs root and loop devices.
  */
 @Tag("full")
@@ -47,10 +47,10 @@ class LostVotesTest {
 
     private record Vote(long term, String candidate) {}
 
-    /** Votes that the disk had not kept, and terms in which both candidates got the peer's vote. */
+    /** Counts votes, votes lost from the disk, and terms in which both candidates got the peer's vote. */
     private record Found(int votes, int forgotten, int twice) {}
 
-    /** On ext4 the peer itself sees to it that renames are kept; xfs is to be mounted so. */
+    /** On ext4 the peer makes renames durable itself. On xfs a mount option is needed. */
     @ParameterizedTest
     @CsvSource({"ext4, defaults", "xfs, wsync"})
     void votesOnceInATerm(String fileSystem, String mountOption) throws IOException {
@@ -58,10 +58,10 @@ class LostVotesTest {
         assertThat(found).isEqualTo(new Found(CYCLES / 2, 0, 0));
     }
 
-    /** The test sees what it looks for. */
+    /** Negative control: shows that the test can detect a lost vote. */
     @ParameterizedTest
     @CsvSource({"ext4, defaults", "xfs, defaults"})
-    void votesTwiceWhereRenamesAreNotKept(String fileSystem, String mountOption) throws IOException {
+    void votesTwiceIfRenamesAreNotDurable(String fileSystem, String mountOption) throws IOException {
         Found found = voteAndLosePower(fileSystem, mountOption, CONTROL_CYCLES, false);
         assertThat(found.forgotten).isPositive();
         assertThat(found.twice).isEqualTo(found.forgotten);
@@ -69,7 +69,7 @@ class LostVotesTest {
 
     private Found voteAndLosePower(String fileSystem, String mountOption, int cycles, boolean renamesKept)
             throws IOException {
-        // What Ratis would end the process for, since its disk is gone.
+        // Ratis would exit the JVM when its disk disappears.
         ExitUtils.disableSystemExit();
         int forgotten = 0;
         int twice = 0;
@@ -129,7 +129,7 @@ class LostVotesTest {
         }
     }
 
-    /** The peer's last files are closed by threads of its own, and what it mapped of them when the collector comes by. */
+    /** Retries, because the peer closes its last files asynchronously and unmaps them only on garbage collection. */
     private static void mountAgain(LoopImage image) {
         await().atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(20))
@@ -140,7 +140,7 @@ class LostVotesTest {
                 });
     }
 
-    /** On the image, which is mounted where the cluster has the peer's directory. */
+    /** Starts the peer on the image, which is mounted at the peer's directory. */
     private static RatisNode start(RaftCluster cluster) throws IOException {
         return PeerStart.start(
                 cluster.settings(VOTER),
@@ -154,7 +154,7 @@ class LostVotesTest {
                         },
                         Clock.systemUTC(),
                         RaftTransport.plain()),
-                // That its disk is gone.
+                // The peer is expected to fail when its disk disappears.
                 failure -> {});
     }
 
@@ -168,7 +168,7 @@ class LostVotesTest {
         }
     }
 
-    /** As Ratis will read it. */
+    /** Reads the stored vote in the same way as Ratis. */
     private static Vote kept(Path raft, UUID group) throws IOException {
         Path file = raft.resolve(group.toString()).resolve("current").resolve("raft-meta");
         Properties kept = new Properties();

@@ -30,7 +30,7 @@ class ProposerIdTest {
     }
 
     @Test
-    void halfOfEachIdThatAPeerDrawsNamesIt() {
+    void halfOfEachClientIdIdentifiesThePeer() {
         RaftPeerId peer = RaftPeerId.valueOf("a");
         assertThat(ProposerId.of(ProposerId.draw(peer))).isEqualTo(ProposerId.of(peer));
         assertThat(ProposerId.draw(peer)).isNotEqualTo(ProposerId.draw(peer));
@@ -38,7 +38,7 @@ class ProposerIdTest {
     }
 
     @Test
-    void votersAreNamedOnceAConfiguration() {
+    void computesVoterIdsOncePerConfiguration() {
         RaftConfiguration three = configuration(1, List.of(), "a", "b", "c");
         List<Long> first = voters.of(three);
         assertThat(first).containsExactlyInAnyOrder(named("a", "b", "c"));
@@ -46,7 +46,7 @@ class ProposerIdTest {
     }
 
     @Test
-    void otherVotersCountFromTheNextConfigurationOnAndListenersNever() {
+    void includesNewVotersFromTheNextConfigurationAndNeverListeners() {
         voters.of(configuration(1, List.of(), "a", "b", "c"));
         assertThat(voters.of(configuration(2, List.of(peer("d")), "a", "b", "c")))
                 .containsExactlyInAnyOrder(named("a", "b", "c"));

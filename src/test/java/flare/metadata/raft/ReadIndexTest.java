@@ -17,7 +17,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 
-/** Peers that answer when the test lets them. */
+/** Uses fake peers whose responses the test controls. */
 class ReadIndexTest {
 
     private final Map<String, Peer> peers = new HashMap<>();
@@ -77,7 +77,7 @@ class ReadIndexTest {
         return RaftPeer.newBuilder().setId(name).build();
     }
 
-    /** The first of so many leads in term 5. */
+    /** Creates a group whose first voter is the leader in term 5. */
     private Peer group(int voters) {
         List<RaftPeer> others = IntStream.range(1, voters)
                 .mapToObj(i -> named(String.valueOf((char) ('a' + i))))
@@ -100,7 +100,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void theLeaderAnswersOnceAMajorityKnowsOfNoLaterTerm() {
+    void theLeaderRespondsOnceAMajorityKnowsNoLaterTerm() {
         Peer leader = group(5);
         CompletableFuture<Long> read = read(leader);
         leader.arrives("b");
@@ -111,7 +111,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void eachReadAsksAnew() {
+    void eachReadNeedsANewConfirmation() {
         Peer leader = group(3);
         CompletableFuture<Long> first = read(leader);
         leader.arrives("b");
@@ -120,7 +120,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void oneThatWasDeposedUnawaresAnswersNothing() {
+    void aLeaderThatWasDeposedWithoutKnowingItConfirmsNothing() {
         Peer leader = group(3);
         peers.values().forEach(peer -> peer.term = peer == leader ? 5 : 6);
         CompletableFuture<Long> read = read(leader);
@@ -131,7 +131,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void oneThatLearnsOfItWhileItAsksAnswersNothing() {
+    void aLeaderThatStepsDownDuringTheRoundConfirmsNothing() {
         Peer leader = group(3);
         CompletableFuture<Long> read = read(leader);
         leader.leading = Optional.of(new Leading(7, 90, List.of(named("b"), named("c"))));
@@ -151,7 +151,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void aFollowerOfOneThatLeadsNoMoreGetsNoAnswer() {
+    void aFollowerOfADeposedLeaderGetsNoReadIndex() {
         Peer leader = group(3);
         leader.leading = Optional.empty();
         Peer follower = Objects.requireNonNull(peers.get("b"));
@@ -174,12 +174,12 @@ class ReadIndexTest {
     }
 
     @Test
-    void whatNobodyKnowsIsAnsweredWithNothing() {
+    void respondsToAnUnknownRequestWithAnEmptyMessage() {
         assertThat(group(3).index.answer(Message.valueOf("?"))).isCompletedWithValue(Message.EMPTY);
     }
 
     @Test
-    void aLoneVoterWithListenersAsksNobody() {
+    void aSoleVoterDoesNotAskItsListeners() {
         assertThat(read(group(1))).isCompletedWithValue(70L);
     }
 }

@@ -43,7 +43,7 @@ class RollbackCheckTest {
     }
 
     @Test
-    void itIsRefusedWhileAnotherPeerKnowsThatItHadMore() throws Exception {
+    void failsToStartIfAnotherPeerKnowsThatItsLogWasLonger() throws Exception {
         create(0);
         cluster.stop("c");
         Path older = root.resolve("older");
@@ -75,7 +75,7 @@ class RollbackCheckTest {
         await().atMost(Duration.ofSeconds(30)).until(() -> metadata.status().sessionLive());
     }
 
-    /** Through c, which has them when it is told that they are committed. */
+    /** Writes through peer c, so that c has the entries when it learns that they are committed. */
     private void create(int from) throws Exception {
         RaftMetadata metadata = Objects.requireNonNull(cluster.running.get("c"));
         for (int number = from; number < from + COMMANDS; number++) {

@@ -11,7 +11,7 @@ class SnapshotPaceTest {
     private final SnapshotPace pace = new SnapshotPace(10, 1000, () -> nowNanos);
 
     @Test
-    void isDueAfterSoManyEntriesOrBytes() {
+    void isDueAfterTheConfiguredEntriesOrBytes() {
         for (int i = 0; i < 9; i++) {
             assertThat(pace.isDueAfter(1)).isFalse();
         }
@@ -22,7 +22,7 @@ class SnapshotPaceTest {
     }
 
     @Test
-    void asksOnceAndAgainWhenNothingCameOfIt() {
+    void requestsOnceAndAgainIfNoSnapshotWasTaken() {
         assertThat(pace.isDueAfter(1000)).isTrue();
         assertThat(pace.isDueAfter(1000)).isFalse();
         nowNanos += SnapshotPace.FIRST_PAUSE.toNanos();
@@ -30,7 +30,7 @@ class SnapshotPaceTest {
     }
 
     @Test
-    void isOverdueAfterSeveralTimesAsMuch() {
+    void isOverdueAtAMultipleOfTheThreshold() {
         assertThat(pace.isDueAfter(3_999)).isTrue();
         assertThat(pace.isOverdue()).isFalse();
         assertThat(pace.isDueAfter(1)).isFalse();
@@ -38,7 +38,7 @@ class SnapshotPaceTest {
     }
 
     @Test
-    void pausesTwiceAsLongAfterEachFailureUpToALimit() {
+    void doublesTheBackoffAfterEachFailureUpToALimit() {
         Duration expected = SnapshotPace.FIRST_PAUSE;
         for (int failures = 1; failures < 20; failures++) {
             assertThat(pace.failed()).isEqualTo(expected);

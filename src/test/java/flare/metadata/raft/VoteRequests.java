@@ -16,7 +16,7 @@ import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 
-/** Asks a peer for its vote over the wire, as candidates do whose log is longer than any. */
+/** Sends vote requests to a peer over the network, as a candidate with a very long log. */
 final class VoteRequests implements AutoCloseable {
 
     private static final long LIMIT_SECONDS = 10;
@@ -36,7 +36,7 @@ final class VoteRequests implements AutoCloseable {
                 NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
     }
 
-    /** Returns when it answers to what changes nothing: whether it would vote. */
+    /** Waits until the peer responds to a pre-vote request, which changes no state. */
     void awaitVoter() {
         await().atMost(Duration.ofSeconds(LIMIT_SECONDS))
                 .pollInterval(Duration.ofMillis(5))

@@ -35,7 +35,7 @@ class DiskFsckTest {
     }
 
     @Test
-    void findsNothingWhereAllIsAsRecorded() {
+    void findsNothingIfTheDisksMatchTheRecords() {
         world.put("a", 7, 2, 1, 2);
         world.put("b", 5, 2, 3, 1);
         world.write(world.metadata.session().newBlob(), 2, 3);
@@ -51,7 +51,7 @@ class DiskFsckTest {
     }
 
     @Test
-    void namesMissingCopiesAndLostChunks() {
+    void reportsMissingCopiesAndLostChunks() {
         BlobId blob = world.put("a", 7, 2, 1, 2);
         world.node(1).copies.remove(new ChunkId(blob, 2));
         world.node(1).copies.remove(new ChunkId(blob, 6));
@@ -66,7 +66,7 @@ class DiskFsckTest {
     }
 
     @Test
-    void hasMissingCopiesMadeAgainWhereAnotherIsGood() {
+    void rebuildsMissingCopiesIfAnotherCopyIsGood() {
         BlobId blob = world.put("a", 7, 2, 1, 2);
         ChunkId lost = new ChunkId(blob, 6);
         world.node(1).copies.remove(new ChunkId(blob, 2));
@@ -83,7 +83,7 @@ class DiskFsckTest {
     }
 
     @Test
-    void aRepairFindsChunksLostWhoseOtherCopyIsCorrupt() {
+    void aRepairReportsAChunkAsLostIfItsOtherCopyIsCorrupt() {
         BlobId blob = world.put("a", 2, 2, 1, 2);
         ChunkId chunk = new ChunkId(blob, 1);
         world.node(1).copies.remove(chunk);
@@ -97,7 +97,7 @@ class DiskFsckTest {
     }
 
     @Test
-    void tellsOfALostChunkThatAnotherNodeHasACopy() {
+    void reportsAnUnrecordedCopyOfALostChunk() {
         BlobId blob = world.put("a", 1, 2, 1, 2);
         world.metadata.renew();
         ChunkId chunk = new ChunkId(blob, 0);
@@ -110,7 +110,7 @@ class DiskFsckTest {
     }
 
     @Test
-    void tellsWhatIsLostAlsoWhereNobodyCanSayOfWhat() {
+    void reportsLostChunksEvenIfTheirObjectsCannotBeLookedUp() {
         BlobId blob = world.put("a", 1, 1, 1);
         world.node(1).copies.remove(new ChunkId(blob, 0));
         world.referents = (chunks, limit) ->
@@ -122,7 +122,7 @@ class DiskFsckTest {
     }
 
     @Test
-    void namesCopiesThatNothingRefersToAndForeignOnes() {
+    void reportsOrphanAndForeignCopies() {
         world.put("a", 4, 2, 1, 2);
         BlobId cutOff = world.metadata.session().newBlob();
         world.write(cutOff, 5, 2);
@@ -141,7 +141,7 @@ class DiskFsckTest {
     }
 
     @Test
-    void saysOfWhichNodesItKnowsNothing() {
+    void reportsNodesThatItCouldNotCheck() {
         world.put("a", 4, 2, 1, 2);
         world.put("b", 2, 1, 2);
         world.node(2).up = false;
@@ -158,9 +158,9 @@ class DiskFsckTest {
                 .isEqualTo(10);
     }
 
-    /** Copies come, go and are deleted between all that it asks. */
+    /** Copies are created, moved and deleted between the calls that the check makes. */
     @Test
-    void findsNothingWrongInWhatChangesMeanwhile() {
+    void reportsNoFalsePositivesDuringConcurrentChanges() {
         for (long seed = 1; seed <= 60; seed++) {
             Changes changes = new Changes(seed);
             World changing = new World(4, 2, changes);

@@ -25,7 +25,7 @@ class OrphanSweepTest {
     private final OrphanSweep sweep = world.sweep(world.metadata);
 
     @Test
-    void freesWhatNothingRefersToAndNothingElse() {
+    void freesOnlyOrphans() {
         world.put("kept", 6, 2, 1, 2);
         BlobId uploading = world.metadata.session().newBlob();
         world.write(uploading, 1, 1);
@@ -34,7 +34,7 @@ class OrphanSweepTest {
         world.metadata.session().settle(cutOff);
         world.metadata.renew();
         World.untilIdle(sweep);
-        // The upload under way holds the write mark below the one that was cut off.
+        // The upload in flight keeps the write mark below the interrupted upload.
         assertThat(world.freed(1)).isEmpty();
         assertThat(sweep.lastPass().orElseThrow().inFlight()).isEqualTo(6);
         world.metadata.session().settle(uploading);
@@ -47,7 +47,7 @@ class OrphanSweepTest {
     }
 
     @Test
-    void aCopyThatNoRecordNamesCountsAgainWhereOthersAreMissed() {
+    void adoptsAnUnrecordedCopyIfOtherCopiesAreMissing() {
         BlobId moved = world.put("moved", 3, 2, 1, 2);
         world.metadata.renew();
         for (int ordinal = 0; ordinal < 3; ordinal++) {
@@ -61,14 +61,14 @@ class OrphanSweepTest {
         assertThat(world.ask.read(new Query.ListChunks(moved, 0, 3)))
                 .allSatisfy(chunk ->
                         assertThat(chunk.nodes()).containsExactly(new NodeId(1), new NodeId(2), new NodeId(3)));
-        // ExcessCopies trims the location where nothing is.
+        // ExcessCopies removes the location whose copy is missing.
         World.untilIdle(world.heal(world.metadata, world.placement()));
         assertThat(world.ask.read(new Query.ListChunks(moved, 0, 3)))
                 .allSatisfy(chunk -> assertThat(chunk.nodes()).containsExactly(new NodeId(2), new NodeId(3)));
     }
 
     @Test
-    void aCopyThatNoRecordNamesGoesOnceAsManyAsWantedWereVerified() {
+    void freesAnUnrecordedCopyOnceTheWantedCopiesAreVerified() {
         copyToNode3(world, 2);
         world.node(2).up = false;
         World.untilIdle(sweep);
@@ -82,9 +82,9 @@ class OrphanSweepTest {
                 .allSatisfy(chunk -> assertThat(chunk.nodes()).hasSize(2));
     }
 
-    /** What its spareness rests on may be gone by the time that the whole page is judged. */
+    /** The copies that make it redundant could be lost while the rest of the page is verified. */
     @Test
-    void aSpareCopyIsFreedBeforeTheRestOfItsPageIsJudged() {
+    void freesARedundantCopyBeforeVerifyingTheRestOfItsPage() {
         List<Integer> freedAtCall = new ArrayList<>();
         World[] watched = new World[1];
         watched[0] = withVerifications(() -> freedAtCall.add(watched[0].freed(3).size()));
@@ -94,9 +94,9 @@ class OrphanSweepTest {
         assertThat(freedAtCall).endsWith(World.SETTINGS.parallel());
     }
 
-    /** Each time may cost as much as a call may take. */
+    /** Each attempt can take a full call timeout. */
     @Test
-    void aNodeThatGivesNoAnswerIsAskedForOneCopyOfAPage() {
+    void asksAnUnresponsiveNodeForOnlyOneCopyPerPage() {
         AtomicInteger asked = new AtomicInteger();
         World worn = withVerifications(asked::incrementAndGet);
         int page = World.SETTINGS.batch();
@@ -109,7 +109,7 @@ class OrphanSweepTest {
     }
 
     @Test
-    void aFileThatCanNotBeReadKeepsNoOtherOfItsNodeFromBeingRecorded() {
+    void anUnreadableFileDoesNotPreventAdoptingTheNodesOtherCopies() {
         AtomicInteger asked = new AtomicInteger();
         World worn = withVerifications(() -> {
             if (asked.incrementAndGet() == 3) {
@@ -123,7 +123,7 @@ class OrphanSweepTest {
         assertThat(sweeping.adopted()).isEqualTo(2);
     }
 
-    /** Chunks on nodes 1 and 2, as many as wanted, and on node 3, which no record names. */
+    /** Writes chunks with their wanted copies on nodes 1 and 2, and an unrecorded copy on node 3. */
     private static void copyToNode3(World world, int chunks) {
         BlobId kept = world.put("kept", chunks, 2, 1, 2);
         world.metadata.renew();
@@ -142,7 +142,7 @@ class OrphanSweepTest {
     }
 
     @Test
-    void aBadCopyThatNoRecordNamesIsNeitherRecordedNorFreedWhileOthersAreMissed() {
+    void neitherAdoptsNorFreesABadUnrecordedCopyWhileOthersAreMissing() {
         BlobId missed = world.put("missed", 1, 2, 1, 2);
         world.metadata.renew();
         ChunkId chunk = new ChunkId(missed, 0);
@@ -154,7 +154,7 @@ class OrphanSweepTest {
     }
 
     @Test
-    void takesUploadsOfAnEndedSessionForOrphans() {
+    void treatsUploadsOfAnEndedSessionAsOrphans() {
         BlobId uploading = world.metadata.session().newBlob();
         world.write(uploading, 3, 2);
         world.metadata.replaceSession();
@@ -163,7 +163,7 @@ class OrphanSweepTest {
     }
 
     @Test
-    void stopsAtAChunkOfASessionNeverIssued() {
+    void stopsAtAChunkFromAnUnknownSession() {
         world.node(1).copies.put(new ChunkId(new BlobId(99_999, 1), 0), new MemoryNode.Copy(0, World.CHUNK_BYTES, 1));
         BlobId cutOff = world.metadata.session().newBlob();
         world.write(cutOff, 1, 1, 2);
@@ -179,7 +179,7 @@ class OrphanSweepTest {
     }
 
     @Test
-    void stopsBeforeFreeingMoreThanTheLimitAndGoesOnAtAnOperatorsWord() {
+    void stopsBeforeExceedingTheLimitAndContinuesWhenAnOperatorConfirms() {
         int tooMany = World.SETTINGS.orphanStopCount() + 1;
         BlobId cutOff = world.metadata.session().newBlob();
         world.write(cutOff, tooMany, 1);
@@ -216,7 +216,7 @@ class OrphanSweepTest {
     }
 
     @Test
-    void takesNoOrderForItsOwnThatWasGivenBeforeItStopped() {
+    void ignoresAConfirmationGivenBeforeItStopped() {
         world.resumeSweep();
         BlobId cutOff = world.metadata.session().newBlob();
         world.write(cutOff, World.SETTINGS.orphanStopCount() + 1, 1);
@@ -240,7 +240,7 @@ class OrphanSweepTest {
     }
 
     @Test
-    void whatANodeMayHaveKeptThatWasLostIsNotTakenForTooManyButWhatIsBeyondItIs() {
+    void doesNotCountOrphansLeftOnALostNodeTowardTheLimit() {
         int tooMany = World.SETTINGS.orphanStopCount() + 1;
         loseWithAllDeleted(tooMany);
         World.untilIdle(sweep);
@@ -250,7 +250,7 @@ class OrphanSweepTest {
     }
 
     @Test
-    void stopsAtTooManyBeyondWhatANodeMayHaveKept() {
+    void stopsAtTooManyOrphansBeyondThoseLeftOnALostNode() {
         int tooMany = World.SETTINGS.orphanStopCount() + 1;
         loseWithAllDeleted(tooMany);
         BlobId cutOff = world.metadata.session().newBlob();
@@ -279,7 +279,7 @@ class OrphanSweepTest {
     }
 
     @Test
-    void passesOverANodeThatIsDownAndNamesIt() {
+    void skipsAndReportsANodeThatIsDown() {
         world.node(2).up = false;
         BlobId cutOff = world.metadata.session().newBlob();
         world.write(cutOff, 1, 1, 3);
@@ -294,9 +294,9 @@ class OrphanSweepTest {
                 .contains("node 2");
     }
 
-    /** As of a disk with very many chunks: its first page takes longer than a call may. */
+    /** On a disk with very many chunks, the first page takes longer than the call timeout. */
     @Test
-    void asksAgainForAnInventoryThatTakesLong() {
+    void retriesASlowInventory() {
         World slow = withInventoriesAfter(5);
         BlobId cutOff = slow.metadata.session().newBlob();
         slow.write(cutOff, 9, 1, 2);
@@ -310,7 +310,7 @@ class OrphanSweepTest {
     }
 
     @Test
-    void passesOverNodesWhoseInventoryNeverComes() {
+    void skipsNodesWhoseInventoryNeverArrives() {
         OrphanSweep vain = withInventoriesAfter(Integer.MAX_VALUE).sweep(world.metadata);
         untilPassed(vain);
         assertThat(vain.lastPass().orElseThrow().skippedNodes()).hasSize(3);

@@ -31,7 +31,7 @@ class ReclaimWorkerTest {
     private final ReclaimWorker reclaim = world.reclaim(world.metadata);
 
     @Test
-    void deletesADeadBlobsCopiesOnceEveryReadMarkIsPast() {
+    void deletesADeadBlobsCopiesOnceEveryReadMarkHasPassed() {
         world.put("key", 9, 2, 1, 2);
         world.delete("key");
         World.untilIdle(reclaim);
@@ -47,9 +47,9 @@ class ReclaimWorkerTest {
         assertThat(reclaim.tally()).isEqualTo(new Worker.Tally(18, 0, "", java.util.Optional.empty()));
     }
 
-    /** One entry of the log has them all, and every peer applies it at once. */
+    /** The commands share one log entry, which every peer applies as a unit. */
     @Test
-    void aStepFreesNoMoreChunksThanItsBatchHoweverLargeTheDeadBlobsAre() {
+    void aStepFreesAtMostOneBatchOfChunksFromLargeBlobs() {
         int batch = World.SETTINGS.batch();
         for (int i = 0; i < batch; i++) {
             world.put("large-" + i, batch, 2, 1, 2);
@@ -62,7 +62,7 @@ class ReclaimWorkerTest {
     }
 
     @Test
-    void aStepFreesAsManySmallBlobsAsItsBatchHas() {
+    void aStepFreesAFullBatchOfSmallBlobs() {
         int batch = World.SETTINGS.batch();
         for (int i = 0; i < batch; i++) {
             world.put("small-" + i, 1, 2, 1, 2);
@@ -74,7 +74,7 @@ class ReclaimWorkerTest {
     }
 
     @Test
-    void aPinnedReaderHoldsBackWhatWasFreedUnderIt() {
+    void aPinnedReadDelaysTheDeletionOfCopiesFreedAfterIt() {
         world.put("key", 1, 2, 1, 2);
         Session.Pin pin = world.metadata.session().pin();
         world.delete("key");
@@ -91,7 +91,7 @@ class ReclaimWorkerTest {
     }
 
     @Test
-    void aNodeThatIsDownKeepsItsRowsAndTheOthersGoOn() {
+    void aNodeThatIsDownKeepsItsRowsAndDoesNotBlockOthers() {
         world.put("key", 3, 2, 1, 2);
         world.delete("key");
         World.untilIdle(reclaim);
@@ -131,7 +131,7 @@ class ReclaimWorkerTest {
     }
 
     @Test
-    void aCopyThatCanNotBeDeletedHoldsUpNoOther() {
+    void aCopyThatCannotBeDeletedDoesNotBlockOthers() {
         Set<ChunkId> bad = new HashSet<>();
         World worn = new World(3, 2, new MemoryNode.Hooks() {
             @Override
@@ -161,7 +161,7 @@ class ReclaimWorkerTest {
     }
 
     @Test
-    void rowsOfALostNodeAreClearedSinceNobodyCanConfirmThem() {
+    void clearsTheRowsOfALostNodeWithoutConfirmation() {
         world.put("key", 2, 2, 1, 2);
         world.delete("key");
         World.untilIdle(reclaim);
@@ -183,7 +183,7 @@ class ReclaimWorkerTest {
     }
 
     @Test
-    void reclaimNowLeavesExactlyWhatIsReferencedAndSaysSo() {
+    void reclaimNowLeavesExactlyTheReferencedCopiesAndReportsCompletion() {
         world.put("kept", 2, 2, 1, 2);
         world.put("gone", 2, 2, 2, 3);
         world.delete("gone");
@@ -208,7 +208,7 @@ class ReclaimWorkerTest {
     }
 
     @Test
-    void reclaimNowSaysWhatHoldsItBack() {
+    void reclaimNowReportsWhyItCannotFinish() {
         world.put("gone", 1, 2, 1, 2);
         try (Session.Pin pin = world.metadata.session().pin()) {
             world.delete("gone");
@@ -224,13 +224,13 @@ class ReclaimWorkerTest {
         }
     }
 
-    /** The first renewal's read mark is the last index before it, the second one's is past it. */
+    /** The first renewal reports the last index as its read mark, and the second reports a higher one. */
     private void renewTwice() {
         world.metadata.renew();
         world.metadata.renew();
     }
 
-    /** Once all is FREED, and no session reads what was there before. */
+    /** Returns a worker for which all copies are FREED and no longer pinned by any session. */
     private static ReclaimWorker aboutToDelete(World world) {
         ReclaimWorker reclaim = world.reclaim(world.metadata);
         World.untilIdle(reclaim);
@@ -240,7 +240,7 @@ class ReclaimWorkerTest {
     }
 
     @Test
-    void aSlowNodeHoldsUpNoOther() {
+    void aSlowNodeDoesNotBlockOthers() {
         World[] slow = new World[1];
         slow[0] = new World(2, 1, new MemoryNode.Hooks() {
             @Override
@@ -268,9 +268,9 @@ class ReclaimWorkerTest {
         assertThat(slow[0].node(1).copies).isEmpty();
     }
 
-    /** This process may have been stopped for as long: another leads then, and may have found a copy that counts again. */
+    /** This process may have been paused while a new leader adopted one of the copies. */
     @Test
-    void deletesNoMoreByAListThatIsOld() {
+    void stopsDeletingWhenItsListIsStale() {
         World[] slow = new World[1];
         slow[0] = new World(1, 1, call -> {
             if (call.equals("delete")) {
@@ -287,7 +287,7 @@ class ReclaimWorkerTest {
     }
 
     @Test
-    void reclaimNowEndsWithItsTimeThoughNodesAreNotSweptYet() {
+    void reclaimNowTimesOutEvenIfNodesAreNotSweptYet() {
         AtomicInteger pages = new AtomicInteger();
         World[] large = new World[1];
         large[0] = new World(3, 2, call -> {
@@ -304,7 +304,7 @@ class ReclaimWorkerTest {
     }
 
     @Test
-    void reclaimNowReadsCopiesInDoubtNoFasterThanTheWorkersMay() {
+    void reclaimNowVerifiesUnrecordedCopiesWithinTheRateLimit() {
         BlobId kept = world.put("kept", 2, 2, 1, 2);
         world.metadata.renew();
         for (int ordinal = 0; ordinal < 2; ordinal++) {
@@ -322,7 +322,7 @@ class ReclaimWorkerTest {
         return reclaimNow(world, World.SETTINGS.rate().bytes(), new ArrayList<>());
     }
 
-    /** On a clock that moves, and sessions renew, with each pause. */
+    /** Creates a ReclaimNow whose pauses advance the clock and renew the sessions. */
     private static ReclaimNow reclaimNow(World world, long bytesPerSecond, List<Duration> pauses) {
         return new ReclaimNow(
                 world.ask,
@@ -340,7 +340,7 @@ class ReclaimWorkerTest {
     }
 
     @Test
-    void restsWhenAllRowsAreHeldBackOnNodesOfSeveralPages() {
+    void idlesWhenSeveralPagesOfRowsAreAllPinned() {
         world.put("a", 13, 2, 1, 2);
         world.put("b", 5, 2, 2, 3);
         world.delete("a");

@@ -27,9 +27,9 @@ class RestartCheckTest {
         World.untilIdle(check);
     }
 
-    /** Also of an image from the start before, after which it counts as many starts as were recorded. */
+    /** Also covers an image from the previous start, after which the incarnation equals the recorded one. */
     @Test
-    void givesUpWhatADiskThatWasPutBackLacks() {
+    void dropsTheCopiesThatARestoredDiskLacks() {
         world.put("since", CHUNKS, 2, 2, 3);
         loseSince();
         restart();
@@ -41,7 +41,7 @@ class RestartCheckTest {
     }
 
     @Test
-    void looksAlsoAtWhatWasWrittenBesideASlowUpload() {
+    void alsoChecksChunksWrittenDuringASlowUpload() {
         world.metadata.session().newBlob();
         world.put("since", CHUNKS, 2, 2, 3);
         loseSince();
@@ -51,7 +51,7 @@ class RestartCheckTest {
     }
 
     @Test
-    void looksOnceForEachStartWhoeverLeads() {
+    void checksOncePerRestartAcrossLeaderChanges() {
         world.put("since", CHUNKS, 2, 2, 3);
         loseSince();
         World.untilIdle(check);
@@ -60,7 +60,7 @@ class RestartCheckTest {
     }
 
     @Test
-    void keepsWhatIsGoodNowhereElseAndTellsOfIt() {
+    void keepsAndReportsCopiesOfChunksWithoutAGoodCopy() {
         world.put("since", CHUNKS, 2, 2, 3);
         loseSince();
         world.node(3).copies.clear();
@@ -72,7 +72,7 @@ class RestartCheckTest {
     }
 
     @Test
-    void looksAgainAtANodeThatWentAwayMeanwhile() {
+    void rechecksANodeThatWentDownDuringTheCheck() {
         world.put("since", CHUNKS, 2, 2, 3);
         loseSince();
         restart();
@@ -85,9 +85,9 @@ class RestartCheckTest {
         assertThat(onSecond()).isEqualTo(CHUNKS);
     }
 
-    /** As after a power cut, when this node is back first. */
+    /** This happens after a power loss, when this node is the first to return. */
     @Test
-    void looksAgainOnceTheOtherCopiesAnswer() {
+    void rechecksOnceTheOtherCopiesAreReachable() {
         world.put("since", CHUNKS, 2, 2, 3);
         loseSince();
         restart();
@@ -101,9 +101,9 @@ class RestartCheckTest {
         assertThat(check.tally().left()).isZero();
     }
 
-    /** Its copies count again when it returns, and then this one is missed. */
+    /** The other node's copies are valid again when it returns, so the missing copy can then be dropped. */
     @Test
-    void looksAgainOnceTheNodeWithTheOtherCopiesIsNoLongerLost() {
+    void rechecksOnceTheNodeWithTheOtherCopiesIsNoLongerLost() {
         world.put("since", CHUNKS, 2, 2, 3);
         loseSince();
         restart();

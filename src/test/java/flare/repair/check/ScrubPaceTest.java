@@ -39,7 +39,7 @@ class ScrubPaceTest {
     }
 
     @Test
-    void readsAllInFourFifthsOfThePeriod() {
+    void finishesInFourFifthsOfThePeriod() {
         long rate = pace.bytesPerSecond(begun, 50 * TEBIBYTE, START);
         assertThat(rate * (PLANNED / 1000)).isBetween(50 * TEBIBYTE, 51 * TEBIBYTE);
     }
@@ -51,14 +51,14 @@ class ScrubPaceTest {
     }
 
     @Test
-    void catchesUpWhatItLostButNotAllAtOnce() {
+    void catchesUpAfterADelayAtALimitedRate() {
         long held = 50 * TEBIBYTE;
         long evenly = pace.bytesPerSecond(begun, held, START);
         ScrubState half = checked(begun, held / 2);
         assertThat(pace.bytesPerSecond(half, held, START + PLANNED / 2)).isBetween(evenly - 1, evenly + 1);
         assertThat(pace.bytesPerSecond(half, held, START + 3 * PLANNED / 4)).isBetween(2 * evenly - 9, 2 * evenly + 9);
         assertThat(pace.bytesPerSecond(half, held, START + PLANNED + 1)).isBetween(4 * evenly - 9, 4 * evenly + 9);
-        // Ahead of its time it does not slow down: what is written meanwhile wants to be read, too.
+        // A pass that is ahead of schedule does not slow down, because newly written data must be read too.
         assertThat(pace.bytesPerSecond(checked(begun, held), held, START + 1)).isEqualTo(evenly);
     }
 
@@ -71,7 +71,7 @@ class ScrubPaceTest {
     }
 
     @Test
-    void aPassByHandGoesAsFastAsRepairMay() {
+    void aManualPassRunsAtTheRepairRate() {
         assertThat(pace.bytesPerSecond(fresh.begin(START, 7), TEBIBYTE, START))
                 .isEqualTo(World.SETTINGS.rate().bytes());
     }
@@ -89,14 +89,14 @@ class ScrubPaceTest {
     }
 
     @Test
-    void aPassThatCouldNotAskAllNodesIsFollowedSoon() {
+    void aPassThatCouldNotReachAllNodesIsRepeatedSoon() {
         ScrubState some = ended(START, START + 5_000, 1);
         assertThat(pace.isDue(some, START + PERIOD / 8 - 1)).isFalse();
         assertThat(pace.isDue(some, START + PERIOD / 8)).isTrue();
     }
 
     @Test
-    void saysWhatIsLateAndWhatIsOverdue() {
+    void detectsLateAndOverduePasses() {
         assertThat(pace.isLate(begun, START + PLANNED)).isFalse();
         assertThat(pace.isLate(begun, START + PLANNED + 1)).isTrue();
         assertThat(pace.isOverdue(fresh, START)).isFalse();
@@ -108,7 +108,7 @@ class ScrubPaceTest {
     }
 
     @Test
-    void aPassOfAClockThatWasAheadPutsNoneOff() {
+    void aPassDatedInTheFutureDoesNotDelayTheNext() {
         long year = Duration.ofDays(365).toMillis();
         ScrubState ahead = ended(START + year, START + year + 10, 0);
         assertThat(pace.isDue(ahead, START)).isTrue();
@@ -119,7 +119,7 @@ class ScrubPaceTest {
     }
 
     @Test
-    void whatIsKeptReadsBackAsItWas() {
+    void stateSurvivesARoundTripThroughTheCursor() {
         ScrubState state = ended(START, START + 77, 3).begin(START + PERIOD, 5);
         ScrubState far = new ScrubState(
                 true,

@@ -28,7 +28,7 @@ class ScrubWorkerTest {
     private static final long START = 1_750_000_000_000L;
     private static final Duration PERIOD = Duration.ofDays(7);
     private static final int CHUNK_BYTES = World.CHUNK_BYTES;
-    /** Two copies of a chunk a second. */
+    /** A rate of two chunk copies per second. */
     private static final ScrubSettings SETTINGS = new ScrubSettings(true, PERIOD, new ByteSize(2L * CHUNK_BYTES), 2);
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
@@ -48,7 +48,7 @@ class ScrubWorkerTest {
                 world.metadata.term());
     }
 
-    /** Steps until the worker rests, with the time its pauses take. */
+    /** Runs the worker until it is idle, advancing the clock by each pause. */
     private void untilIdle() {
         for (int i = 0; i < 10_000; i++) {
             if (!go()) {
@@ -58,7 +58,7 @@ class ScrubWorkerTest {
         throw new AssertionError("never rests: " + scrub.tally());
     }
 
-    /** Answers whether there is more. */
+    /** Runs one step and returns true if more work remains. */
     private boolean go() {
         if (scrub.step() instanceof Step.Paced paced) {
             world.nowNanos += paced.pause().toNanos();
@@ -94,7 +94,7 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void checksEveryCopyOnceAndThenRests() {
+    void checksEveryCopyOnceAndThenIdles() {
         world.put("key", 30, 2, 1, 2);
         world.put("other", 5, 2, 3, 4);
         untilIdle();
@@ -116,14 +116,14 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void goesAtItsRate() {
+    void keepsToItsRate() {
         world.put("key", 30, 2, 1, 2);
         untilIdle();
         assertThat(Duration.ofNanos(world.nowNanos)).isBetween(Duration.ofSeconds(29), Duration.ofSeconds(31));
     }
 
     @Test
-    void dropsWhatIsCorruptOrMissingAndHealingMakesItAnew() {
+    void dropsCorruptOrMissingCopiesAndHealingRebuildsThem() {
         world.put("key", 10, 2, 1, 2);
         corrupt(1, chunk(3));
         world.node(2).copies.remove(chunk(7));
@@ -182,7 +182,7 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void keepsABadCopyWhileNoOtherIsKnownToBeGoodAndLooksAgainSoon() {
+    void keepsABadCopyWhileNoOtherIsKnownToBeGoodAndRechecksSoon() {
         world.put("key", 1, 2, 1, 2);
         corrupt(1, chunk(0));
         world.node(2).up = false;
@@ -199,7 +199,7 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void asksNoLostNodes() {
+    void skipsLostNodes() {
         world.put("key", 4, 2, 1, 2);
         world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
         world.node(2).up = false;
@@ -209,11 +209,11 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void countsNothingThatIsDeletedWhileItIsChecked() {
+    void ignoresCopiesThatAreDeletedDuringTheCheck() {
         world.put("key", 4, 2, 1, 2);
         world.put("other", 1, 2, 1, 2);
         scrub.step();
-        // The page was read with all of them.
+        // The page that the worker has already read contains all of the chunks.
         world.delete("key");
         World.untilIdle(world.reclaim(world.metadata));
         world.metadata.renew();
@@ -227,7 +227,7 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void goesOnWhereAnotherCoordinatorLeftIt() {
+    void resumesAnotherCoordinatorsPass() {
         world.put("key", 60, 2, 1, 2);
         corrupt(1, chunk(2));
         for (int i = 0; i < 25; i++) {
@@ -247,7 +247,7 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void aCoordinatorWhoseTermIsOverTurnsNothingBack() {
+    void aDeposedCoordinatorCannotOverwriteProgress() {
         world.put("key", 60, 2, 1, 2);
         scrub.step();
         ScrubState before = kept();
@@ -260,7 +260,7 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void leavesNothingOutWhereAStepFailed() {
+    void skipsNothingAfterAFailedStep() {
         world.put("key", 10, 2, 1, 2);
         corrupt(1, chunk(0));
         assertThat(go()).isTrue();
@@ -277,7 +277,7 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void restsWhilePausedAndGoesOnWhereItWas() {
+    void idlesWhilePausedAndResumesAtTheSamePosition() {
         world.put("key", 60, 2, 1, 2);
         go();
         order(WorkerAction.PAUSE);
@@ -291,7 +291,7 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void beginsAnewWhenOrderedAndEndsAPause() {
+    void aStartCommandRestartsThePassAndEndsAPause() {
         world.put("key", 20, 2, 1, 2);
         go();
         go();
@@ -308,7 +308,7 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void anOrderedPassForgetsNoDamageThatTheOneItReplacesFound() {
+    void aRestartedPassKeepsTheDamageThatThePreviousOneFound() {
         world.put("key", 20, 1, 1);
         corrupt(1, chunk(0));
         go();
@@ -320,7 +320,7 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void beginsNoPassByItselfWhereItIsOff() {
+    void startsNoScheduledPassWhenDisabled() {
         world.put("key", 2, 2, 1, 2);
         scrub = worker(new ScrubSettings(false, PERIOD, ByteSize.mebibytes(1), 1));
         assertThat(go()).isFalse();
@@ -332,7 +332,7 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void aLatePassLeavesOutWhatCameSinceItBegan() {
+    void aLatePassSkipsChunksWrittenSinceItStarted() {
         world.put("old", 30, 2, 1, 2);
         world.metadata.renew();
         go();
@@ -363,7 +363,7 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void tellsHowFarItIs() {
+    void reportsItsProgress() {
         ScrubPace pace = new ScrubPace(SETTINGS, World.SETTINGS);
         world.put("key", 20, 2, 1, 2);
         assertThat(report(pace).state()).isEqualTo(ScrubReport.State.WAITING);
@@ -394,7 +394,7 @@ class ScrubWorkerTest {
     }
 
     @Test
-    void takesAPassOverNothingForAPass() {
+    void completesAPassOverAnEmptyCluster() {
         untilIdle();
         assertThat(kept().last().endedMillis()).isPositive();
     }

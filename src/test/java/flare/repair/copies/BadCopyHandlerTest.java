@@ -17,9 +17,9 @@ class BadCopyHandlerTest {
 
     private final World world = new World(3, 2);
 
-    /** Its record was read before: the node it was on has none any more, and nobody has asked the one that has. */
+    /** The record is stale: the old node no longer has the copy, and the new node was not asked. */
     @Test
-    void callsNoChunkDamagedWhoseGoodCopyHasMovedAway() {
+    void doesNotReportAChunkAsDamagedIfItsGoodCopyHasMoved() {
         world.put("key", 1, 2, 1, 2);
         List<ChunkRecord> read = world.records();
         world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));

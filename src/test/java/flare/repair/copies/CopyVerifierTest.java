@@ -31,7 +31,7 @@ class CopyVerifierTest {
     private static final Duration LIMIT = Duration.ofMillis(200);
     private final Map<NodeId, DataNode> nodes = new HashMap<>();
 
-    /** Nothing but its checks is asked for. */
+    /** Adds a node that supports only verification. */
     private void node(int id, Function<ChunkId, CompletionStage<CopyReceipt>> verify) {
         nodes.put(new NodeId(id), (DataNode) Proxy.newProxyInstance(
                 DataNode.class.getClassLoader(), new Class<?>[] {DataNode.class}, (proxy, method, arguments) -> {
@@ -72,7 +72,7 @@ class CopyVerifierTest {
     }
 
     @Test
-    void tellsGoodFromBadAndBadFromUnknown() {
+    void distinguishesGoodBadAndUnknownCopies() {
         node(1, CopyVerifierTest::good);
         node(2, chunk -> CompletableFuture.completedStage(new CopyReceipt(10, 77)));
         node(3, chunk -> CompletableFuture.completedStage(new CopyReceipt(9, chunk.ordinal())));
@@ -101,7 +101,7 @@ class CopyVerifierTest {
     }
 
     @Test
-    void asksEachNodeForAFewAtATimeAndAllNodesAtOnce() {
+    void verifiesAFewCopiesPerNodeOnAllNodesInParallel() {
         AtomicInteger onOne = new AtomicInteger();
         AtomicInteger mostOnOne = new AtomicInteger();
         AtomicInteger onAll = new AtomicInteger();
@@ -130,7 +130,7 @@ class CopyVerifierTest {
     }
 
     @Test
-    void asksANodeThatIsSilentOnlyOnce() {
+    void asksAnUnresponsiveNodeOnlyOnce() {
         AtomicInteger asked = new AtomicInteger();
         node(1, chunk -> {
             asked.incrementAndGet();

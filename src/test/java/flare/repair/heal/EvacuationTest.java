@@ -30,7 +30,7 @@ class EvacuationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LOST", "DRAINING"})
-    void bothCopiesStayInZonesOfTheirOwn(NodeState leaves) {
+    void keepsBothCopiesInSeparateZones(NodeState leaves) {
         for (int node = 1; node <= 4; node++) {
             String zone = node <= 2 ? "a" : "b";
             world.ask.submit(new Command.PlaceNode(new NodeId(node), Optional.of(zone), Optional.empty()));
@@ -45,7 +45,7 @@ class EvacuationTest {
                 .allSatisfy(chunk -> assertThat(chunk.nodes()).containsExactlyInAnyOrder(new NodeId(2), new NodeId(3)));
     }
 
-    /** As after the wanted copies were lowered: there are trims for days. */
+    /** Lowering the copies setting can fill the queue with days of trimming. */
     @Test
     void aLongQueueDoesNotHoldUpALostNodesChunks() {
         world.put("lost", 8, 2, 1, 2);
@@ -57,7 +57,7 @@ class EvacuationTest {
     }
 
     @Test
-    void writesThatLackCopiesDoNotHoldUpANodeThatIsDrained() {
+    void underReplicatedWritesDoNotHoldUpADrain() {
         world.put("drained", 40, 2, 1, 2);
         drain(2);
         for (int i = 0; i < 60; i++) {
@@ -69,7 +69,7 @@ class EvacuationTest {
     }
 
     @Test
-    void makesNoNewCopyWhereHealingTakesOneAwayAnyhow() {
+    void createsNoNewCopyIfHealingWillRemoveTheExcessAnyway() {
         world.put("key", 100, 2, 1, 2, 3);
         drain(2);
         steps(80);
@@ -79,7 +79,7 @@ class EvacuationTest {
     }
 
     @Test
-    void aNodeLostMeanwhileGoesBeforeOneThatIsDrained() {
+    void aNewlyLostNodeHasPriorityOverADrainingNode() {
         world.put("lost", 4, 2, 1, 4);
         world.put("drained", 400, 2, 1, 3);
         drain(3);
@@ -91,7 +91,7 @@ class EvacuationTest {
     }
 
     @Test
-    void goesOnAtOnceWhenASourceAnswersAgain() {
+    void resumesImmediatelyWhenASourceReturns() {
         world.put("key", 8, 2, 1, 2);
         lose(2);
         world.node(1).up = false;
@@ -104,7 +104,7 @@ class EvacuationTest {
     }
 
     @Test
-    void chunksThatAreBeingDeletedHaveNoCopyToMiss() {
+    void ignoresChunksThatAreBeingDeleted() {
         world.put("gone", 3, 2, 3, 4);
         world.put("key", 8, 2, 1, 2);
         world.delete("gone");
@@ -126,7 +126,7 @@ class EvacuationTest {
         world.ask.submit(new Command.SetNodeState(new NodeId(node), NodeState.DRAINING));
     }
 
-    /** Each takes as long as what it moves does at the rate. */
+    /** Runs steps, advancing the clock by the time that each step's bytes take at the rate limit. */
     private void steps(int count) {
         for (int i = 0; i < count; i++) {
             heal.step();
@@ -134,7 +134,7 @@ class EvacuationTest {
         }
     }
 
-    /** What the placement actor decides, in this thread. */
+    /** Returns the placement actor's decisions, computed in the calling thread. */
     private Placement overZones() {
         BehaviorTestKit<PlacementActor.Command> actor = BehaviorTestKit.create(
                 PlacementActor.create(Strategy.ROUND_ROBIN, new SlowNodeTracker("writes", () -> world.nowNanos)));

@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Copies that were planned and not made, or made and not recorded: what healing does with them. */
+/** Tests how healing resolves copies that were planned but not created, or created but not recorded. */
 class HealLeftoversTest {
 
     private final World world = new World(4, 3);
     private final HealWorker heal = world.heal(world.metadata, world.placement());
 
     @Test
-    void givesUpWhatADeadCoordinatorLeftBehind() {
+    void abandonsThePlansOfADeadCoordinator() {
         world.put("key", 1, 2, 1);
         ChunkId chunk = world.records().get(0).id();
         world.ask.submit(new Command.PlanCopy(chunk, new NodeId(2), world.metadata.term()));
@@ -35,7 +35,7 @@ class HealLeftoversTest {
     }
 
     @Test
-    void whatADeadCoordinatorLeftIsRecordedWhereItIsGood() {
+    void recordsADeadCoordinatorsCopyIfItIsGood() {
         world.put("key", 1, 1, 1);
         ChunkId chunk = world.records().get(0).id();
         world.ask.submit(new Command.PlanCopy(chunk, new NodeId(2), world.metadata.term()));
@@ -56,7 +56,7 @@ class HealLeftoversTest {
     }
 
     @Test
-    void whatWasLeftOnANodeThatIsSilentHidesNothingBehindIt() {
+    void leftoversOnAnUnreachableNodeDoNotHideOthers() {
         int more = World.SETTINGS.batch() + 1;
         world.put("silent", more, 1, 1);
         world.put("key", 1, 1, 1);
@@ -71,9 +71,9 @@ class HealLeftoversTest {
                 .allMatch(row -> row.node().equals(new NodeId(2)));
     }
 
-    /** Its step had stopped waiting: nobody pulls for the row, and no other copy may go to the node meanwhile. */
+    /** The step has timed out, so nothing pulls the copy, and the row blocks any other copy to that node. */
     @Test
-    void givesUpAPlanCommittedAfterItsStepHadStoppedWaiting() {
+    void abandonsAPlanThatWasCommittedAfterItsStepTimedOut() {
         world.put("key", 1, 2, 1);
         LatePlan late = new LatePlan(world.metadata);
         HealWorker impatient = world.heal(late, world.placement());
@@ -101,13 +101,13 @@ class HealLeftoversTest {
         assertThat(world.records().get(0).nodes()).hasSize(1);
         world.nowNanos += World.SETTINGS.interval().toNanos() * 5;
         World.untilIdle(heal);
-        // Node 2's copy is on its way out; another node takes the new one.
+        // Node 2's copy is waiting to be deleted, so another node gets the new copy.
         assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(1), new NodeId(3));
     }
 
-    /** As after a backup from before the copy moved, or where the node came back from being LOST. */
+    /** This happens after restoring a backup from before the copy moved, or when a LOST node returns. */
     @Test
-    void aPlanWhoseTargetHasAGoodCopyAlreadyRecordsIt() {
+    void recordsAGoodCopyThatThePlansTargetAlreadyHas() {
         world.put("key", 1, 2, 1);
         ChunkId chunk = world.records().get(0).id();
         world.node(2)

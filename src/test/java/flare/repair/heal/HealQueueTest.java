@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class HealQueueTest {
 
-    /** Time that each look at the queue takes, and each copy. */
+    /** Simulated durations of one queue read and of one copy. */
     private Duration look = Duration.ZERO;
 
     private Duration pull = Duration.ZERO;
@@ -42,7 +42,7 @@ class HealQueueTest {
     }
 
     @Test
-    void chunksThatCantBeHealedHoldUpNoOthersHoweverManyTheyAre() {
+    void anyNumberOfUnhealableChunksDoesNotBlockOthers() {
         world.put("hopeless", 5_100, 3, 4);
         world.node(4).up = false;
         world.put("hopeful", 2, 3, 1, 2);
@@ -53,7 +53,7 @@ class HealQueueTest {
     }
 
     @Test
-    void chunksThatNobodyNeedsAnyMoreArePassedOver() {
+    void skipsChunksThatAreNoLongerNeeded() {
         world.put("deleted", 5_100, 3, 1, 2);
         world.put("kept", 2, 3, 1, 2);
         world.delete("deleted");
@@ -63,7 +63,7 @@ class HealQueueTest {
     }
 
     @Test
-    void chunksThatFailHoldUpNoOthers() {
+    void failingChunksDoNotBlockOthers() {
         world.put("bad", 30, 3, 1);
         world.node(1).copies.clear();
         world.put("good", 2, 3, 1, 2);
@@ -92,7 +92,7 @@ class HealQueueTest {
     }
 
     @Test
-    void restsFourTimesAsLongAsItLookedInVainUnlessANodeComes() {
+    void backsOffForFourTimesTheWastedScanTimeUnlessANodeIsAdded() {
         world.put("hopeless", 10, 3, 4);
         world.node(4).up = false;
         look = Duration.ofSeconds(10);
@@ -110,7 +110,7 @@ class HealQueueTest {
     }
 
     @Test
-    void goesBackToChunksWithFewerCopiesThatCameMeanwhile() {
+    void returnsToNewChunksWithFewerCopies() {
         world.put("two", 40, 3, 1, 2);
         pull = World.SETTINGS.interval();
         heal.step();
@@ -123,14 +123,14 @@ class HealQueueTest {
     }
 
     @Test
-    void goesOnBehindWhatItTriedInVainForFourTimesAsLong() {
+    void continuesPastFailedChunksForFourTimesTheWastedTime() {
         world.put("bad", 4, 3, 1);
         world.node(1).copies.clear();
         world.put("good", 40, 3, 1, 2);
         pull = Duration.ofMinutes(1);
         heal.step();
         assertThat(placed).hasSize(4);
-        // Each step takes as long as the one in vain; one more, since the interval comes on top.
+        // Each step takes as long as the failed one. One more step is needed because the interval is added.
         for (int i = 0; i < 5; i++) {
             heal.step();
         }
@@ -140,7 +140,7 @@ class HealQueueTest {
     }
 
     @Test
-    void aFewThatFailDoNotKeepItFromGoingBack() {
+    void aFewFailuresDoNotPreventReturningToTheHead() {
         world.put("bad", 1, 3, 1);
         world.node(1).copies.clear();
         world.put("two", 40, 3, 1, 2);
@@ -155,7 +155,7 @@ class HealQueueTest {
                 .isEqualTo(List.of(new NodeId(1), new NodeId(2)));
     }
 
-    /** Metadata that takes its time over the queue. */
+    /** Metadata whose queue reads take simulated time. */
     private final class Watched implements Metadata {
 
         private final InMemoryMetadata metadata;

@@ -42,14 +42,14 @@ class HealWorkerTest {
     }
 
     @Test
-    void countsWhatIsLeftBeyondThePageItWorksOn() {
+    void countsRemainingWorkBeyondTheCurrentPage() {
         world.put("key", 2 * World.SETTINGS.batch(), 2, 1);
         heal.step();
         assertThat(heal.tally().left()).isEqualTo(World.SETTINGS.batch());
     }
 
     @Test
-    void chunksOfAStepAreSpreadOverItsTime() {
+    void spreadsThePullsOfAStepOverTime() {
         List<Long> pulls = new ArrayList<>();
         World slow = new World(3, 2, call -> {
             if (call.equals("pull")) {
@@ -57,7 +57,7 @@ class HealWorkerTest {
             }
         });
         slow.put("key", 3, 2, 1);
-        // A chunk each 50 ms, so that a step may move all three: begun 25 ms after each other.
+        // At one chunk per 50 ms, one step moves all three, and their pulls start 25 ms apart.
         slow.heal(new ByteSize(20L * World.CHUNK_BYTES)).step();
         assertThat(pulls).hasSize(3);
         assertThat(pulls.get(2) - pulls.get(0)).isGreaterThan(45_000_000L);
@@ -79,7 +79,7 @@ class HealWorkerTest {
     }
 
     @Test
-    void takesAnotherSourceWhenOneIsBadAndDropsTheBadCopyAfterwards() {
+    void usesAnotherSourceIfOneIsBadAndThenDropsTheBadCopy() {
         world.put("key", 1, 3, 1, 2);
         ChunkId chunk = world.records().get(0).id();
         world.node(1).copies.put(chunk, new MemoryNode.Copy(0, World.CHUNK_BYTES, 0));
@@ -103,7 +103,7 @@ class HealWorkerTest {
     }
 
     @Test
-    void oneHopelessChunkDoesNotHoldUpTheOthers() {
+    void anUnhealableChunkDoesNotBlockOthers() {
         for (int i = 0; i < 12; i++) {
             world.put("hopeless-" + i, 1, 3, 4);
         }
@@ -118,16 +118,16 @@ class HealWorkerTest {
         world.ask.submit(new Command.SetClusterSettings(Optional.of(2), Optional.empty()));
     }
 
-    /** The chunk's row may say so only after the policy's walk. */
+    /** The chunk's row reflects the new setting only after the policy worker's scan. */
     @Test
-    void takesNothingAwayWhereMoreCopiesAreWantedAgain() {
+    void removesNoCopiesAfterTheCopiesSettingIsRaisedAgain() {
         world.put("key", 1, 2, 1, 2, 3);
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).hasSize(3);
     }
 
     @Test
-    void takesAwayCopiesBeyondThoseWanted() {
+    void removesExcessCopies() {
         wantTwoCopies();
         world.put("key", 3, 2, 1, 2, 3);
         World.untilIdle(heal);
@@ -142,7 +142,7 @@ class HealWorkerTest {
     }
 
     @Test
-    void takesAwayTheBadOneOfTooManyCopies() {
+    void removesTheBadCopyWhenThereAreTooMany() {
         wantTwoCopies();
         world.put("key", 1, 2, 1, 2, 3);
         ChunkId chunk = world.records().get(0).id();
@@ -152,7 +152,7 @@ class HealWorkerTest {
     }
 
     @Test
-    void keepsAllCopiesWhereFewerThanWantedAreKnownToBeGood() {
+    void keepsAllCopiesIfFewerThanWantedAreKnownToBeGood() {
         wantTwoCopies();
         world.put("key", 1, 2, 1, 2, 3);
         ChunkId chunk = world.records().get(0).id();
@@ -168,7 +168,7 @@ class HealWorkerTest {
     }
 
     @Test
-    void takesTheCopyOffANodeThatLeavesBeforeOthers() {
+    void removesTheCopyOnALeavingNodeFirst() {
         wantTwoCopies();
         world.put("key", 1, 2, 1, 2, 3);
         world.ask.submit(new Command.SetNodeState(new NodeId(1), NodeState.DRAINING));
@@ -189,7 +189,7 @@ class HealWorkerTest {
     }
 
     @Test
-    void beginsWithWhatHasASingleCopyElsewhereThanOnLostNodes() {
+    void startsWithChunksThatHaveOneCopyOutsideLostNodes() {
         world.put("two", World.SETTINGS.batch(), 3, 1, 3, 2);
         world.put("one", 1, 2, 3, 2);
         world.node(2).up = false;
@@ -213,9 +213,9 @@ class HealWorkerTest {
         }
     }
 
-    /** It may come back when the others are gone, and what was dropped is deleted. */
+    /** The node may return after the other copies are lost, and a dropped copy would then be deleted. */
     @Test
-    void keepsALostCopyWhereNoNodeCanTakeAnother() {
+    void keepsALostCopyIfNoNodeCanAcceptAReplacement() {
         world.put("key", 1, 4, 1, 2, 3, 4);
         world.node(2).up = false;
         world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
@@ -226,7 +226,7 @@ class HealWorkerTest {
     }
 
     @Test
-    void keepsALostNodesLocationWhereItIsTheLast() {
+    void keepsALostNodesLocationIfItIsTheLast() {
         world.put("key", 1, 2, 2);
         world.node(2).up = false;
         world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
@@ -235,7 +235,7 @@ class HealWorkerTest {
     }
 
     @Test
-    void saysWhichChunkHasNoCopyButOnLostNodes() {
+    void reportsAChunkWithCopiesOnlyOnLostNodes() {
         world.put("key", 1, 1, 2);
         world.put("other", 5, 2, 1, 2);
         world.node(2).up = false;
@@ -250,7 +250,7 @@ class HealWorkerTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LOST", "DRAINING"})
-    void copiesOnNodesThatLeaveAreLeftToDo(NodeState leaves) {
+    void countsCopiesOnLeavingNodesAsRemainingWork(NodeState leaves) {
         world.put("key", 100, 2, 1, 2);
         world.ask.submit(new Command.SetNodeState(new NodeId(2), leaves));
         heal.step();
@@ -260,14 +260,14 @@ class HealWorkerTest {
     }
 
     @Test
-    void whatIsLeftIsNeverLessThanNothing() {
+    void remainingWorkIsNeverNegative() {
         world.put("key", World.SETTINGS.batch() - 1, 3, 1);
         heal.step();
         heal.step();
         assertThat(heal.tally().left()).isZero();
     }
 
-    /** Were it dropped, the sweep would delete the one good copy as an orphan when the node comes back. */
+    /** If the location were dropped, the sweep would delete the only good copy when the node returns. */
     @Test
     void keepsALostNodesLocationWhileNoOtherCopyIsKnownToBeGood() {
         world.put("key", 1, 2, 1, 2);
@@ -291,7 +291,7 @@ class HealWorkerTest {
     }
 
     @Test
-    void aLostNodeThatHasNoCopiesAnyMoreStopsNothing() {
+    void aLostNodeWithoutCopiesDoesNotStopRepair() {
         world.put("key", 1, 2, 1);
         world.ask.submit(new Command.SetNodeState(new NodeId(3), NodeState.LOST));
         world.ask.submit(new Command.SetNodeState(new NodeId(4), NodeState.LOST));
@@ -318,7 +318,7 @@ class HealWorkerTest {
     }
 
     @Test
-    void restsFourTimesAsLongAsAWalkThatMovedNothingTook() {
+    void backsOffForFourTimesTheDurationOfAScanWithoutProgress() {
         world.put("key", 5, 2, 1, 2);
         world.ask.submit(new Command.SetNodeState(new NodeId(1), NodeState.DRAINING));
         List<ChunkId> asked = new ArrayList<>();

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A chunk with two copies, one of them on a node that takes connections and answers nothing. */
+/** Heals a chunk with two copies, one of them on a node that accepts connections but never responds. */
 class HungSourceTest {
 
     private static final ChunkId CHUNK = new ChunkId(new BlobId(1, 1), 0);
@@ -60,7 +60,8 @@ class HungSourceTest {
     }
 
     @Test
-    void aTargetInTheLeadersProcessIsNotTakenForHungAndGetsTheOtherCopy(@TempDir Path directory) throws IOException {
+    void aTargetInTheLeadersProcessIsNotConsideredHungAndUsesTheOtherSource(@TempDir Path directory)
+            throws IOException {
         PullTargets targets = new PullTargets(node -> true, Duration.ofMinutes(1));
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 LocalDataNode good = node(directory.resolve("good"), Optional.empty());
@@ -86,7 +87,7 @@ class HungSourceTest {
         return new PullOrder(source, url, copy.length(), copy.crc32c(), 5);
     }
 
-    /** @param peer that it pulls from without a connection */
+    /** @param peer a node in the same process, from which this node pulls without a connection */
     private LocalDataNode node(Path directory, Optional<LocalDataNode> peer) {
         FileChunkStore store = FileChunkStore.open(directory, Optional.empty(), settings, Clock.systemUTC());
         store.adoptCluster(CLUSTER);

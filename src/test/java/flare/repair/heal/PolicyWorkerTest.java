@@ -38,7 +38,7 @@ class PolicyWorkerTest {
     }
 
     @Test
-    void oldObjectsGetTheCopiesThatAreWantedNowAndLoseThoseThatAreNot() {
+    void appliesAChangedCopiesSettingToExistingObjects() {
         world.put("key", 9, 2, 1, 2);
         world.put("other", 2, 2, 3, 4);
         align();
@@ -53,7 +53,7 @@ class PolicyWorkerTest {
     }
 
     @Test
-    void refusesMoreCopiesThanNodesAreActive() {
+    void rejectsMoreCopiesThanThereAreActiveNodes() {
         assertThatThrownBy(() -> copies(5))
                 .isInstanceOfSatisfying(
                         FlareException.class, e -> assertThat(e.fault()).isEqualTo(Fault.CONFLICT));
@@ -66,7 +66,7 @@ class PolicyWorkerTest {
     }
 
     @Test
-    void goesOnWhereAnotherCoordinatorLeftIt() {
+    void resumesAnotherCoordinatorsScan() {
         for (int i = 0; i < 12; i++) {
             world.put("key" + i, 1, 2, 1, 2);
         }
@@ -88,9 +88,9 @@ class PolicyWorkerTest {
         assertThat(policy.tally().done()).isEqualTo(8);
     }
 
-    /** A process that had not heard of the change yet. */
+    /** The writing process has not seen the changed setting yet. */
     @Test
-    void alignsWhatWasWrittenByTheOldNumberBehindItsBack() {
+    void updatesChunksThatWereWrittenWithTheOldSetting() {
         world.put("key", 2, 2, 1, 2);
         copies(3);
         align();

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Node 3 takes pulls and answers none. */
+/** Node 3 accepts pulls but never completes them. */
 class PullTargetsTest {
 
     private final AtomicInteger pulls = new AtomicInteger();
@@ -35,10 +35,10 @@ class PullTargetsTest {
         HealWorker heal = world.heal(world.metadata, world.placement());
         World.untilIdle(heal);
         assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(World.SETTINGS.pullTimeout());
-        // Those of the first step failed with it; the others went to node 4.
+        // The chunks of the first step failed with node 3, and the others went to node 4.
         assertThat(world.records().stream().filter(chunk -> chunk.nodes().contains(new NodeId(4))))
                 .hasSize(12 - World.SETTINGS.batch());
-        // What it has of them only it can tell.
+        // The plans stay PENDING, because only node 3 can tell which of the copies it has.
         assertThat(world.ask.read(new Query.ListPending(12))).hasSize(World.SETTINGS.batch());
         world.node(3).up = true;
         world.nowNanos += World.SETTINGS.interval().toNanos();
@@ -46,9 +46,9 @@ class PullTargetsTest {
         assertThat(world.ask.read(new Query.ListPending(1))).isEmpty();
     }
 
-    /** As behind a firewall between nodes, which the leader does not see. */
+    /** Simulates a firewall between data nodes, which the leader cannot see. */
     @Test
-    void aTargetThatReachesNoSourceIsPassedOver() {
+    void skipsATargetThatCannotReachAnySource() {
         world.node(3).hangs = false;
         world.node(3).cutOff.addAll(List.of(1, 2));
         world.put("key", 12, 3, 1, 2);
@@ -56,7 +56,7 @@ class PullTargetsTest {
         ReclaimWorker reclaim = world.reclaim(world.metadata);
         for (int round = 0; round < 4; round++) {
             World.untilIdle(heal);
-            // What the last try left on node 3 bars it no more.
+            // The FREED row from the last attempt no longer blocks node 3.
             world.metadata.renew();
             world.metadata.renew();
             World.untilIdle(reclaim);
@@ -66,11 +66,11 @@ class PullTargetsTest {
     }
 
     @Test
-    void aTargetThatLetAPullRunOutOfTimeIsGivenNoOther() {
+    void aTargetWhosePullTimedOutGetsNoMorePulls() {
         world.put("key", 12, 3, 1, 2);
         HealWorker heal = world.heal(Duration.ofSeconds(1));
         heal.step();
-        // As many as go at once: none from the other source, none for the step's last chunk.
+        // Only the first parallel pulls start. None is retried from the other source, and the last chunk gets none.
         assertThat(pulls).hasValue(World.SETTINGS.parallel());
         World.untilIdle(heal);
         assertThat(pulls).hasValue(World.SETTINGS.parallel() + 12 - World.SETTINGS.batch());

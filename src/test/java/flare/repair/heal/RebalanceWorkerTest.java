@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 
 class RebalanceWorkerTest {
 
-    /** After which nodes that leave are waited for no longer. */
+    /** The time after which rebalancing stops waiting for leaving nodes. */
     private static final Duration STUCK = World.SETTINGS.interval().multipliedBy(61);
 
-    /** Time that each copy takes. */
+    /** Simulated duration of one copy. */
     private Duration pull = Duration.ZERO;
 
     private int pulls;
@@ -40,7 +40,7 @@ class RebalanceWorkerTest {
     }
 
     @Test
-    void levelsTheNodesAndRecordsThatItIsDone() {
+    void balancesTheNodesAndRecordsCompletion() {
         world.put("key", 90, 2, 1, 2);
 
         World.untilIdle(rebalance);
@@ -74,7 +74,7 @@ class RebalanceWorkerTest {
     }
 
     @Test
-    void isCalledOffAndGoesOn() {
+    void canBeCanceledAndRestarted() {
         world.put("key", 90, 2, 1, 2);
         rebalance.step();
         world.ask.submit(order(Command.WorkerAction.PAUSE));
@@ -111,7 +111,7 @@ class RebalanceWorkerTest {
     }
 
     @Test
-    void aNewLeaderGoesOnAndNobodyGoesBack() {
+    void aNewLeaderContinuesAndNoCopyMovesBack() {
         world.put("key", 90, 2, 1, 2);
         for (int i = 0; i < 5; i++) {
             rebalance.step();
@@ -124,7 +124,7 @@ class RebalanceWorkerTest {
     }
 
     @Test
-    void waitsForNodesThatLeave() {
+    void waitsForLeavingNodes() {
         world.put("key", 9, 2, 1, 2);
         world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
         World.untilIdle(rebalance);
@@ -133,7 +133,7 @@ class RebalanceWorkerTest {
     }
 
     @Test
-    void waitsNoLongerForCopiesThatCanNotBeMoved() {
+    void stopsWaitingForCopiesThatCannotBeMoved() {
         world.put("stays", 1, 1, 2);
         world.put("key", 90, 1, 1);
         world.node(2).copies.clear();
@@ -150,9 +150,9 @@ class RebalanceWorkerTest {
         assertThat(isBalanced()).isFalse();
     }
 
-    /** Each of its copies takes longer than healing would rest. */
+    /** Each copy takes longer than the backoff of healing. */
     @Test
-    void itsOwnWorkIsNoReasonToWaitForHealingAgain() {
+    void itsOwnWorkDoesNotRestartTheWaitForHealing() {
         world.put("stays", 1, 1, 2);
         world.put("key", 90, 1, 1);
         world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
@@ -163,9 +163,9 @@ class RebalanceWorkerTest {
         assertThat(rebalance.tally().done()).isBetween(50L, 65L);
     }
 
-    /** Its walks are long, and the rests between them shorter than nodes that leave are waited for. */
+    /** The evacuation scans are long, and their backoff is shorter than the wait for leaving nodes. */
     @Test
-    void doesNotWaitForHealingThatTriesAgainAndAgainInVain() {
+    void doesNotWaitForHealingThatKeepsFailing() {
         world.put("stays", 1, 1, 2);
         world.put("key", 90, 1, 1);
         world.node(2).copies.clear();
@@ -190,11 +190,11 @@ class RebalanceWorkerTest {
     }
 
     @Test
-    void waitsAsLongAsHealingGetsOn() {
+    void waitsAsLongAsHealingMakesProgress() {
         AtomicLong healed = new AtomicLong();
         Worker second = world.rebalance(world.metadata, healed::get);
         world.put("key", 90, 2, 1, 2);
-        // Nothing left for a long time.
+        // No node is leaving for a long time.
         elapse(STUCK);
         World.untilIdle(second);
         world.put("other", 90, 2, 1, 2);
@@ -213,7 +213,7 @@ class RebalanceWorkerTest {
     }
 
     @Test
-    void aNodeThatTakesNoCopiesNowIsAskedAgainLater() {
+    void retriesANodeThatCannotAcceptCopiesNow() {
         world.put("key", 90, 2, 1, 2);
         world.node(4).up = false;
         World.untilIdle(rebalance);
@@ -225,7 +225,7 @@ class RebalanceWorkerTest {
     }
 
     @Test
-    void aCopyThatCanNotBeMovedStaysWhereItIs() {
+    void keepsACopyThatCannotBeMoved() {
         world.put("key", 20, 1, 1);
         world.node(1).copies.clear();
         World.untilIdle(rebalance);
@@ -235,7 +235,7 @@ class RebalanceWorkerTest {
         assertThat(rebalance.tally().note()).contains("supplied a good copy of chunk");
     }
 
-    /** One of two old copies can't be read from where a new one would be, so both stay, and the new one is one too many. */
+    /** The target cannot read one of the two old copies, so both are kept and the new copy is an excess. */
     @Test
     void aMoveThatLeavesTheOldCopyIsNotRepeatedAtOnce() {
         world.put("key", 20, 2, 1, 2);
@@ -256,7 +256,7 @@ class RebalanceWorkerTest {
     }
 
     @Test
-    void restsFourTimesAsLongAsAWalkInVainTookUnlessANodeChanges() {
+    void backsOffForFourTimesAFailedScanUnlessANodeChanges() {
         world.put("key", 20, 1, 1);
         world.node(1).copies.clear();
         pull = Duration.ofMinutes(1);
@@ -280,7 +280,7 @@ class RebalanceWorkerTest {
         assertThat(pulls).isGreaterThan(second);
     }
 
-    /** Until then the nodes take no other copy of those chunks. */
+    /** Reclaims the failed copies, which otherwise block new copies of those chunks on the same nodes. */
     private void deleteWhatFailed() {
         world.metadata.renew();
         World.untilIdle(world.reclaim(world.metadata));

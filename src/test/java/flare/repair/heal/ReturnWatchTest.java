@@ -29,7 +29,7 @@ class ReturnWatchTest {
     }
 
     @Test
-    void allChunksAreLookedAtOnceMoreWhenANodeIsBack() {
+    void rescansAllChunksWhenANodeReturns() {
         Worker rebalance = world.rebalance(world.metadata);
         world.put("key", 1, 2, 1, 2);
         watch.step();
@@ -41,7 +41,7 @@ class ReturnWatchTest {
         assertThat(isBalanced())
                 .as("there is nothing to be done while it is away")
                 .isTrue();
-        // Another leader goes on with what this one has seen.
+        // A new leader continues from the state that this one saved.
         watch = watch();
         world.node(3).up = true;
         watch.step();
@@ -52,9 +52,9 @@ class ReturnWatchTest {
         assertThat(isBalanced()).isTrue();
     }
 
-    /** Such as a small disk that is full for weeks. */
+    /** An example is a small disk that stays full for weeks. */
     @Test
-    void aNodeThatStaysAwayHidesNoOthersReturn() {
+    void aNodeThatStaysUnusableDoesNotHideTheReturnOfAnother() {
         world.node(3).up = false;
         world.node(2).up = false;
         watch.step();
@@ -66,7 +66,7 @@ class ReturnWatchTest {
     }
 
     @Test
-    void rebalancingEndsWithoutANodeThatWillBeAwaited() {
+    void rebalancingFinishesWithoutANodeWhoseReturnWillBeCounted() {
         Worker rebalance = world.rebalance(world.metadata);
         world.put("key", 1, 2, 1, 2);
         world.node(3).up = false;
@@ -79,7 +79,7 @@ class ReturnWatchTest {
     }
 
     @Test
-    void aLeaderThatHasNotAskedAllNodesYetCountsNoReturn() {
+    void aLeaderThatHasNotProbedAllNodesYetCountsNoReturn() {
         world.node(3).up = false;
         watch.step();
         known = false;

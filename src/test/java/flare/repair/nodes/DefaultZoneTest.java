@@ -16,7 +16,7 @@ class DefaultZoneTest {
     private final List<NodeInfo> nodes = new ArrayList<>();
 
     @Test
-    void theDisksOfAMachineAreOneZone() {
+    void theDisksOfAMachineShareOneZone() {
         for (int machine = 1; machine <= 3; machine++) {
             for (int disk = 0; disk < 3; disk++) {
                 String url = "http://10.0.0." + machine + ":900" + disk;
@@ -27,7 +27,7 @@ class DefaultZoneTest {
     }
 
     @Test
-    void loopbackIsNone() {
+    void loopbackNodesGetNoZone() {
         add("http://127.0.0.1:9000", "a", NodeState.ACTIVE);
         for (String host : List.of("localhost", "127.0.0.1", "[::1]")) {
             assertThat(zone("http://" + host + ":9001")).isEmpty();
@@ -35,7 +35,7 @@ class DefaultZoneTest {
     }
 
     @Test
-    void aNewDiskIsWhereItsMachinesOthersAre() {
+    void aNewDiskJoinsTheZoneOfItsMachine() {
         add("http://10.0.0.1:9000", "gone", NodeState.REMOVED);
         add("http://10.0.0.1:9001", "rack-1", NodeState.LOST);
         add("http://10.0.0.2:9000", "rack-2", NodeState.ACTIVE);
@@ -43,7 +43,7 @@ class DefaultZoneTest {
     }
 
     @Test
-    void aMachineMoreIsWithoutAZoneWhereSeveralAre() {
+    void aNewMachineGetsNoZoneIfSeveralMachinesHaveNone() {
         add("http://10.0.0.1:9000", "", NodeState.ACTIVE);
         add("http://10.0.0.1:9001", "", NodeState.ACTIVE);
         assertThat(zone("http://10.0.0.2:9000")).as("none is the other one's").isEqualTo("10.0.0.2");

@@ -37,7 +37,7 @@ class NodeAdmissionTest {
     }
 
     @Test
-    void takesANewNodeWithItsPlace() {
+    void addsANewNodeWithItsZoneAndWeight() {
         assertThat(admit()).isEqualTo(new NodeId(3));
         NodeInfo node = world.ask.read(new Query.ListNodes()).get(2).node();
         assertThat(node.url()).isEqualTo(HERE);
@@ -46,13 +46,13 @@ class NodeAdmissionTest {
     }
 
     @Test
-    void takesANodeWithoutAZoneToThatOfItsMachine() {
+    void putsANodeWithoutAZoneInTheZoneOfItsMachine() {
         assertThat(admission.admit(HERE, "", 1).toCompletableFuture().join()).isEqualTo(new NodeId(3));
         assertThat(world.ask.read(new Query.ListNodes()).get(2).node().zone()).isEqualTo("10.0.0.7");
     }
 
     @Test
-    void takesANodeThatKnowsThisCluster() {
+    void acceptsANodeThatAlreadyHasThisClustersId() {
         UUID cluster = world.ask
                 .read(new Query.GetCluster())
                 .map(ClusterState::clusterId)
@@ -62,14 +62,14 @@ class NodeAdmissionTest {
     }
 
     @Test
-    void refusesANodeThatIsThere() {
+    void rejectsANodeThatIsAlreadyRegistered() {
         UUID known = world.ask.read(new Query.ListNodes()).get(1).node().uuid();
         answer = CompletableFuture.completedStage(health(known, Optional.empty()));
         refused(Fault.CONFLICT, HERE + " is already registered as node 2, which is ACTIVE. Use 'flare node set 2'");
     }
 
     @Test
-    void saysHowANodeThatWasRemovedComesBack() {
+    void explainsHowToAddARemovedNodeAgain() {
         UUID known = world.ask.read(new Query.ListNodes()).get(1).node().uuid();
         world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.REMOVED));
         answer = CompletableFuture.completedStage(health(known, Optional.empty()));
@@ -80,13 +80,13 @@ class NodeAdmissionTest {
     }
 
     @Test
-    void refusesANodeOfAnotherCluster() {
+    void rejectsANodeOfAnotherCluster() {
         answer = CompletableFuture.completedStage(health(new UUID(9, 9), Optional.of(new UUID(8, 8))));
         refused(Fault.CONFLICT, HERE + " belongs to another cluster (" + new UUID(8, 8));
     }
 
     @Test
-    void saysWhereNobodyAnswers() {
+    void reportsTheAddressThatDoesNotRespond() {
         answer = CompletableFuture.failedStage(new ConnectException("Connection refused"));
         refused(
                 Fault.UNAVAILABLE,

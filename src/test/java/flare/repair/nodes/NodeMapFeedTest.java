@@ -30,7 +30,7 @@ class NodeMapFeedTest {
     }
 
     @Test
-    void tellsTheRecordedNodesAndTheReplicatedStrategyAndGoesOnAfterFailedReads() {
+    void publishesNodesAndStrategyAndContinuesAfterFailedReads() {
         InMemoryMetadata metadata = new InMemoryMetadata(
                         new ClusterSettings(1, 64 * 1024, "consistent-hash"), System::currentTimeMillis)
                 .withNodes(2);

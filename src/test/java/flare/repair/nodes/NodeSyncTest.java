@@ -39,7 +39,7 @@ class NodeSyncTest {
             world.ask, () -> named, url -> url, this::identify, reasons -> distrusted = reasons, Duration.ofSeconds(2));
 
     @Test
-    void addsANamedNodeAndRecordsItsIncarnation() {
+    void addsAConfiguredNodeAndRecordsItsIncarnation() {
         named.add(HERE);
         answer(HERE, NODE, 3);
         sync.step();
@@ -50,7 +50,7 @@ class NodeSyncTest {
     }
 
     @Test
-    void aNodeThatDoesNotAnswerIsAddedOnceItDoes() {
+    void addsAnUnreachableNodeOnceItResponds() {
         named.add(HERE);
         sync.step();
         assertThat(nodes()).isEmpty();
@@ -61,7 +61,7 @@ class NodeSyncTest {
     }
 
     @Test
-    void oneThatCantEvenBeCalledKeepsNoOtherOut() {
+    void anInvalidAddressDoesNotBlockOtherNodes() {
         named.addAll(List.of(NOWHERE, HERE));
         answer(HERE, NODE, 1);
         sync.step();
@@ -70,7 +70,7 @@ class NodeSyncTest {
     }
 
     @Test
-    void takesNoNodeOfAnotherCluster() {
+    void ignoresANodeOfAnotherCluster() {
         named.add(HERE);
         answering.put(
                 HERE, new NodeHealth(NODE, Optional.of(new UUID(9, 9)), 1, NODE, 1, 1, DiskState.OK, 0, 0, 0, 0, ""));
@@ -101,7 +101,7 @@ class NodeSyncTest {
     }
 
     @Test
-    void aRestoredDiskTakesNoNewCopiesUntilAnOperatorActs() {
+    void aRestoredDiskGetsNoNewCopiesUntilAnOperatorActs() {
         addedHere();
         answer(HERE, NODE, 2);
         sync.step();
@@ -115,9 +115,9 @@ class NodeSyncTest {
         assertThat(node().state()).isEqualTo(NodeState.DRAINING);
     }
 
-    /** The copy was made before its last start, so it counts up to the same number. */
+    /** The image was taken before the last start, so the node reaches the same incarnation again. */
     @Test
-    void aDiskRestoredFromTheLifeBeforeIsToldByItsNewProcess() {
+    void detectsADiskRestoredFromThePreviousIncarnationByItsProcessId() {
         addedHere();
         sync.step();
         assertThat(distrusted).isEmpty();
@@ -127,9 +127,9 @@ class NodeSyncTest {
         assertThat(node().state()).isEqualTo(NodeState.DRAINING);
     }
 
-    /** As when certificates were given to all nodes, and no setting names this one. */
+    /** This happens when TLS is enabled for all nodes and the node is not listed in any setting. */
     @Test
-    void aNodeIsFoundByTheSchemeThatNodesSpeakNow() {
+    void reachesANodeWithTheCurrentScheme() {
         URI secured = URI.create("https://here:1");
         NodeSync since = new NodeSync(
                 world.ask,
@@ -150,9 +150,9 @@ class NodeSyncTest {
         assertThat(distrusted).isEmpty();
     }
 
-    /** Each API process has a look of its own, and only the first one to see a start records it. */
+    /** Every API process runs this worker, and only the first to see a start records it. */
     @Test
-    void aStartThatAnotherProcessRecordedIsNoRestoredDisk() {
+    void aStartThatAnotherProcessRecordedIsNotARestoredDisk() {
         addedHere();
         NodeSync other = new NodeSync(
                 world.ask,
@@ -173,7 +173,7 @@ class NodeSyncTest {
     void aLostNodeWithARestoredDiskIsLeftToAnOperator() {
         addedHere();
         for (int i = 1; i <= 2; i++) {
-            // More than a third of the nodes is never marked.
+            // Add more nodes, because at most a third of them can be marked LOST.
             world.ask.submit(new Command.AddNode(new UUID(7, i), URI.create("http://other:" + i), "", 1));
         }
         world.ask.submit(new Command.MarkLost(node().id(), OptionalLong.of(world.metadata.term())));
@@ -186,7 +186,7 @@ class NodeSyncTest {
     }
 
     @Test
-    void refusesANodeWhoseIdentityAnswersAtTwoAddresses() {
+    void distrustsANodeWhoseIdentityIsUsedByTwoProcesses() {
         addedHere();
         named.add(THERE);
         answer(THERE, NODE, 9, new UUID(8, 2));
@@ -203,10 +203,10 @@ class NodeSyncTest {
     }
 
     @Test
-    void addsNeitherOfTwoThatAnswerAsOneNewNode() {
+    void addsNeitherOfTwoProcessesWithTheSameNewIdentity() {
         named.addAll(List.of(HERE, THERE));
         answer(HERE, NODE, 1);
-        // A copy of the disk, started as often: only the process is another.
+        // A cloned disk with the same incarnation, which differs only in the process id.
         answer(THERE, NODE, 1, new UUID(8, 2));
         sync.step();
         assertThat(nodes()).isEmpty();
@@ -214,7 +214,7 @@ class NodeSyncTest {
     }
 
     @Test
-    void takesOneProcessUnderTwoNamesForOneNode() {
+    void treatsOneProcessWithTwoAddressesAsOneNode() {
         named.addAll(List.of(HERE, THERE));
         answer(HERE, NODE, 1);
         answer(THERE, NODE, 1);

@@ -41,7 +41,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void marksANodeThatHasNotAnsweredForTheSetTimeAndNoneSooner() {
+    void marksANodeLostAfterTheTimeoutAndNotBefore() {
         down(2);
         pass(LOST_AFTER_SECONDS);
         assertThat(state(2)).isEqualTo(NodeState.ACTIVE);
@@ -54,7 +54,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void anAnswerBeginsTheCountAnew() {
+    void aResponseRestartsTheTimeout() {
         down(2);
         pass(500);
         up(2);
@@ -65,7 +65,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void countsFromItsOwnElection() {
+    void measuresTimeFromItsOwnElection() {
         down(2);
         pass(500);
         world.metadata.elect();
@@ -77,7 +77,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void timeInWhichItWasStoppedCountsForNoNode() {
+    void ignoresTimeInWhichTheLeaderWasPaused() {
         down(2);
         pass(500);
         world.nowNanos += Duration.ofHours(1).toNanos();
@@ -88,7 +88,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void marksNoneWhileMostSeemGoneAndSaysSoOnceThatLasts() {
+    void marksNoNodeWhileMostAreUnreachableAndEventuallyRaisesAnAlarm() {
         down(1, 2, 3, 4);
         pass(LOST_AFTER_SECONDS);
         assertThat(watch.tally().alarm()).isEmpty();
@@ -126,7 +126,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void aNodeThatAnswersAgainForAWhileIsActive() {
+    void reactivatesANodeThatRespondsForAWhile() {
         lose(2);
         up(2);
         pass(RETURN_AFTER_SECONDS);
@@ -138,7 +138,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void aNodeThatComesAndGoesStaysLost() {
+    void aFlappingNodeStaysLost() {
         lose(2);
         for (int i = 0; i < 10; i++) {
             up(2);
@@ -150,7 +150,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void anotherStartBeginsTheWhileAnew() {
+    void aRestartResetsTheWaitForReactivation() {
         lose(2);
         up(2);
         pass(50);
@@ -162,7 +162,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void timeInWhichItWasStoppedIsNoAnswer() {
+    void timeInWhichTheLeaderWasPausedDoesNotCountTowardReactivation() {
         lose(2);
         up(2);
         pass(4);
@@ -172,7 +172,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void drainsANodeWhoseDiskHasBeenFailedForTheSetTimeAndNoneSooner() {
+    void drainsANodeWithAFailedDiskAfterTheTimeoutAndNotBefore() {
         sicken(2);
         pass(DRAIN_AFTER_SECONDS);
         assertThat(state(2)).isEqualTo(NodeState.ACTIVE);
@@ -184,7 +184,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void aDiskThatIsSoundAfterARestartBeginsTheCountAnew() {
+    void aHealthyDiskAfterARestartResetsTheTimeout() {
         sicken(2);
         pass(50);
         sick.clear();
@@ -195,7 +195,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void countsFailedDisksFromItsOwnElectionAndNotWhileItWasStopped() {
+    void timesFailedDisksFromItsOwnElectionAndIgnoresPauses() {
         sicken(2);
         pass(50);
         world.metadata.elect();
@@ -209,7 +209,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void aNodeDrainedForItsDiskStaysSoUntilAnOperatorActs() {
+    void aNodeWithAFailedDiskStaysDrainingUntilAnOperatorActs() {
         sicken(2);
         pass(DRAIN_AFTER_SECONDS + 4);
         sick.clear();
@@ -221,7 +221,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void noMoreThanAThirdIsAwayLostAndDrainedTogether() {
+    void atMostAThirdOfTheNodesAreLostOrDrainedTogether() {
         world.put("a", 1, 2, 2, 3);
         lose(1);
         sicken(2, 3);
@@ -238,7 +238,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void aDrainedNodeIsAwayOnlyWhileItHasCopies() {
+    void aDrainingNodeCountsTowardTheLimitOnlyWhileItHasCopies() {
         sicken(1, 2);
         pass(DRAIN_AFTER_SECONDS + 4);
         sicken(3);
@@ -248,7 +248,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void aLostNodeWhoseDiskFailedIsNotTakenBack() {
+    void doesNotReactivateALostNodeWithAFailedDisk() {
         lose(2);
         sicken(2);
         up(2);
@@ -269,7 +269,7 @@ class NodeWatchTest {
     }
 
     @Test
-    void whatAnOperatorMarkedStaysLostAndTheNoteSaysSo() {
+    void aNodeThatAnOperatorMarkedLostStaysLostWithANote() {
         world.ask.submit(new Command.MarkLost(new NodeId(2), OptionalLong.empty()));
         pass(10 * RETURN_AFTER_SECONDS);
         assertThat(state(2)).isEqualTo(NodeState.LOST);
@@ -304,7 +304,7 @@ class NodeWatchTest {
         }
     }
 
-    /** A look every two seconds. */
+    /** Advances the time, running a step every two seconds. */
     private void pass(int seconds) {
         for (int i = 0; i < seconds / 2; i++) {
             world.nowNanos += Duration.ofSeconds(2).toNanos();
