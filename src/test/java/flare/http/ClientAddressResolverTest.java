@@ -39,7 +39,7 @@ class ClientAddressResolverTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"X-Forwarded-For", "Forwarded", "X-Real-IP", "X-Forwarded-Host", "X-Flare-Origin"})
-    void row37BelievesNoHeaderOfAPeerThatIsNoProxy(String header) {
+    void ignoresHeadersFromAnUntrustedPeer(String header) {
         Origin peer = origin("192.0.2.9", false);
         Headers spoofed = headers(header, "10.0.0.1", "X-Forwarded-Proto", "https");
         assertThat(origins.of(peer, spoofed)).isEqualTo(peer);
@@ -60,12 +60,12 @@ class ClientAddressResolverTest {
                 "[2001:db8:2::1]:4711 | 2001:db8:2::1",
                 "2001:db8:2::1 | 2001:db8:2::1",
                 "::ffff:192.0.2.1 | 192.0.2.1",
-                // All of them trusted: the first one is who asked.
+                // If all hops are trusted, the first one is the client.
                 "10.4.4.4, 10.1.2.3 | 10.4.4.4",
-                // A quote of the client's hides nothing of what its proxy wrote.
+                // A client's quote does not hide the proxy's entry.
                 "\", 192.0.2.1 | 192.0.2.1",
                 "\"6.6.6.6, 192.0.2.1, 10.1.2.3 | 192.0.2.1",
-                // Names that are no addresses: the client is not the proxy that wrote them.
+                // A value that is not an address makes the client unknown; the proxy's address is not used.
                 "6.6.6.6, unknown | unknown",
                 "6.6.6.6, example.com, 10.1.2.3 | unknown",
                 "6.6.6.6, | unknown",
@@ -81,19 +81,19 @@ class ClientAddressResolverTest {
     }
 
     @Test
-    void takesSeveralHeaderLinesForOneList() {
+    void joinsRepeatedHeadersIntoOneList() {
         Headers lines = headers("X-Forwarded-For", "6.6.6.6", "x-forwarded-for", "192.0.2.1, 10.0.0.2");
         assertThat(origins.of(origin("10.0.0.1", false), lines)).hasToString("192.0.2.1");
     }
 
     @Test
-    void believesATrustedProxyOnHttps() {
+    void acceptsTheProtocolFromATrustedProxy() {
         Origin proxy = origin("10.0.0.1", false);
         assertThat(origins.of(proxy, headers("X-Forwarded-For", "192.0.2.1", "X-Forwarded-Proto", "HTTPS")))
                 .isEqualTo(origin("192.0.2.1", true));
         assertThat(origins.of(proxy, headers("X-Forwarded-For", "192.0.2.1", "X-Forwarded-Proto", "https, http")))
                 .isEqualTo(origin("192.0.2.1", false));
-        // Encrypted is the proxy's own connection; of the client's it says nothing.
+        // An encrypted connection from the proxy does not mean that the client's connection is encrypted.
         assertThat(origins.of(origin("10.0.0.1", true), headers("X-Forwarded-For", "192.0.2.1")))
                 .isEqualTo(origin("192.0.2.1", false));
         assertThat(origins.of(origin("10.0.0.1", true), headers())).isEqualTo(origin("10.0.0.1", true));

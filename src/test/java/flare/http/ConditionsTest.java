@@ -22,7 +22,7 @@ class ConditionsTest {
     private static final String SAME = "Fri, 02 Jan 2026 03:04:05 GMT";
     private static final String BEFORE = "Fri, 02 Jan 2026 03:04:04 GMT";
 
-    /** RFC 9110 section 13.2.2, every combination of the four headers holding, failing or absent. */
+    /** Covers every combination of the four headers being true, false or absent (RFC 9110 section 13.2.2). */
     @Test
     void followsTheOrderOfPrecedence() {
         for (int i = 0; i < 81; i++) {
@@ -57,9 +57,9 @@ class ConditionsTest {
         }
     }
 
-    /** A client whose clock is ahead would else not see what is written until then. */
+    /** Otherwise a client whose clock is ahead would miss updates. */
     @Test
-    void takesADateThatIsStillToComeForNoCondition() {
+    void ignoresADateInTheFuture() {
         assertThat(read(Map.of("If-Modified-Since", "Fri, 02 Jan 2026 03:05:00 GMT")))
                 .contains(Fault.NOT_MODIFIED);
         assertThat(read(Map.of("If-Modified-Since", "Fri, 02 Jan 2026 03:05:01 GMT")))
@@ -82,7 +82,7 @@ class ConditionsTest {
     }
 
     @Test
-    void takesAQuotedAsteriskForATagAndNotForAny() {
+    void treatsAQuotedAsteriskAsAnOrdinaryTag() {
         assertThat(read(Map.of("If-Match", "\"*\""))).contains(Fault.PRECONDITION_FAILED);
         assertThat(read(Map.of("If-None-Match", "W/\"*\", \"*\""))).isEmpty();
         Headers headers = Headers.of(Map.of("If-Match", "\"*\"", "If-None-Match", "W/\"*\""));
@@ -93,12 +93,12 @@ class ConditionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", ",", "\"open", "\"a\", \"b"})
-    void refusesTagsThatCannotBeRead(String tags) {
+    void rejectsInvalidEntityTags(String tags) {
         assertThat(read(Map.of("If-Match", tags))).contains(Fault.INVALID_ARGUMENT);
     }
 
     @Test
-    void givesWritesTheirTags() {
+    void passesEntityTagsToWrites() {
         Headers headers = Headers.of(Map.of("If-Match", "\"a\", W/\"b\"", "If-None-Match", "*"));
         assertThat(Conditions.of(headers).forWrite()).isEqualTo(new WriteCondition(List.of("a", "W/b"), List.of("*")));
         Headers dated = Headers.of(Map.of("If-Unmodified-Since", SAME));

@@ -28,7 +28,7 @@ class RangeHeaderTest {
                 "items=0-1",
                 "bytes=+1-2"
             })
-    void ignoresWhatIsNoSingleRange(String value) {
+    void ignoresAnythingButASingleRange(String value) {
         assertThat(RangeHeader.parse(value)).isEmpty();
     }
 
@@ -41,7 +41,7 @@ class RangeHeaderTest {
                 "bytes=9223372036854775808-",
                 "bytes=99999999999999999999-"
             })
-    void refusesRangesWithoutAByte(String value) {
+    void rejectsUnsatisfiableRanges(String value) {
         RangeHeader range = RangeHeader.parse(value).orElseThrow();
         assertThatThrownBy(() -> range.within(10)).isInstanceOf(FlareException.class);
     }
@@ -54,9 +54,9 @@ class RangeHeaderTest {
         assertThat(within("bytes=-1", 0)).isEmpty();
     }
 
-    /** The dumb twin asks of each byte whether it is in the range. */
+    /** The reference implementation tests each byte for membership in the range. */
     @Test
-    void agreesWithItsTwin() {
+    void matchesTheReferenceImplementation() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 5_000; i++) {

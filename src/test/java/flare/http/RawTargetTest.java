@@ -33,7 +33,7 @@ class RawTargetTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"/%zz", "/%4", "/%", "/%00", "/%FF", "/%C3", "/%ED%A0%80", "/a b", "/\u00fc", "/%\u0661\u0661"})
-    void refusesWhatDoesNotDecode(String raw) {
+    void rejectsInvalidEncoding(String raw) {
         assertThatThrownBy(() -> PercentCode.decodePath(raw))
                 .isInstanceOfSatisfying(
                         FlareException.class, e -> assertThat(e.fault()).isEqualTo(Fault.INVALID_URI));
@@ -41,7 +41,7 @@ class RawTargetTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"*", "", "object/a", "://x", "/a?b=%zz"})
-    void refusesWhatIsNoTarget(String raw) {
+    void rejectsAnInvalidTarget(String raw) {
         assertThatThrownBy(() -> RawTarget.parse(raw)).isInstanceOf(FlareException.class);
     }
 
@@ -74,7 +74,7 @@ class RawTargetTest {
     }
 
     @Test
-    void answersOrRefusesAnyBytes() {
+    void parsesOrRejectsArbitraryBytes() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 5_000; i++) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The two ways lead to two files here, so that it shows which bytes went which. */
+/** Direct and buffered writes go to separate files here, which shows the path that each byte took. */
 class DirectIoFileTest {
 
     private static final int BLOCK = Disk.BLOCK_BYTES;
@@ -50,7 +50,7 @@ class DirectIoFileTest {
     }
 
     @Test
-    void wholeBlocksGoPastTheCacheAndTheEndThroughIt() throws IOException {
+    void writesWholeBlocksDirectlyAndTheRemainderBuffered() throws IOException {
         write(0, 2 * BLOCK);
         write(2 * BLOCK, BLOCK + 100);
 
@@ -58,7 +58,7 @@ class DirectIoFileTest {
     }
 
     @Test
-    void nothingGoesPastTheCacheBehindAPartOfABlock() throws IOException {
+    void stopsDirectWritesAfterAPartialBlock() throws IOException {
         write(0, BLOCK + 1);
         write(BLOCK + 1, 2 * BLOCK);
 
@@ -66,7 +66,7 @@ class DirectIoFileTest {
     }
 
     @Test
-    void aSlowDiskGetsTheRestThroughTheCache() throws IOException {
+    void switchesToBufferedWritesOnASlowDisk() throws IOException {
         nanosAWrite = 8_000_000;
         for (int block = 0; block < 8; block++) {
             write(block * BLOCK, BLOCK);
@@ -76,7 +76,7 @@ class DirectIoFileTest {
     }
 
     @Test
-    void aFileSystemThatRefusesTheFirstSuchWriteIsNoFailedDisk() throws IOException {
+    void fallsBackIfTheFirstDirectWriteIsRejected() throws IOException {
         direct.close();
         write(0, 2 * BLOCK);
         write(2 * BLOCK, BLOCK);
@@ -86,7 +86,7 @@ class DirectIoFileTest {
     }
 
     @Test
-    void aWriteThatFailsWhereOthersWentIsNotTriedAgain() throws IOException {
+    void doesNotRetryAFailedWriteAfterDirectWritesHaveWorked() throws IOException {
         write(0, BLOCK);
         direct.close();
 

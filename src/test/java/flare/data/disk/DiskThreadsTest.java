@@ -14,9 +14,9 @@ class DiskThreadsTest {
 
     private static final int THREADS = 2;
 
-    /** Probes are told by it from those of a disk that is only busy. */
+    /** This lets health checks distinguish a hung disk from a busy one. */
     @Test
-    void answersPastItsQueueUntilNothingInItMovesAnyMore() throws Exception {
+    void priorityCallsBypassTheQueueUnlessTheDiskIsHung() throws Exception {
         AtomicLong now = new AtomicLong();
         CountDownLatch begun = new CountDownLatch(THREADS);
         CountDownLatch released = new CountDownLatch(1);

@@ -25,7 +25,7 @@ class FailStopDiskTest {
     private final FailStopDisk latched = new FailStopDisk(disk, ROOT, StoreFixture.anyNumberOfReadFaults());
 
     @Test
-    void neverAsksForASecondSyncAfterTheFirstFailed() throws IOException {
+    void neverRetriesAFailedSync() throws IOException {
         try (Disk.DiskFile file = latched.create(FILE)) {
             file.write(ByteBuffer.wrap(new byte[1]));
             disk.failSyncs(true);
@@ -43,7 +43,7 @@ class FailStopDiskTest {
     }
 
     @Test
-    void aFullDiskIsNoFailureWhateverLanguageItSaysItIn() throws IOException {
+    void aFullDiskIsNotAFailureInAnyLocale() throws IOException {
         try (Disk.DiskFile file = latched.create(FILE)) {
             disk.setCapacity(0);
             assertRefused(() -> file.write(ByteBuffer.wrap(new byte[10])), Kind.FULL);
@@ -54,7 +54,7 @@ class FailStopDiskTest {
     }
 
     @Test
-    void aProcessShortOfDescriptorsOrClosingIsNoFailureOfTheDisk() {
+    void runningOutOfDescriptorsOrClosingIsNotADiskFailure() {
         disk.failCreates(new FileSystemException("/file", null, "Too many open files"));
         assertRefused(() -> latched.create(FILE), Kind.REFUSED);
         disk.failCreates(new ClosedChannelException());
@@ -65,9 +65,9 @@ class FailStopDiskTest {
         assertThat(latched.failure()).isPresent();
     }
 
-    /** As glibc translates them (EMFILE, ENFILE, EDQUOT, EIO). */
+    /** Uses glibc's translations of EMFILE, ENFILE, EDQUOT and EIO. */
     @Test
-    void tellsFailuresFromShortagesInTheLanguageOfTheProcess(@TempDir Path locales) throws IOException {
+    void distinguishesFailuresFromShortagesInTheProcessLocale(@TempDir Path locales) throws IOException {
         SystemErrors german = SystemErrorsTest.german(locales);
         FailStopDisk speaking = new FailStopDisk(disk, ROOT, StoreFixture.anyNumberOfReadFaults(), german);
         for (String shortage : new String[] {"Zu viele offene Dateien", "Zu viele offene Dateien im System"}) {
@@ -84,7 +84,7 @@ class FailStopDiskTest {
     }
 
     @Test
-    void aFileThatSomebodyTookAwayIsNoFailureOfTheDisk() throws IOException {
+    void anExternallyRemovedFileIsNotADiskFailure() throws IOException {
         assertRefused(() -> latched.rename(FILE, Path.of("/other")), Kind.REFUSED);
         latched.delete(FILE);
         assertThat(latched.failure()).isEmpty();

@@ -17,12 +17,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk in memory that forgets at a crash what was not synced: pages of a file, and names in a directory, as measured on
- * ext4 and xfs. It writes short, can run full, fail at a sync, and lose power after so many changes.
+ * An in-memory disk that loses unsynced file pages and directory entries in a crash, as measured on ext4 and xfs. It
+ * also simulates short writes, a full disk, fsync failures, and a power cut after a given number of changes.
  */
 public final class ForgetfulDisk implements Disk {
 
-    /** Syncs the store might forget; a planted bug has the disk take no notice of them. */
+    /** Syncs that the disk can ignore, to simulate a store that omits them. */
     public enum PlantedBug {
         NO_FILE_SYNC,
         NO_DIRECTORY_SYNC
@@ -65,7 +65,7 @@ public final class ForgetfulDisk implements Disk {
         capacity = root.bytes() + bytes;
     }
 
-    /** Whether asking for the space left fails, as on a disk that fails at everything. */
+    /** Makes queries for free space fail, as on a completely failed disk. */
     public synchronized void failSpace(boolean fail) {
         spaceUnknown = fail;
     }
@@ -74,17 +74,17 @@ public final class ForgetfulDisk implements Disk {
         syncFails = fail;
     }
 
-    /** From now on the bytes under this name can't be read; the name is as good as any other. */
+    /** Makes reads of this file fail. Its directory entry still works. */
     public synchronized void failReads(Path file) {
         unreadable.add(file);
     }
 
-    /** All can be read again that could not be. */
+    /** Makes all files readable again. */
     public synchronized void mendReads() {
         unreadable.clear();
     }
 
-    /** From now on this file can't be opened: the file system has lost where it is. */
+    /** Makes opening this file fail, as if the file system had lost its metadata. */
     public synchronized void failOpens(Path file) {
         lost.add(file);
     }
@@ -93,22 +93,22 @@ public final class ForgetfulDisk implements Disk {
         createFault = fault;
     }
 
-    /** From the change after {@code count} more on, everything fails until {@link #crash}. */
+    /** Allows {@code count} more changes, and then fails all operations until {@link #crash}. */
     public synchronized void cutPowerAfter(long count) {
         changesLeft = count;
     }
 
-    /** Changes so far. */
+    /** Returns the number of changes so far. */
     public synchronized long changes() {
         return changes;
     }
 
-    /** The worst that can happen: all that was not synced is gone; the power is back. */
+    /** Simulates the worst crash, which loses everything unsynced, and restores power. */
     public synchronized void crash() {
         crash(unsynced -> false);
     }
 
-    /** What was not synced may be gone or not, each name and each byte as it happens. */
+    /** Simulates a crash in which each unsynced name and page survives at random. */
     public synchronized void crashAtRandom() {
         crash(unsynced -> random.nextBoolean());
     }
@@ -120,18 +120,18 @@ public final class ForgetfulDisk implements Disk {
         life++;
     }
 
-    /** The bytes of a file, to be looked at. */
+    /** Returns the contents of a file. */
     public synchronized byte[] bytes(Path file) throws IOException {
         ForgetfulNode.File node = file(file);
         return node.read(0, node.length());
     }
 
-    /** Changes the bytes of a file behind the store's back. */
+    /** Replaces the contents of a file without the store's knowledge. */
     public synchronized void replace(Path file, byte[] bytes) throws IOException {
         file(file).replace(bytes);
     }
 
-    /** Names in a directory. */
+    /** Returns the names in a directory. */
     public synchronized List<String> names(Path directory) throws IOException {
         return List.copyOf(directory(directory).live.keySet());
     }

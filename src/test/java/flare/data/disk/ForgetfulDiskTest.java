@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The fake forgets what was measured on ext4 and xfs: see the table at the head of the reliability rules. */
+/** Checks that the fake disk loses the same data in a crash as was measured on ext4 and xfs. */
 class ForgetfulDiskTest {
 
     private static final Path TEMPORARY = Path.of("/temporary");
@@ -55,7 +55,7 @@ class ForgetfulDiskTest {
     }
 
     @Test
-    void ofUnsyncedBytesAnyPagesSurviveWithHolesBeforeThem() throws IOException {
+    void anySubsetOfUnsyncedPagesMaySurvive() throws IOException {
         boolean hole = false;
         for (int i = 0; i < 50; i++) {
             Path path = Path.of("/file-" + i);
@@ -71,7 +71,7 @@ class ForgetfulDiskTest {
     }
 
     @Test
-    void afterAFailedSyncOnlyWhatIsWrittenAgainIsSaved() throws IOException {
+    void afterAFailedSyncOnlyRewrittenPagesAreSaved() throws IOException {
         try (Disk.DiskFile file = disk.create(FILE)) {
             disk.syncDirectory(ROOT);
             append(file, 10_000);

@@ -7,19 +7,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What a forgetful disk knows under a name: what is there now, and what a crash leaves of it. Guarded by the disk. */
+/** A file or directory of a {@link ForgetfulDisk}, with its current and durable state. Guarded by the disk's lock. */
 public sealed interface ForgetfulNode {
 
     void crash(Luck luck);
 
     long bytes();
 
-    /** Whether what was not synced is there after a crash all the same. */
+    /** Decides whether an unsynced change survives a crash. */
     interface Luck {
         boolean survives(Object unsynced);
     }
 
-    /** Names; a sync makes them durable. */
+    /** A directory, whose entries become durable with a sync. */
     final class Directory implements ForgetfulNode {
 
         Map<String, ForgetfulNode> live = new TreeMap<>();
@@ -54,8 +54,8 @@ public sealed interface ForgetfulNode {
     }
 
     /**
-     * Bytes, page by page. What was written is on the disk after the next sync. Where that fails, a page can be read as before
-     * until the crash, but no later sync finds it to be written.
+     * A file whose pages become durable with the next sync. If that sync fails, the pages stay readable until a crash,
+     * but are marked clean, so later syncs do not write them.
      */
     final class File implements ForgetfulNode {
 
@@ -66,7 +66,7 @@ public sealed interface ForgetfulNode {
         private byte[] durable = new byte[0];
         /** Pages that differ from those on the disk. */
         private final BitSet unsaved = new BitSet();
-        /** Of these, the ones that the next sync writes. */
+        /** The unsaved pages that the next sync writes. */
         private final BitSet dirty = new BitSet();
 
         void append(byte[] bytes) {
@@ -115,7 +115,7 @@ public sealed interface ForgetfulNode {
             }
         }
 
-        /** Behind the store's back, and durably. */
+        /** Durably replaces the contents without the store's knowledge. */
         void replace(byte[] bytes) {
             live = bytes.clone();
             length = bytes.length;

@@ -17,7 +17,7 @@ class SerialExecutorTest {
     private final List<String> done = new ArrayList<>();
 
     @Test
-    void oneThreadDoesAllThatWaitsInItsOrder() {
+    void runsQueuedTasksInOrderOnOneThread() {
         lane.execute(() -> done.add("a"));
         lane.execute(() -> done.add("b"));
         assertThat(borrowings).hasSize(1);
@@ -30,7 +30,7 @@ class SerialExecutorTest {
     }
 
     @Test
-    void itGivesItsThreadBackNowAndThen() {
+    void yieldsItsThreadPeriodically() {
         for (int i = 0; i <= SerialExecutor.AT_A_STRETCH; i++) {
             lane.execute(() -> done.add("one"));
         }
@@ -42,7 +42,7 @@ class SerialExecutorTest {
     }
 
     @Test
-    void whatItsWorkBringsGoesBehindWhatWaitsAndAllElseRunsAtOnce() {
+    void defersNestedTasksAndRunsOthersImmediately() {
         lane.execute(() -> lane.behindOrNow(() -> done.add("brought")));
         lane.execute(() -> done.add("waited"));
         lane.behindOrNow(() -> done.add("before"));
@@ -55,7 +55,7 @@ class SerialExecutorTest {
     }
 
     @Test
-    void workThatFailsIsToldAndHoldsNothingUp() throws InterruptedException {
+    void reportsAFailedTaskAndContinues() throws InterruptedException {
         lane.execute(() -> {
             throw new IllegalStateException("failed");
         });
@@ -70,7 +70,7 @@ class SerialExecutorTest {
     }
 
     @Test
-    void workIsRefusedEachTimeOnceTheThreadsTakeNone() {
+    void rejectsEveryTaskOnceThePoolIsShutDown() {
         SerialExecutor closed = new SerialExecutor(work -> {
             throw new RejectedExecutionException();
         });

@@ -44,7 +44,10 @@ class SystemErrorsTest {
         Files.write(file, catalog(new TreeMap<>(texts), order));
     }
 
-    /** Header, where each English text is, where each translation is, and the texts, each ended by a zero. */
+    /**
+     * Builds a gettext catalog: header, offsets of the originals, offsets of the translations, and NUL-terminated
+     * texts.
+     */
     private static byte[] catalog(Map<String, String> texts, ByteOrder order) {
         int tables = 28;
         ByteBuffer file = ByteBuffer.allocate(10_000).order(order);
@@ -68,7 +71,7 @@ class SystemErrorsTest {
     }
 
     @Test
-    void readsTheTranslationsOfTheLanguageThatTheProcessSpeaks() throws IOException {
+    void readsTheTranslationsForTheProcessLocale() throws IOException {
         catalog(locales, "fr", FRENCH, ByteOrder.BIG_ENDIAN);
         SystemErrors german = german(locales);
         assertThat(german.isOutOfFiles(new IOException("/a: Zu viele offene Dateien")))
@@ -99,7 +102,7 @@ class SystemErrorsTest {
     }
 
     @Test
-    void readsEnglishWhateverThereIs() throws IOException {
+    void alwaysRecognizesEnglishMessages() throws IOException {
         Files.write(
                 Files.createDirectories(locales.resolve("xx/LC_MESSAGES")).resolve("libc.mo"),
                 new byte[] {1, 2, 3, 4, 5});

@@ -8,7 +8,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 
-/** The disk of this machine as it is to a user who is held to permissions, also for one who is not, as root. */
+/** The local disk with file permissions enforced, even if the tests run as root. */
 public final class UnprivilegedDisk {
 
     private UnprivilegedDisk() {}

@@ -18,12 +18,14 @@ class CompactionTerminationTest {
 
     private static final int HISTORIES = 60;
     private static final int STEPS = 300;
-    /** Far more than any of these histories needs. The power is cut there, so that an endless loop fails the test. */
+    /**
+     * Far more changes than any history needs. The power is cut at this count, so that an endless loop fails the test.
+     */
     private static final int MAX_DISK_CHANGES = 20_000;
 
     private static final int MAX_RUNS = 10;
 
-    /** A pack of tombstones is full by its number of records, long before it is full by its size. */
+    /** A pack of tombstones reaches its record limit long before its size limit. */
     @Test
     void doesNotRewritePacksOfTombstonesThatAreStillNeeded() {
         try (PackFixture packs = new PackFixture(1, new PackLimits(1 << 20, 16, 1L << 40))) {

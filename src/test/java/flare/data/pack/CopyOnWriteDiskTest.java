@@ -46,7 +46,7 @@ class CopyOnWriteDiskTest {
         assertThat(packs.packs.page(Optional.empty(), 10)).containsExactly(chunk(2));
     }
 
-    /** After a crash the start overwrites the tail of the last pack with itself. */
+    /** Recovery rewrites the tail of the last pack in place. */
     @Test
     void startsAfterACrash() {
         packs.disk.cutPowerAfter(0);

@@ -82,7 +82,7 @@ class CorruptIndexTest {
         assertAllReadable(deleted);
     }
 
-    /** The rows of the packs sort last, and the start reads them. */
+    /** The pack statistics sort last in the index, and are read at startup. */
     @Test
     void rebuildsWhenTheStartFindsACorruptBlock() throws Exception {
         restartWithFlippedBit(dataBytes -> dataBytes - 20);

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Rows in memory that are back at any moment since the last flush when they are opened again; now and then there are none. */
+/** An in-memory index that rolls back to a random state since the last flush when reopened, and is sometimes lost. */
 public final class ForgetfulRows implements IndexRows.Source {
 
     private static final int OPENED_UNTIL_LOST = 5;
@@ -26,12 +26,12 @@ public final class ForgetfulRows implements IndexRows.Source {
         this.random = random;
     }
 
-    /** From the next opening on, this share of all rows is missing. */
+    /** Drops this fraction of the rows when the index is next opened. */
     synchronized void loseRows(double share) {
         lostRows = share;
     }
 
-    /** Has everything fail until it is opened again. */
+    /** Fails all operations until the index is reopened. */
     synchronized void fail() {
         failing = true;
     }

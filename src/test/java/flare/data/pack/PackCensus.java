@@ -17,7 +17,7 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Which copies packs hold, by a look at the packs alone: their index is not asked. */
+/** Lists the live copies in packs by reading the pack files, without using the index. */
 public final class PackCensus {
 
     private static final Pattern IDENTITY =
@@ -26,9 +26,9 @@ public final class PackCensus {
     private PackCensus() {}
 
     /**
-     * The chunks that are in the packs of a data directory, each with the pack it is in; none if it has no packs.
+     * Returns the packed chunks of a data directory, each with the path of its pack.
      *
-     * @param identity its identity file
+     * @param identity the directory's identity file
      */
     public static Map<ChunkId, Path> copies(Path identity) throws IOException {
         Matcher known = IDENTITY.matcher(Files.readString(identity));

@@ -20,7 +20,7 @@ class PackCompactionTest {
     private static final int CHUNKS = 12;
     private static final PackLimits SMALL = new PackLimits(20_000, 8, 1L << 40);
 
-    /** What should stand: the seed of each chunk's bytes; of those that were deleted, nothing. */
+    /** The expected contents: the seed of each live chunk's data. */
     private final Map<Integer, Integer> model = new HashMap<>();
 
     private static int length(int seed) {
@@ -37,7 +37,7 @@ class PackCompactionTest {
         model.remove(number);
     }
 
-    /** Three packs or more, with copies that count, are replaced, and are deleted. */
+    /** Writes at least three packs with live, replaced and deleted copies. */
     private void fill(PackFixture packs) {
         model.clear();
         for (int i = 0; i < CHUNKS; i++) {
@@ -66,7 +66,7 @@ class PackCompactionTest {
     }
 
     @Test
-    void freesWhatIsEndedAndKeepsWhatCounts() {
+    void freesDeadCopiesAndKeepsLiveOnes() {
         try (PackFixture packs = new PackFixture(1, SMALL)) {
             fill(packs);
             packs.restart();
@@ -102,7 +102,7 @@ class PackCompactionTest {
         }
     }
 
-    /** Deletions may be undone then: a copy too many costs space, and one too few is a loss. */
+    /** Deletes may be undone in this case, because an extra copy only costs space while a missing one loses data. */
     @Test
     void anIndexThatHasLostRowsLosesNoCopy() {
         for (int seed = 0; seed < 60; seed++) {
@@ -123,7 +123,7 @@ class PackCompactionTest {
     }
 
     @Test
-    void randomHistoriesWithPowerCutsAndAnIndexThatForgets() {
+    void survivesRandomHistoriesWithPowerCutsAndIndexRollbacks() {
         for (int seed = 0; seed < Integer.getInteger("packs.histories", 60); seed++) {
             try (PackFixture packs = new PackFixture(seed, SMALL)) {
                 Random random = new Random(seed);
@@ -180,9 +180,9 @@ class PackCompactionTest {
         }
     }
 
-    /** P7: whoever was told a place finds the copy, though it is moved meanwhile. */
+    /** P7: a reader that has looked up a location finds the copy even if compaction moves it meanwhile. */
     @Test
-    void readsGoOnWhilePacksAreReplaced() {
+    void readsContinueWhilePacksAreReplaced() {
         try (PackFixture packs = new PackFixture(1, SMALL)) {
             fill(packs);
             AtomicBoolean over = new AtomicBoolean();
@@ -229,9 +229,9 @@ class PackCompactionTest {
         }
     }
 
-    /** An end lives as long as the pack that it names, whatever is compacted in which order; and no longer. */
+    /** A tombstone is kept exactly as long as the pack that it refers to, in any compaction order. */
     @Test
-    void packsFullOfEndsGoOnceWhatTheyEndHasGone() {
+    void freesTombstonePacksAfterTheirTargetsAreRemoved() {
         try (PackFixture packs = new PackFixture(1, SMALL)) {
             for (int i = 0; i < 100; i++) {
                 packs.put(chunk(i), bytes(i, 2_000));

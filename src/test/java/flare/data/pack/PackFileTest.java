@@ -50,7 +50,7 @@ class PackFileTest {
         return new PackWriter.PendingAppend(chunk.record(ends), chunk.body(), new CompletableFuture<>());
     }
 
-    /** Two groups: three copies each, the last one in the place of one that lay in another pack. */
+    /** Writes two groups of three copies. The last copy replaces one in another pack. */
     private void write(boolean closed) throws IOException {
         OpenPack pack = create();
         ByteBuffer buffer = ByteBuffer.allocate(200);
@@ -68,7 +68,7 @@ class PackFileTest {
         }
     }
 
-    /** Numbers of the chunks that count and can be read. */
+    /** Returns the numbers of the chunks that are live and readable. */
     private List<Integer> readable() throws IOException {
         List<Integer> numbers = new ArrayList<>();
         try (Disk.DiskFile file = disk.open(path)) {
@@ -108,7 +108,7 @@ class PackFileTest {
     }
 
     @Test
-    void aPackThatWasCutAnywhereKeepsTheRecordsBeforeTheCut() throws IOException {
+    void aTruncatedPackKeepsTheRecordsBeforeTheCut() throws IOException {
         write(false);
         byte[] whole = disk.bytes(path);
         int record = PackFile.copyBytes(LENGTH);
@@ -118,9 +118,9 @@ class PackFileTest {
         }
     }
 
-    /** Whether it was ever durable can't be known, and it must not end what it was to replace. */
+    /** A torn copy may never have been durable, so it must not delete the copy that it was meant to replace. */
     @Test
-    void aTornCopyInTheTailIsNothingAndOneBeforeItIsDamage() throws IOException {
+    void ignoresATornCopyInTheTailButReportsAnEarlierOneAsCorrupt() throws IOException {
         write(false);
         byte[] whole = disk.bytes(path);
         int record = PackFile.copyBytes(LENGTH);
@@ -137,7 +137,7 @@ class PackFileTest {
     }
 
     @Test
-    void aRecordElsewhereIsNone() throws IOException {
+    void rejectsARecordAtTheWrongLocation() throws IOException {
         write(false);
         byte[] whole = disk.bytes(path);
         int record = PackFile.copyBytes(LENGTH);
@@ -152,9 +152,9 @@ class PackFileTest {
         }
     }
 
-    /** Some of it may be whole: a start would find it, though its chunks may have been deleted since. */
+    /** Parts of the group may be intact, and recovery would find them even if their chunks were deleted since. */
     @Test
-    void nothingIsLeftOfAGroupThatFoundNoRoom() throws IOException {
+    void erasesAGroupThatFailedOnAFullDisk() throws IOException {
         OpenPack pack = create();
         ByteBuffer buffer = ByteBuffer.allocate(200);
         pack.append(List.of(order(0, LENGTH)), buffer);
@@ -167,7 +167,7 @@ class PackFileTest {
     }
 
     @Test
-    void releasesTheSpareToEraseARejectedGroupOnACopyOnWriteDisk() throws IOException {
+    void releasesTheReserveToEraseARejectedGroupOnACopyOnWriteDisk() throws IOException {
         disk.useCopyOnWrite();
         spare.keep();
         OpenPack pack = create();
@@ -182,7 +182,7 @@ class PackFileTest {
         assertThat(readable()).containsExactly(0);
     }
 
-    /** Written once, and read by every later version. */
+    /** Every later version must be able to read this format. */
     @Test
     void theFormatIsFixed() {
         ByteBuffer record = ByteBuffer.allocate(PackFile.RECORD_HEADER_BYTES);

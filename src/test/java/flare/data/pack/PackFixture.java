@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 
-/** Packs on a forgetful disk, without the store around them. */
+/** Packs on a {@link ForgetfulDisk}, without the chunk store. */
 final class PackFixture implements AutoCloseable {
 
     static final UUID CLUSTER = new UUID(1, 2);
@@ -122,7 +122,7 @@ final class PackFixture implements AutoCloseable {
         return new ChunkId(new BlobId(5, number), number % 2);
     }
 
-    /** Bytes that tell which they are. */
+    /** Returns data that is unique to the given number. */
     static byte[] bytes(int number, int length) {
         byte[] bytes = new byte[length];
         new Random(number).nextBytes(bytes);
@@ -184,7 +184,7 @@ final class PackFixture implements AutoCloseable {
         packs.close();
     }
 
-    /** Of the packs. */
+    /** Returns the file names of the packs. */
     List<String> names() {
         try {
             return disk.names(PACKS).stream()

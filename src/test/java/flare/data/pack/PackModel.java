@@ -15,13 +15,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocols of packs without their bytes: a pack is a list of records, the index a map that may fall back to an earlier
- * moment, and what threads do are steps in any order, with a crash between any two. It says what the real classes rely on,
- * and which of their rules can't be left out.
+ * An abstract model of the pack protocols. A pack is a list of records, the index is a map that may roll back, and
+ * threads are steps in any order, with a crash possible between any two. The model documents the rules that the real
+ * classes rely on, and shows that each of them is necessary.
  */
 final class PackModel {
 
-    /** Rules that could be forgotten; the model must fail without any of them. */
+    /** Rules that can be disabled. The model must fail if any one of them is disabled. */
     enum Forgotten {
         THE_SYNC_BEFORE_THE_INDEX,
         TORN_COPIES_END_NOTHING,
@@ -35,11 +35,11 @@ final class PackModel {
     private static final int RECORDS_IN_A_PACK = 6;
     private static final int ABSENT = 0;
 
-    /** What a page is worth: in the cache and on the disk, in the cache alone, or nowhere. */
+    /** The state of a page: on disk, only in the page cache, or lost. */
     private enum Page {
         SAVED,
         DIRTY,
-        /** A sync failed: it can be read, and the next sync takes it for saved. */
+        /** The page's fsync failed. It is still readable, and the next fsync wrongly treats it as saved. */
         BELIEVED,
         BAD
     }
@@ -75,7 +75,7 @@ final class PackModel {
         boolean closed;
     }
 
-    /** What the index holds at one moment. */
+    /** A snapshot of the index. */
     private static final class Index {
         final Map<Integer, Row> rows = new HashMap<>();
         final Set<Place> ended = new HashSet<>();
@@ -119,10 +119,10 @@ final class PackModel {
         }
     }
 
-    /** A record to be written; the last one for a chunk gives its claim back. */
+    /** A record to write. The last record for a chunk releases the chunk's lock. */
     private record Order(Slot slot, boolean moving, boolean last) {}
 
-    /** Packs are written by two: one for what comes, one for what compaction moves. */
+    /** One of the two pack writers, for new records or for compaction. */
     private final class Writer {
         final Deque<Order> queue = new ArrayDeque<>();
         final List<Order> group = new ArrayList<>();
@@ -169,14 +169,14 @@ final class PackModel {
             Pack here = open();
             int luck = random.nextInt(40);
             if (luck == 0) {
-                // The disk's end: whoever waits hears nothing more, and only a start helps.
+                // The disk has failed: queued writes are never acknowledged, and only a restart helps.
                 here.slots.forEach(slot -> {
                     slot.header = failed(slot.header);
                     slot.data = failed(slot.data);
                 });
                 failed = true;
             } else if (luck == 1) {
-                // No room: nothing of the group may ever count, and the pack takes no more.
+                // The disk is full: no record of the group may become live, and the pack is abandoned.
                 if (!has(Forgotten.WHAT_FAILED_IS_WIPED)) {
                     here.slots.subList(here.synced, here.slots.size()).forEach(slot -> slot.header = Page.BAD);
                 }
@@ -238,7 +238,7 @@ final class PackModel {
         }
     }
 
-    /** One pack on its way out. */
+    /** The compaction of one pack. */
     private final class Compaction {
         final int number;
         final Deque<Integer> left = new ArrayDeque<>();
@@ -274,7 +274,7 @@ final class PackModel {
             }
         }
 
-        /** False if somebody else has the chunk now. */
+        /** Returns false if another thread holds the chunk's lock. */
         private boolean moved(Pack pack, int at) {
             Slot slot = pack.slots.get(at);
             if (!counts(pack, at)) {
@@ -313,9 +313,9 @@ final class PackModel {
     private final Set<Forgotten> forgotten;
     private final TreeMap<Integer, Pack> packs = new TreeMap<>();
     private final Set<Integer> claimed = new HashSet<>();
-    /** What may be read under each chunk. */
+    /** The values that a read of each chunk may return. */
     private final Map<Integer, Set<Integer>> acknowledged = new HashMap<>();
-    /** The chunks in use; one that a bad sector hit makes way for another. */
+    /** The chunks in use. A chunk that is hit by a bad sector is replaced by a new one. */
     private final int[] chunks = new int[CHUNKS];
 
     private final List<Index> history = new ArrayList<>();
@@ -338,7 +338,7 @@ final class PackModel {
         history.add(index.copy());
     }
 
-    /** Throws an {@link AssertionError} once anything that was acknowledged is not as it was. */
+    /** Runs the model, and throws an {@link AssertionError} if an acknowledged change is lost. */
     void run(int steps) {
         for (int i = 0; i < steps; i++) {
             if (failed || random.nextInt(60) == 0) {
@@ -403,7 +403,7 @@ final class PackModel {
         }
     }
 
-    /** A sector goes bad: it may cost what it is of, and nothing else. */
+    /** Damages a sector, which may lose only the record that is stored there. */
     private void damage() {
         if (packs.isEmpty()) {
             return;
@@ -454,7 +454,7 @@ final class PackModel {
         }
     }
 
-    /** False if it was cut short. */
+    /** Runs recovery, and returns false if it was interrupted. */
     private boolean recovered() {
         if (index.rows.values().stream().anyMatch(row -> !packs.containsKey(row.place.pack))) {
             index = new Index();

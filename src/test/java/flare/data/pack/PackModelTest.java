@@ -10,14 +10,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** {@code -Dpacks.steps=100000000} has the model run for longer, {@code -Dstorm.seed} with other histories. */
+/** Set {@code -Dpacks.steps=100000000} for a longer run, and {@code -Dstorm.seed} for different histories. */
 class PackModelTest {
 
     private static final int STEPS_OF_A_HISTORY = 1_000;
     private static final int HISTORIES_TO_SEE_A_FAULT = 3_000;
 
     @Test
-    void keepsAllThatWasAcknowledgedWhateverHappens() {
+    void neverLosesAnAcknowledgedChange() {
         int histories = Integer.getInteger("packs.steps", 500_000) / STEPS_OF_A_HISTORY;
         long first = Seed.VALUE;
         for (long seed = first; seed < first + histories; seed++) {
@@ -27,7 +27,7 @@ class PackModelTest {
 
     @ParameterizedTest
     @EnumSource
-    void noneOfItsRulesCanBeLeftOut(Forgotten rule) {
+    void failsIfAnyRuleIsDisabled(Forgotten rule) {
         boolean seen = false;
         for (long seed = 1; seed <= HISTORIES_TO_SEE_A_FAULT && !seen; seed++) {
             try {

@@ -34,7 +34,7 @@ class PacksTest {
     }
 
     @Test
-    void givesBackWhatItWasGivenAtEveryAwkwardLength() {
+    void roundTripsChunksOfBoundaryLengths() {
         int[] lengths = {0, 1, 63, 64, 65_535, 65_536, 65_537, 131_072, PackedChunk.MAX_LENGTH};
         for (int length : lengths) {
             packs.put(chunk(length), bytes(length, length));
@@ -63,7 +63,7 @@ class PacksTest {
         assertThat(packs.disk.changes() - before).as("writes and syncs").isLessThan(2_000);
     }
 
-    /** A sync that failed may have dropped the bytes, though they can still be read. */
+    /** A failed fsync may have dropped the data even though it is still readable. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aFailedSyncPublishesNothingAndNothingIsWrittenAfterIt(boolean compacted) {
@@ -91,9 +91,9 @@ class PacksTest {
                 .isEqualTo(there);
     }
 
-    /** Nothing of a group that found no room may be found by a later start: its chunks may have been deleted since. */
+    /** Recovery must not find any record of a failed group, because its chunks may have been deleted since. */
     @Test
-    void aFullDiskIsNoFailureAndLeavesNothingOfWhatItRefused() {
+    void aFullDiskDoesNotFailAndKeepsNothingOfRejectedWrites() {
         packs.put(chunk(1), bytes(1, 5_000));
         packs.disk.setCapacity(8_000);
         assertKind(Kind.FULL, () -> packs.put(chunk(2), bytes(2, 50_000)));
@@ -109,7 +109,7 @@ class PacksTest {
     }
 
     @Test
-    void aFullDiskIsNotLitteredWithPacks() {
+    void leavesNoEmptyPacksOnAFullDisk() {
         packs.put(chunk(1), bytes(1, 5_000));
         packs.disk.setCapacity(8_000);
         for (int i = 0; i < 10; i++) {
@@ -118,18 +118,18 @@ class PacksTest {
         assertThat(packs.names()).hasSize(1);
     }
 
-    /** It has many chunks: whoever took each for corrupt would end them all. */
+    /** A pack holds many chunks, and treating each as corrupt would delete them all. */
     @Test
-    void aPackThatCanNotBeOpenedIsTheDisksEnd() {
+    void failsTheDiskIfAPackCannotBeOpened() {
         packs.put(chunk(1), bytes(1, 5_000));
         packs.disk.failOpens(PackFixture.PACKS.resolve(packs.names().get(0)));
         assertKind(Kind.REFUSED, () -> packs.get(chunk(1)));
         assertThat(packs.latched.failure()).isPresent();
     }
 
-    /** Another cable may be all that it takes to read it: the pack does not go to the trash. */
+    /** The read error may be temporary, such as a bad cable, so the pack must not go to the trash. */
     @Test
-    void aPackWithACopyThatCanNotBeReadIsKeptForAnOperator() throws Exception {
+    void quarantinesAPackWithAnUnreadableCopy() throws Exception {
         packs.put(chunk(1), bytes(1, 5_000));
         packs.put(chunk(2), bytes(2, 5_000));
         packs.restart();
@@ -149,7 +149,7 @@ class PacksTest {
     }
 
     @Test
-    void anIndexThatFailsIsMadeAnewAndMeanwhileNothingIsNotFound() {
+    void rebuildsAFailedIndexWithoutReportingCopiesAsMissing() {
         packs.put(chunk(1), bytes(1, 5_000));
         packs.rows.fail();
         assertKind(Kind.BUSY, () -> packs.get(chunk(1)));
@@ -184,7 +184,7 @@ class PacksTest {
     }
 
     @Test
-    void noNumberIsUsedTwiceThoughTheNewestPackVanishes() throws Exception {
+    void neverReusesAPackNumberEvenIfTheNewestPackIsDeleted() throws Exception {
         packs.put(chunk(1), bytes(1, 100));
         String first = packs.names().get(0);
         packs.stop();
@@ -196,7 +196,7 @@ class PacksTest {
     }
 
     @Test
-    void aPackThatVanishesUnderTheStoreIsNoWordOfItsCopies() throws Exception {
+    void doesNotReportCopiesAsMissingWhenTheirPackDisappears() throws Exception {
         packs.put(chunk(1), bytes(1, 100));
         Path pack = PackFixture.PACKS.resolve(packs.names().get(0));
         packs.disk.rename(pack, PackFixture.TRASH.resolve("away"));

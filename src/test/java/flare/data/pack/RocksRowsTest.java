@@ -37,7 +37,7 @@ class RocksRowsTest {
     }
 
     @Test
-    void agreesWithASortedMapAndKeepsWhatWasFlushed() throws IOException {
+    void matchesASortedMapAndKeepsFlushedRows() throws IOException {
         Random random = new Random(1);
         TreeMap<byte[], byte[]> model = new TreeMap<>(IndexRows.ORDER);
         for (int life = 0; life < 3; life++) {
@@ -73,7 +73,7 @@ class RocksRowsTest {
     }
 
     @Test
-    void answersNothingOnceItIsClosed() throws IOException {
+    void failsAllCallsAfterClose() throws IOException {
         IndexRows rows = source().open();
         rows.close();
         rows.close();
@@ -81,7 +81,7 @@ class RocksRowsTest {
     }
 
     @Test
-    void whatCanNotBeOpenedIsDiscarded() throws IOException {
+    void discardsAnIndexThatCannotBeOpened() throws IOException {
         source().open().close();
         Files.writeString(directory.resolve("index").resolve("CURRENT"), "damaged");
         assertThatThrownBy(() -> source().open()).isInstanceOf(IOException.class);

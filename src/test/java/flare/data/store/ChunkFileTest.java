@@ -63,7 +63,7 @@ class ChunkFileTest {
     }
 
     @Test
-    void namesAFileAndItsDirectoryAsEverBefore() {
+    void keepsFileAndDirectoryNamesStable() {
         assertThat(layout.file(GOLDEN_ID))
                 .isEqualTo(ROOT.resolve("chunks/62/0000000000000007000000000000002a-00000003"));
     }
@@ -97,7 +97,7 @@ class ChunkFileTest {
     }
 
     @Test
-    void findsAFileThatIsAnotherChunksAnotherOrdinalsOrAnotherClusters() throws Exception {
+    void detectsAFileOfAnotherChunkOrdinalOrCluster() throws Exception {
         ChunkId one = new ChunkId(new BlobId(7, 2000), 0);
         ChunkId two = new ChunkId(new BlobId(7, 2000), 1);
         byte[] first = written(one, "the first one's".getBytes(US_ASCII));
@@ -116,7 +116,7 @@ class ChunkFileTest {
     }
 
     @Test
-    void tellsTheHeaderOfOneGenerationFromTheFooterOfAnother() throws Exception {
+    void detectsAHeaderAndFooterOfDifferentGenerations() throws Exception {
         ChunkId chunk = StoreFixture.chunk(3000);
         byte[] old = written(chunk, "same bytes".getBytes(US_ASCII));
         fixture.put(store, chunk, "same bytes".getBytes(US_ASCII), new WriteOrder(-1, OptionalInt.empty(), 17));

@@ -40,8 +40,8 @@ import org.apache.pekko.util.ByteString;
  * <pre>mvn -q test-compile && java -cp target/test-classes:target/classes:$(mvn -q dependency:build-classpath …)
  *   flare.data.store.ChunkStoreBench DIRECTORY</pre>
  *
- * <p>All ways take and give pieces of 64 KiB, and every write is fsynced. The ways are interleaved; the first two rounds
- * warm up; medians of the rest.
+ * <p>All variants use 64 KiB elements and fsync every write. They are interleaved, and the results are the medians
+ * after two warm-up rounds.
  */
 final class ChunkStoreBench {
 

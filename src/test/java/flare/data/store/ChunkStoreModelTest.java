@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The store against a map, over random histories with restarts and with power cuts at every step: with all chunks in files, and
- * with the small ones in packs, which are compacted, and whose index falls back or is lost.
+ * Compares the store with a map over random histories with restarts and power cuts at every step. It runs with files
+ * only, and with packs, including compaction and an index that rolls back or is lost.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ChunkStoreModelTest {
@@ -46,7 +46,7 @@ class ChunkStoreModelTest {
     }
 
     @Test
-    void agreesWithAMapWhateverHappens() {
+    void matchesAMapInRandomHistories() {
         run(1000, 40, 60);
     }
 
@@ -105,7 +105,7 @@ class ChunkStoreModelTest {
         }
     }
 
-    /** One seed's story. */
+    /** The history of one seed. */
     private final class History {
 
         private final Random random;
@@ -125,7 +125,7 @@ class ChunkStoreModelTest {
             for (int i = 0; i < steps; i++) {
                 ChunkId chunk = StoreFixture.chunk(random.nextInt(CHUNKS));
                 if (packed && i == steps / 10) {
-                    // Some chunks are files by now.
+                    // Some chunks have already been written as files.
                     store.openPacks();
                 }
                 switch (random.nextInt(packed ? 12 : 10)) {
@@ -163,7 +163,7 @@ class ChunkStoreModelTest {
             }
         }
 
-        /** What stands after the write; empty if it is to be refused. */
+        /** Returns the expected copy after the write, or empty if the write must be rejected. */
         private Optional<Copy> after(ChunkId chunk, Copy copy) {
             Copy standing = model.get(chunk);
             if (standing == null || copy.generation > standing.generation) {
@@ -194,7 +194,7 @@ class ChunkStoreModelTest {
             store = StoreFixture.open(disk, ROOT);
         }
 
-        /** One operation is cut short at a random step: what stands then is either what was, or what was to be. */
+        /** Interrupts one operation at a random step. Afterwards either the old or the new state must be visible. */
         private void cutPowerDuring(ChunkId chunk) {
             Copy before = model.get(chunk);
             Copy copy = newCopy(chunk);
@@ -221,7 +221,7 @@ class ChunkStoreModelTest {
             Optional<byte[]> now = find(chunk);
             boolean isNew = sameBytes(now, refused ? Optional.ofNullable(before) : to);
             boolean isOld = sameBytes(now, Optional.ofNullable(before));
-            // A pull that replaces other bytes sets them aside first: between the two steps there is no copy.
+            // A pull that replaces different content quarantines it first, so there is no copy between the two steps.
             boolean isBetween = now.isEmpty() && !deleting && copy.generation > 0;
             assertThat(isNew || (!done && (isOld || isBetween)))
                     .as("power cut at %s", chunk)
@@ -229,7 +229,10 @@ class ChunkStoreModelTest {
             settle(chunk, now, done || !isOld ? to : Optional.ofNullable(before), refused);
         }
 
-        /** Of two generations with the same bytes, either may stand: one more delete makes model and store agree. */
+        /**
+         * Either of two generations with equal content may survive, so one more delete brings model and store into
+         * line.
+         */
         private void settle(ChunkId chunk, Optional<byte[]> now, Optional<Copy> is, boolean refused) {
             if (refused) {
                 return;

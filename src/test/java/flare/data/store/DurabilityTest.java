@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** What is acknowledged survives the loss of everything unsynced; the planted bugs show that the fake would tell. */
+/** Acknowledged writes survive the loss of all unsynced data. Omitting syncs shows that the fake disk would notice. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DurabilityTest {
 
@@ -69,7 +69,7 @@ class DurabilityTest {
     }
 
     @Test
-    void aRepeatedWriteMakesDurableWhatAnEarlierOneLeftUnsynced() throws Exception {
+    void aRepeatedWriteSyncsAnUnsyncedEarlierCopy() throws Exception {
         ForgetfulDisk disk = new ForgetfulDisk(new Random(3));
         ChunkId chunk = StoreFixture.chunk(1);
         byte[] bytes = StoreFixture.bytes(new Random(4), 100_000);
@@ -100,7 +100,7 @@ class DurabilityTest {
         return disk;
     }
 
-    /** Writes copies, cuts the power, and answers those that were acknowledged and can't be read any more. */
+    /** Writes copies, cuts the power, and returns the acknowledged copies that are no longer readable. */
     private List<ChunkId> lostInAPowerCut(ForgetfulDisk disk) {
         Random random = new Random(5);
         Map<ChunkId, byte[]> acknowledged = new HashMap<>();

@@ -66,7 +66,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void givesBackWhatItWasGivenAtEveryAwkwardLength() {
+    void roundTripsChunksOfBoundaryLengths() {
         Random random = new Random(2);
         int block = BlockCrcs.BLOCK_BYTES;
         int piece = ChunkReader.PIECE_BLOCKS * block;
@@ -86,7 +86,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void readsAnyRunOfBlocks() {
+    void readsAnyRangeOfBlocks() {
         byte[] content = bytes(new Random(3), 9 * BlockCrcs.BLOCK_BYTES + 77);
         fixture.put(store, CHUNK, content);
         for (int first = 0; first <= 11; first++) {
@@ -99,14 +99,14 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void answersNotFoundForWhatItHasNot() {
+    void reportsNotFoundForAMissingChunk() {
         assertThat(kind(() -> fixture.get(store, CHUNK))).isEqualTo(Kind.NOT_FOUND);
         assertThat(kind(() -> await(store.verify(CHUNK)))).isEqualTo(Kind.NOT_FOUND);
         assertThat(await(store.delete(CHUNK, 7))).isTrue();
     }
 
     @Test
-    void takesTheSameBytesAgainAndRefusesOthers() throws Exception {
+    void acceptsAnIdenticalRewriteAndRejectsDifferentContent() throws Exception {
         byte[] content = bytes(new Random(4), 100_000);
         CopyReceipt receipt = fixture.put(store, CHUNK, content);
         assertThat(fixture.put(store, CHUNK, content)).isEqualTo(receipt);
@@ -118,7 +118,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void aPullSetsADifferingCopyAsideAndGoesOn() throws Exception {
+    void aPullQuarantinesAndReplacesADifferingCopy() throws Exception {
         fixture.put(store, CHUNK, bytes(new Random(5), 1000));
         byte[] right = bytes(new Random(6), 2000);
         fixture.put(store, CHUNK, right, new WriteOrder(2000, OptionalInt.of(crc32c(right)), 12));
@@ -138,7 +138,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void aWriteOverACorruptCopySetsItAside() throws Exception {
+    void aWriteQuarantinesACorruptCopy() throws Exception {
         byte[] content = bytes(new Random(7), 1000);
         fixture.put(store, CHUNK, content);
         flip(CHUNK, 500);
@@ -148,7 +148,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void keepsNothingThatIsNotAsOrdered() throws Exception {
+    void storesNothingOnALengthOrChecksumMismatch() throws Exception {
         byte[] content = bytes(new Random(8), 400_000);
         int crc = crc32c(content);
         List<WriteOrder> wrong = List.of(
@@ -164,7 +164,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void refusesAChunkLongerThanAnyMayBe() {
+    void rejectsAChunkAboveTheMaximumLength() {
         assertThat(kind(() -> fixture.put(store, CHUNK, new byte[0], WriteOrder.upload(ChunkFile.MAX_LENGTH + 1L))))
                 .isEqualTo(Kind.REFUSED);
         ByteString mebibyte = ByteString.fromArrayUnsafe(new byte[1 << 20]);
@@ -190,7 +190,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void refusesTheWritePastTheBoundAndTheSecondWriterOfAnId() {
+    void rejectsWritesOverTheLimitAndConcurrentWritesOfOneChunk() {
         OpenWrite first = begin(chunk(1));
         assertThat(kind(() -> fixture.put(store, chunk(1), new byte[5]))).isEqualTo(Kind.CONFLICT);
         OpenWrite second = begin(chunk(2));
@@ -204,7 +204,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void belowTheReserveRefusesWritesWhileReadsAndDeletesGoOn() {
+    void rejectsWritesButServesReadsAndDeletesBelowTheReserve() {
         byte[] content = bytes(new Random(9), 300_000);
         fixture.put(store, chunk(1), content);
         fixture.put(store, chunk(2), content);
@@ -220,7 +220,7 @@ class FileChunkStoreTest {
         assertThat(kind(() -> fixture.put(store, chunk(3), new byte[1]))).isEqualTo(Kind.FULL);
         assertThat(fixture.get(store, chunk(2))).isEqualTo(content);
         assertThat(await(store.delete(chunk(1), 1))).isTrue();
-        // Room for what was refused, once the trash is given up: beside the answer, which may not take so long.
+        // The rejected write fits once the trash is emptied. That happens in the background to keep health checks fast.
         disk.setCapacity(640_000);
         Awaitility.await().until(() -> await(store.health()).disk() == DiskState.OK);
         assertThat(store.trash()).as("given up when space is short").isEqualTo(new TrashUsage(0, 0));
@@ -228,7 +228,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void theTrashIsGivenUpForAWriteThatDoesNotFit() {
+    void emptiesTheTrashForAWriteThatDoesNotFit() {
         byte[] content = bytes(new Random(9), 300_000);
         fixture.put(store, chunk(1), content);
         assertThat(await(store.delete(chunk(1), 1))).isTrue();
@@ -240,7 +240,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void writesUnderWayCountWithAllTheyMayTake() {
+    void writesInFlightReserveTheirFullLength() {
         disk.setCapacity(500_000);
         store.measureSpace();
         OpenWrite first = begin(chunk(1), 300_000);
@@ -252,7 +252,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void aDiskThatFillsUpInTheMiddleKeepsNoPartAndIsNotTakenForBroken() {
+    void aDiskThatFillsUpDuringAWriteKeepsNoPartialCopyAndDoesNotFail() {
         disk.setCapacity(500_000 + 200);
         assertThat(kind(() -> fixture.put(store, CHUNK, new byte[700_000], WriteOrder.upload(-1))))
                 .isEqualTo(Kind.FULL);
@@ -262,7 +262,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void aFailedSyncIsTheLastThingTheDiskIsAsked() {
+    void makesNoChangesAfterAFailedSync() {
         byte[] content = bytes(new Random(10), 1000);
         fixture.put(store, chunk(1), content);
         disk.failSyncs(true);
@@ -280,7 +280,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void neverServesACorruptCopyAndSetsItAside() throws Exception {
+    void quarantinesACorruptCopyInsteadOfServingIt() throws Exception {
         int piece = ChunkReader.PIECE_BLOCKS * BlockCrcs.BLOCK_BYTES;
         byte[] content = bytes(new Random(11), 3 * piece);
         for (int at :
@@ -312,7 +312,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void aDeleteOfACorruptCopySetsItAside() throws Exception {
+    void aDeleteQuarantinesACorruptCopy() throws Exception {
         fixture.put(store, CHUNK, new byte[10]);
         flip(CHUNK, 20);
         assertThat(await(store.delete(CHUNK, 6))).isTrue();
@@ -320,7 +320,7 @@ class FileChunkStoreTest {
     }
 
     @Test
-    void takesADirectoryThatVanishedForAFailedDiskNotForMissingCopies() throws Exception {
+    void treatsAVanishedDirectoryAsAFailedDiskNotAsMissingCopies() throws Exception {
         fixture.put(store, CHUNK, new byte[10]);
         disk.rename(ROOT, Path.of("/unmounted"));
         assertThat(kind(() -> fixture.get(store, CHUNK))).isEqualTo(Kind.REFUSED);
@@ -337,7 +337,7 @@ class FileChunkStoreTest {
                 .toMat(store.write(chunk, WriteOrder.upload(length)), Keep.both())
                 .run(fixture.system);
         run.first().offer(ByteString.fromString("abc"));
-        // Taken once the write has its place.
+        // The element is consumed once the write has been admitted.
         Awaitility.await().until(() -> run.first().size() == 0);
         return new OpenWrite(run.first(), run.second());
     }

@@ -40,7 +40,7 @@ class InventoryCallsTest {
     }
 
     @Test
-    void whoAsksAgainJoinsTheCallUnderWayAndTakesNoThread() {
+    void aRetryJoinsTheCallInFlightWithoutUsingAThread() {
         CompletionStage<List<ChunkId>> first = first();
         CompletionStage<List<ChunkId>> again = first();
         CompletionStage<List<ChunkId>> another = calls.page(Optional.of(StoreFixture.chunk(1)), 10);
@@ -54,7 +54,7 @@ class InventoryCallsTest {
     }
 
     @Test
-    void anAnswerThatTookLongIsKeptAsLongForWhoAsksAgain() {
+    void cachesASlowResultForAsLongAsItTook() {
         CompletionStage<List<ChunkId>> first = first();
         now.addAndGet(Duration.ofMinutes(3).toNanos());
         disk.complete(PAGE);
@@ -68,7 +68,7 @@ class InventoryCallsTest {
     }
 
     @Test
-    void aQuickAnswerAndAFailureAreNotKept() {
+    void doesNotCacheFastResultsOrFailures() {
         disk.completeExceptionally(new DataNodeException(DataNodeException.Kind.REFUSED, "gone"));
         assertThatThrownBy(() -> StoreFixture.await(first())).hasMessageContaining("gone");
         assertThatThrownBy(() -> StoreFixture.await(first())).hasMessageContaining("gone");

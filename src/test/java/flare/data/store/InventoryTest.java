@@ -20,7 +20,7 @@ class InventoryTest {
     private static final StoreLayout LAYOUT = new StoreLayout(Path.of("/inventory"));
 
     @Test
-    void pagesInIdOrderWhateverThePageAndTheWindow() throws IOException {
+    void listsInIdOrderForAnyPageAndWindowSize() throws IOException {
         for (long seed = 1; seed <= 30; seed++) {
             Random random = new Random(seed);
             ForgetfulDisk disk = formatted();
@@ -41,7 +41,7 @@ class InventoryTest {
     }
 
     @Test
-    void seesWhatCameSinceTheLastInventoryAndBeginsAnywhere() throws IOException {
+    void seesNewChunksAndStartsAtAnyId() throws IOException {
         ForgetfulDisk disk = formatted();
         Inventory inventory = new Inventory(disk, LAYOUT, 3, setAside -> {});
         ChunkId one = StoreFixture.chunk(1);
@@ -55,7 +55,7 @@ class InventoryTest {
     }
 
     @Test
-    void inventoriesReadInTurnCostEachOtherNoLooks() throws IOException {
+    void interleavedListingsCauseNoExtraScans() throws IOException {
         ForgetfulDisk disk = formatted();
         int chunks = 100;
         for (int i = 1; i <= chunks; i++) {
@@ -77,18 +77,18 @@ class InventoryTest {
             }
         }
         assertThat(first).isEqualTo(second).hasSize(chunks);
-        // One more for the second's beginning and for the first's end, where windows are given up.
+        // Windows are cleared when the second listing starts and when the first ends, which costs one scan each.
         assertThat(looks.get()).isLessThanOrEqualTo(2 * alone + 2);
     }
 
-    /** Answers whether there was one more. */
+    /** Reads the next page, and returns false at the end. */
     private static boolean readOn(Inventory inventory, List<ChunkId> read) throws IOException {
         Optional<ChunkId> last = read.isEmpty() ? Optional.empty() : Optional.of(read.get(read.size() - 1));
         return read.addAll(inventory.page(last, 1));
     }
 
     @Test
-    void passesOverWhatIsSetAsideAndWhatIsAStrangers() throws IOException {
+    void skipsQuarantinedAndUnrelatedFiles() throws IOException {
         ForgetfulDisk disk = formatted();
         Path directory = LAYOUT.directory(0);
         String name = StoreLayout.name(StoreFixture.chunk(1));

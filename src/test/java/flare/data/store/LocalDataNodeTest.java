@@ -66,7 +66,7 @@ class LocalDataNodeTest {
     }
 
     @Test
-    void pullsACopyAsItsGeneration() {
+    void storesAPulledCopyWithTheRequestedGeneration() {
         CopyReceipt receipt = await(target.pull(CHUNK, order(content.length, crc32c(content), 9)));
         assertThat(receipt).isEqualTo(new CopyReceipt(content.length, crc32c(content)));
         assertThat(await(target.verify(CHUNK))).isEqualTo(receipt);
@@ -76,7 +76,7 @@ class LocalDataNodeTest {
     }
 
     @Test
-    void keepsNothingThatIsNotWhatTheRecordSays() throws Exception {
+    void storesNothingIfThePulledCopyDoesNotMatchTheRecord() throws Exception {
         for (PullOrder wrong : new PullOrder[] {
             order(content.length - 1, crc32c(content), 9), order(content.length, crc32c(content) + 1, 9)
         }) {

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The chunk store on the disk of this machine: what a fake can't show. */
+/** Tests the chunk store on the real file system, for behavior that a fake cannot show. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
 class LocalDiskStoreTest {
@@ -70,7 +70,7 @@ class LocalDiskStoreTest {
     }
 
     @Test
-    void measuresItsSyncsOnceAtATimeAndLeavesNothingBehind() throws Exception {
+    void runsOneSyncMeasurementAtATimeAndLeavesNoFiles() throws Exception {
         CompletionStage<SyncTimes> first = store.measureSyncs();
         CompletionStage<SyncTimes> second = store.measureSyncs();
 
@@ -97,7 +97,7 @@ class LocalDiskStoreTest {
     }
 
     @Test
-    void holdsLargeChunksWhoseBlocksGoPastThePageCacheWhereverPiecesAndChunksEnd() throws IOException {
+    void storesLargeChunksWithDirectIoAtAnyAlignment() throws IOException {
         Random random = new Random(2);
         int least = 4 * 1024 * 1024;
         int[] lengths = {
@@ -117,7 +117,7 @@ class LocalDiskStoreTest {
     }
 
     @Test
-    void holdsTheSameBytesAsItsTwinFileIO() throws IOException {
+    void storesTheSameBytesAsFileIO() throws IOException {
         Random random = new Random(1);
         for (int i = 0; i < 6; i++) {
             byte[] content = bytes(random, random.nextInt(1_500_000));
@@ -135,7 +135,7 @@ class LocalDiskStoreTest {
     }
 
     @Test
-    void neverServesNorWaitsOnWhatIsNoRegularFile() throws Exception {
+    void neverServesOrBlocksOnAnIrregularFile() throws Exception {
         fixture.put(store, CHUNK, bytes(new Random(2), 1000));
         Path file = layout.file(CHUNK);
         Path elsewhere = temporary.resolve("elsewhere");
@@ -155,7 +155,7 @@ class LocalDiskStoreTest {
     }
 
     @Test
-    void aWriteMovesWhatIsNoRegularFileOutOfTheWay() throws Exception {
+    void aWriteQuarantinesAnIrregularFile() throws Exception {
         Files.createDirectory(layout.file(CHUNK));
         byte[] content = bytes(new Random(3), 1000);
         fixture.put(store, CHUNK, content);
@@ -163,7 +163,7 @@ class LocalDiskStoreTest {
     }
 
     @Test
-    void setsAFileAsideThatItMayNotRead() throws Exception {
+    void quarantinesAFileWithoutReadPermission() throws Exception {
         fixture.put(store, CHUNK, bytes(new Random(4), 1000));
         Files.setPosixFilePermissions(layout.file(CHUNK), PosixFilePermissions.fromString("---------"));
         store.close();
@@ -173,7 +173,7 @@ class LocalDiskStoreTest {
     }
 
     @Test
-    void manyWritersAndReadersDoNotMixUp() {
+    void concurrentWritersAndReadersDoNotInterfere() {
         Random random = new Random(5);
         List<byte[]> contents = new ArrayList<>();
         List<CompletionStage<CopyReceipt>> writes = new ArrayList<>();
@@ -209,7 +209,7 @@ class LocalDiskStoreTest {
     }
 
     @Test
-    void refusesASecondStoreOnTheDirectoryInThisProcessAndInAnother() throws Exception {
+    void rejectsASecondStoreOnTheDirectoryFromAnyProcess() throws Exception {
         assertThatThrownBy(() -> StoreFixture.open(new LocalDisk(), root))
                 .isInstanceOf(DataNodeException.class)
                 .hasMessageContaining("is in use by another data node");
@@ -226,7 +226,7 @@ class LocalDiskStoreTest {
         assertThat(output).contains("is in use by another data node");
     }
 
-    /** Run as a process of its own. */
+    /** Runs in a separate process. */
     static final class OpenAndTell {
 
         private OpenAndTell() {}
@@ -243,7 +243,7 @@ class LocalDiskStoreTest {
     }
 
     @Test
-    void refusesADirectoryOfAnotherClusterAtStart() {
+    void rejectsADirectoryOfAnotherClusterAtStart() {
         store.close();
         UUID other = UUID.randomUUID();
         assertThatThrownBy(() ->

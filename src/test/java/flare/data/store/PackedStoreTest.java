@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** A store whose small chunks lie in packs, beside others that are files. */
+/** Tests a store that keeps small chunks in packs and other chunks in files. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PackedStoreTest {
 
@@ -97,7 +97,7 @@ class PackedStoreTest {
     }
 
     @Test
-    void packsWhatIsSmallAndNothingElse() throws IOException {
+    void packsOnlySmallChunks() throws IOException {
         store.openPacks();
         byte[] small = bytes(new Random(1), PackedChunk.MAX_LENGTH);
         byte[] large = bytes(new Random(2), PackedChunk.MAX_LENGTH + 1);
@@ -119,7 +119,7 @@ class PackedStoreTest {
     }
 
     @Test
-    void keepsNothingThatIsNotAsOrdered() {
+    void storesNothingOnALengthOrChecksumMismatch() {
         store.openPacks();
         byte[] content = bytes(new Random(8), 4_000);
         for (WriteOrder order : List.of(
@@ -132,9 +132,9 @@ class PackedStoreTest {
         fixture.put(store, CHUNK, content);
     }
 
-    /** The way back to an older version stays open until the store is told to pack. */
+    /** A downgrade remains possible until packs are enabled. */
     @Test
-    void makesNoPackBeforeItIsToldTo() throws IOException {
+    void createsNoPackBeforePacksAreEnabled() throws IOException {
         fixture.put(store, CHUNK, new byte[100]);
         assertThat(disk.exists(LAYOUT.packs())).isFalse();
         assertThat(new String(disk.bytes(LAYOUT.identity()), StandardCharsets.US_ASCII))
@@ -151,7 +151,7 @@ class PackedStoreTest {
     }
 
     @Test
-    void refusesPacksWithoutAnIdentity() throws IOException {
+    void rejectsPacksWithoutAnIdentity() throws IOException {
         store.openPacks();
         fixture.put(store, CHUNK, new byte[100]);
         store.close();
@@ -181,7 +181,7 @@ class PackedStoreTest {
     }
 
     @Test
-    void takesTheSameBytesAgainAndRefusesOthers() throws IOException {
+    void acceptsAnIdenticalRewriteAndRejectsDifferentContent() throws IOException {
         store.openPacks();
         byte[] content = bytes(new Random(4), 1_000);
         byte[] other = bytes(new Random(5), 1_000);
@@ -204,9 +204,9 @@ class PackedStoreTest {
         assertThat(kind(() -> fixture.get(store, CHUNK))).isEqualTo(Kind.NOT_FOUND);
     }
 
-    /** As a chunk file, so that an operator can do with it what can be done with those. */
+    /** The copy is quarantined as a chunk file, so that operators can handle it like any other. */
     @Test
-    void neverServesACorruptCopyAndSetsItAside() throws Exception {
+    void quarantinesACorruptCopyInsteadOfServingIt() throws Exception {
         store.openPacks();
         byte[] content = bytes(new Random(7), 1_000);
         fixture.put(store, CHUNK, content);
@@ -229,7 +229,7 @@ class PackedStoreTest {
     }
 
     @Test
-    void aWriteAndADeleteOverACorruptCopySetItAside() throws Exception {
+    void writesAndDeletesQuarantineACorruptCopy() throws Exception {
         store.openPacks();
         byte[] content = bytes(new Random(7), 1_000);
         fixture.put(store, CHUNK, content);
@@ -264,7 +264,7 @@ class PackedStoreTest {
         assertThat(await(store.count())).isEqualTo(20);
     }
 
-    /** A deletion needs room for its record, and others may have taken all there is. */
+    /** A delete needs space for its tombstone, and other programs may have used all of it. */
     @Test
     void aDiskThatIsFullToTheLastByteCanBeEmptied() throws Exception {
         store.openPacks();
@@ -284,7 +284,7 @@ class PackedStoreTest {
     }
 
     @Test
-    void whatIsEndedCountsAsTrashUntilItIsFreed() {
+    void countsDeadCopiesAsTrashUntilCompaction() {
         store.openPacks();
         byte[] content = bytes(new Random(7), 20_000);
         IntStream.range(0, 60).forEach(i -> fixture.put(store, chunk(i), content));

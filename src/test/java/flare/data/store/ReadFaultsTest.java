@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** A disk that can't read: one file costs one copy, several in a short time the disk; and what is set aside is counted. */
+/** One unreadable file is quarantined, while several in a short time fail the disk. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReadFaultsTest {
 
@@ -60,7 +60,7 @@ class ReadFaultsTest {
     }
 
     @Test
-    void oneFileThatCanNotBeReadIsSetAsideAndTheDiskGoesOn() {
+    void quarantinesOneUnreadableFileWithoutFailingTheDisk() {
         disk.failReads(LAYOUT.file(chunk(0)));
         assertKind(Kind.CORRUPT, () -> fixture.get(store, chunk(0)));
         assertKind(Kind.NOT_FOUND, () -> fixture.get(store, chunk(0)));
@@ -77,7 +77,7 @@ class ReadFaultsTest {
     }
 
     @Test
-    void severalFilesInAShortTimeAreADiskThatGoes() {
+    void failsTheDiskAfterSeveralUnreadableFilesInAShortTime() {
         for (int i = 0; i < 3; i++) {
             disk.failReads(LAYOUT.file(chunk(i)));
             assertThat(await(store.health()).disk()).isEqualTo(DiskState.OK);
@@ -94,7 +94,7 @@ class ReadFaultsTest {
     }
 
     @Test
-    void aDirectoryThatCanNotBeListedCountsAsAFileDoes() {
+    void countsAnUnreadableDirectoryLikeAFile() {
         FailStopDisk latched = new FailStopDisk(disk, ROOT, new ReadFaults(1, Duration.ofHours(1), System::nanoTime));
         disk.cutPowerAfter(0);
         assertThatThrownBy(() -> latched.open(LAYOUT.file(chunk(1)))).isInstanceOf(IOException.class);
@@ -103,7 +103,7 @@ class ReadFaultsTest {
     }
 
     @Test
-    void whatIsMissingIsNoFault() {
+    void doesNotCountAMissingFile() {
         for (int i = 10; i < 20; i++) {
             ChunkId chunk = chunk(i);
             assertKind(Kind.NOT_FOUND, () -> fixture.get(store, chunk));
@@ -126,7 +126,7 @@ class ReadFaultsTest {
     }
 
     @Test
-    void countsWhatIsSetAsideAlsoAfterARestartAndUntilAnOperatorTakesItAway() throws IOException {
+    void countsQuarantinedFilesAcrossRestartsUntilTheyAreRemoved() throws IOException {
         for (int i = 0; i < 2; i++) {
             disk.failReads(LAYOUT.file(chunk(i)));
             ChunkId chunk = chunk(i);

@@ -28,8 +28,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Small chunks as files and in packs, in turns on one disk, without a server: {@code SmallChunkBench DIRECTORY [CHUNKS [KIB …]]}. Chunks a
- * second and CPU milliseconds each; medians of the rounds after the warm-up.
+ * Compares small chunks in files and in packs on one disk, without a server. Usage:
+ * {@code SmallChunkBench DIRECTORY [CHUNKS [KIB …]]}. Prints the median chunks per second and CPU milliseconds per
+ * chunk after a warm-up.
  */
 final class SmallChunkBench {
 

@@ -44,7 +44,7 @@ class StoreDirectoryTest {
     }
 
     @Test
-    void makesTheDirectoriesAboveItAsDurableAsItself() {
+    void createsParentDirectoriesDurably() {
         Path deep = Path.of("/not/yet/there");
         UUID uuid;
         try (FileChunkStore store =
@@ -59,7 +59,7 @@ class StoreDirectoryTest {
     }
 
     @Test
-    void startsOnADiskThatOthersFilledAtTheCostOfItsTrash() throws Exception {
+    void emptiesTheTrashToStartOnAFullDisk() throws Exception {
         UUID uuid;
         try (FileChunkStore store = open(disk, Expected.ANYTHING)) {
             uuid = store.uuid();
@@ -75,7 +75,7 @@ class StoreDirectoryTest {
     }
 
     @Test
-    void isGivenBackWhereTheStoreCanNotBeOpened() {
+    void releasesTheLockIfTheStoreCannotBeOpened() {
         disk.failSpace(true);
         assertThatThrownBy(() -> open(disk, Expected.ANYTHING)).hasMessageContaining("Cannot open ");
         disk.failSpace(false);
@@ -99,7 +99,7 @@ class StoreDirectoryTest {
     }
 
     @Test
-    void anInterruptedFormatIsDoneAgain() {
+    void repeatsAnInterruptedFormat() {
         for (int step = 0; step < 300; step++) {
             ForgetfulDisk fresh = new ForgetfulDisk(new Random(step));
             fresh.cutPowerAfter(step);
@@ -116,7 +116,7 @@ class StoreDirectoryTest {
     }
 
     @Test
-    void takesItsClusterOnceDurablyAndRefusesAnother() {
+    void joinsOneClusterDurablyAndRejectsOthers() {
         UUID cluster = UUID.randomUUID();
         UUID other = UUID.randomUUID();
         try (FileChunkStore store = open(disk, Expected.ANYTHING)) {
@@ -140,7 +140,7 @@ class StoreDirectoryTest {
     }
 
     @Test
-    void refusesADamagedIdentityAndOneThatIsMissingBesideChunks() throws Exception {
+    void rejectsACorruptIdentityAndChunksWithoutAnIdentity() throws Exception {
         ForgetfulDisk used = new ForgetfulDisk(new Random(2));
         try (FileChunkStore store = StoreFixture.open(used, ROOT)) {
             fixture.put(store, StoreFixture.chunk(1), new byte[3]);
@@ -159,7 +159,7 @@ class StoreDirectoryTest {
     }
 
     @Test
-    void removesWhatUnfinishedWritesLeftBehind() throws Exception {
+    void removesLeftoverTemporaryFiles() throws Exception {
         ForgetfulDisk used = new ForgetfulDisk(new Random(3));
         try (FileChunkStore store = StoreFixture.open(used, ROOT)) {
             var ignored = Source.<ByteString>maybe()

@@ -36,7 +36,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Streams run to their end, and stores opened, for the tests of the chunk store. */
+/** Opens stores and runs streams for the chunk store tests. */
 public final class StoreFixture implements AutoCloseable {
 
     static final UUID CLUSTER = UUID.fromString("00112233-4455-6677-8899-aabbccddeeff");
@@ -60,7 +60,7 @@ public final class StoreFixture implements AutoCloseable {
         return new ReadFaults(Integer.MAX_VALUE, Duration.ofMinutes(1), System::nanoTime);
     }
 
-    /** A store that is in the cluster. */
+    /** Opens a store that has joined the cluster. */
     static FileChunkStore open(Disk disk, Path root) {
         return open(disk, root, "");
     }
@@ -71,7 +71,9 @@ public final class StoreFixture implements AutoCloseable {
         return store;
     }
 
-    /** The machine with this disk. The index of its packs is in memory, and may fall back whenever a store is opened. */
+    /**
+     * Returns a platform with this disk and an in-memory pack index, which may roll back whenever a store is opened.
+     */
     static Platform platform(Disk disk) {
         ForgetfulRows rows = ROWS.computeIfAbsent(disk, fresh -> new ForgetfulRows(new Random(1)));
         return new Platform(disk, Clock.systemUTC(), new Packing(layout -> rows, reserve -> SMALL_PACKS));
@@ -98,7 +100,7 @@ public final class StoreFixture implements AutoCloseable {
     }
 
     CopyReceipt put(ChunkStore store, ChunkId chunk, byte[] bytes, WriteOrder order) {
-        // Half of them come as small objects do, which have no stream.
+        // Write half of the chunks without a stream, as small objects are written.
         return await(
                 bytes.length % 2 == 0
                         ? store.write(chunk, order, ByteString.fromArray(bytes))
@@ -126,7 +128,7 @@ public final class StoreFixture implements AutoCloseable {
                 .toArray();
     }
 
-    /** The stage's value; what it failed with is thrown as it is. */
+    /** Returns the stage's result, or throws its failure unwrapped. */
     static <T> T await(CompletionStage<T> stage) {
         try {
             return stage.toCompletableFuture().get(20, TimeUnit.SECONDS);

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/** What a chunk store reads: files that may be anybody's. */
+/** Fuzz targets for the files that a chunk store reads. */
 public final class StoreTargets {
 
     private static final ChunkId CHUNK = new ChunkId(new BlobId(1, 2), 3);
@@ -23,7 +23,7 @@ public final class StoreTargets {
         return List.of(chunkFile(), identity());
     }
 
-    /** Header, footer and table, one behind the other. */
+    /** Parses the input as a header, a footer and a checksum table, in that order. */
     private static Target chunkFile() {
         ByteBuffer header = new ChunkFile.Header(NODE, CHUNK, 7).encode();
         BlockCrcs table = new BlockCrcs(new int[] {0x1234});

@@ -53,7 +53,7 @@ class TrashTest {
     }
 
     @Test
-    void emptiesWhatIsOlderThanItsTimeToLiveAndCountsAcrossRestarts() throws Exception {
+    void removesExpiredFilesAndCountsAcrossRestarts() throws Exception {
         at(0).take(file("a"));
         at(5).take(file("a"));
         Trash early = at(9);
@@ -68,7 +68,7 @@ class TrashTest {
         assertThat(disk.names(TRASH)).isEmpty();
     }
 
-    /** As a busy disk does; a node's health has the trash in it. */
+    /** Returns a disk that blocks in the given call. Health checks report the trash, so they must not wait for it. */
     private Disk slowAt(String call, CountDownLatch reached, CountDownLatch goOn) {
         return (Disk) Proxy.newProxyInstance(
                 Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
@@ -85,7 +85,7 @@ class TrashTest {
     }
 
     @Test
-    void tellsWhatItHoldsWhileTheDiskIsBusyWithIt() throws Exception {
+    void reportsUsageWhileTheDiskIsBusy() throws Exception {
         CountDownLatch reached = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);
         Trash trash = at(0, slowAt("syncDirectory", reached, goOn));
@@ -98,7 +98,7 @@ class TrashTest {
     }
 
     @Test
-    void isRemovedByOneThread() throws Exception {
+    void removesFilesOnOnlyOneThread() throws Exception {
         at(0).take(file("a"));
         CountDownLatch reached = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);
@@ -120,7 +120,7 @@ class TrashTest {
     }
 
     @Test
-    void removesAStrangersFileToo() throws Exception {
+    void removesUnrelatedFilesToo() throws Exception {
         Trash trash = at(0);
         Path stranger = file("stranger");
         disk.rename(stranger, TRASH.resolve("stranger"));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ConnectedDataNodesTest {
 
-    /** What an open upload has on a LOST node counts still: it may return. */
+    /** An open upload's copies on a LOST node remain valid, because the node may return. */
     @Test
     void aLostNodeIsNotReadAndIsAMemberUntilItIsRemoved() {
         try (NodePort port = new NodePort()) {

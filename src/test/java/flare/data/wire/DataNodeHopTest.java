@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** The real client against the real port, over loopback. */
+/** Tests the real client against the real server over loopback. */
 class DataNodeHopTest {
 
     private static final ChunkId CHUNK = new ChunkId(new BlobId(5, 9), 2);
@@ -61,7 +61,7 @@ class DataNodeHopTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 100, BLOCK - 1, BLOCK, BLOCK + 1, 1 << 20, (5 << 20) + 77})
-    void bringsBackWhatItTook(int length) {
+    void roundTripsAChunk(int length) {
         ByteString bytes = random(length);
         CopyReceipt expected = FakeDataNode.receipt(bytes);
         assertThat(put(CHUNK, bytes, 50_000, true)).isEqualTo(expected);
@@ -75,9 +75,9 @@ class DataNodeHopTest {
         assertIdle(1);
     }
 
-    /** What the level allows is written to the node's disk. */
+    /** The feature level determines which formats the node writes to disk. */
     @Test
-    void tellsTheClustersFeatureLevelWithEachCall() {
+    void sendsTheFeatureLevelWithEachCall() {
         get(node.delete(CHUNK, 1));
         assertThat(port.toldLevel).hasValue(0);
         port.level.set(4);
@@ -86,14 +86,14 @@ class DataNodeHopTest {
     }
 
     @Test
-    void takesABodyWhoseLengthOnlyItsEndTells() {
+    void acceptsABodyOfUnknownLength() {
         ByteString bytes = random(3_000_000);
         assertThat(put(CHUNK, bytes, 1_400_000, false)).isEqualTo(FakeDataNode.receipt(bytes));
         assertThat(port.fake.bytes(CHUNK)).isEqualTo(bytes);
     }
 
     @Test
-    void readsAnyRunOfBlocks() {
+    void readsAnyRangeOfBlocks() {
         ByteString bytes = random(5 * BLOCK + 10);
         put(CHUNK, bytes, BLOCK, true);
         for (int first = 0; first < 6; first++) {
@@ -110,7 +110,7 @@ class DataNodeHopTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100, BLOCK, 3 * BLOCK + 7, 1 << 20})
-    void keepsTheConnectionForAReaderThatLeavesWithTheLastByte(int length) {
+    void keepsTheConnectionIfTheReaderCancelsAfterTheLastByte(int length) {
         ByteString bytes = random(length);
         put(CHUNK, bytes, length, true);
         for (int read = 0; read < 3; read++) {
@@ -126,7 +126,7 @@ class DataNodeHopTest {
     }
 
     @Test
-    void countsNoConnectionThatCouldNotBeMade() {
+    void doesNotCountAConnectionThatCouldNotBeCreated() {
         NodeConnections nowhere = new NodeConnections(
                 port.system.classicSystem(), URI.create("http://127.0.0.1:70000"), port.settings, Optional.empty());
         assertThatThrownBy(() -> nowhere.call(HttpRequest.GET("/health"), Duration.ofSeconds(1)))
@@ -136,7 +136,7 @@ class DataNodeHopTest {
     }
 
     @Test
-    void carriesEveryOtherCall() {
+    void supportsAllOtherCalls() {
         put(CHUNK, random(10), 10, true);
         ChunkId next = new ChunkId(new BlobId(5, 10), 0);
         put(next, random(10), 10, true);
@@ -164,7 +164,7 @@ class DataNodeHopTest {
     }
 
     @Test
-    void takesTheSameBytesAgainAndRefusesOthers() {
+    void acceptsAnIdenticalRewriteAndRejectsDifferentContent() {
         ByteString bytes = random(100_000);
         put(CHUNK, bytes, 10_000, true);
         assertThat(put(CHUNK, bytes, 10_000, true)).isEqualTo(FakeDataNode.receipt(bytes));
@@ -174,7 +174,7 @@ class DataNodeHopTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
-    void handsOnTheKindOfEachFailure(Kind kind) {
+    void preservesTheKindOfEachFailure(Kind kind) {
         port.fake.failure = new DataNodeException(kind, "planned");
         assertKind(kind, node.get(CHUNK, 0, 1));
         assertKind(kind, node.verify(CHUNK));
@@ -185,9 +185,9 @@ class DataNodeHopTest {
         assertThat(put(CHUNK, random(10), 10, true).length()).isEqualTo(10);
     }
 
-    /** The answer to a HEAD announces the length of what it does not bring. */
+    /** A response to HEAD declares a length but has no body. */
     @Test
-    void keepsItsConnectionsWhereACopyIsMissing() {
+    void keepsItsConnectionsIfACopyIsMissing() {
         put(CHUNK, random(10), 10, true);
         assertIdle(1);
         assertKind(Kind.NOT_FOUND, node.verify(new ChunkId(new BlobId(9, 9), 0)));
@@ -195,7 +195,7 @@ class DataNodeHopTest {
     }
 
     @Test
-    void endsALongUploadAsSoonAsTheNodeSaysNo() {
+    void abortsALongUploadAsSoonAsTheNodeRejectsIt() {
         port.fake.failure = new DataNodeException(Kind.FULL, "planned");
         ByteString piece = random(64 * 1024);
         CompletableFuture<Void> upstreamTold = new CompletableFuture<>();
@@ -271,7 +271,7 @@ class DataNodeHopTest {
     }
 
     @Test
-    void failsAReadOfWhichTheNodeSendsLess() {
+    void failsAReadIfTheNodeSendsTooFewBytes() {
         port.fake.appended = Source.failed(new IllegalStateException("planned"));
         put(CHUNK, random(1 << 20), BLOCK, true);
         assertKind(
@@ -281,7 +281,7 @@ class DataNodeHopTest {
     }
 
     @Test
-    void findsANodeAgainThatRestarted() {
+    void reconnectsToARestartedNode() {
         ByteString bytes = random(BLOCK);
         put(CHUNK, bytes, BLOCK, true);
         int number = port.server.port();
@@ -292,9 +292,9 @@ class DataNodeHopTest {
         assertThat(put(CHUNK, bytes, BLOCK, true)).isEqualTo(FakeDataNode.receipt(bytes));
     }
 
-    /** It would refuse everything but to tell how it is. */
+    /** Such a node would reject every call except an unsigned health check. */
     @Test
-    void takesNoNodeThatKnowsAnotherSecretForHealthy() {
+    void doesNotReportANodeWithAnotherSecretAsHealthy() {
         ClusterSecret other = ClusterSecret.of("another secret for tests, 32 bytes and more");
         try (DataNodeClients strangers =
                 new DataNodeClients(port.system, port.credentials(other, NodePort.CLUSTER), port.settings)) {
@@ -337,7 +337,7 @@ class DataNodeHopTest {
     }
 
     @Test
-    void refusesANodeThatIsAnother() {
+    void rejectsANodeWithAnotherIdentity() {
         DataNode another = port.clients.at(new UUID(9, 9), port.url());
         assertKind(Kind.REFUSED, another.health());
         assertKind(Kind.REFUSED, another.get(CHUNK, 0, 1));
@@ -346,7 +346,7 @@ class DataNodeHopTest {
     }
 
     @Test
-    void boundsTheCallsUnderWay() {
+    void limitsTheCallsInFlight() {
         try (NodePort narrow = new NodePort("flare.data.max-calls = 2")) {
             DataNode bounded = narrow.client();
             get(bounded.health());
@@ -356,7 +356,7 @@ class DataNodeHopTest {
             assertThatThrownBy(() -> get(bounded.verify(CHUNK))).hasMessageContaining("max-calls = 2");
             assertThat(first.toCompletableFuture()).isNotDone();
             assertThat(second.toCompletableFuture()).isNotDone();
-            // Else a busy node would count as one that is down.
+            // Health checks bypass the limit, or a busy node would be considered down.
             narrow.fake.silent = false;
             get(bounded.health());
         }
@@ -380,7 +380,7 @@ class DataNodeHopTest {
             ByteString bytes = random(5);
             for (long hours : List.of(0, -24, 48, -30)) {
                 wall.move(Duration.ofHours(hours));
-                // A PUT is never sent twice: a token that is refused fails it.
+                // A PUT is never retried, so a rejected token would fail it.
                 assertThat(get(Source.single(bytes).runWith(called.put(CHUNK, 5), port.system)))
                         .isEqualTo(FakeDataNode.receipt(bytes));
             }
@@ -388,7 +388,7 @@ class DataNodeHopTest {
     }
 
     @Test
-    void asksANodeForItsClockThatWasStartedAgainWithAnother() {
+    void remeasuresTheClockOfARestartedNode() {
         put(CHUNK, random(5), 5, true);
         port.startAgain(Clock.offset(Clock.systemUTC(), Duration.ofHours(1)));
         assertThat(get(node.verify(CHUNK)).length()).isEqualTo(5);
@@ -397,7 +397,7 @@ class DataNodeHopTest {
     }
 
     @Test
-    void letsTransfersEndWhenThePortStops() {
+    void letsTransfersFinishWhenTheServerStops() {
         ByteString bytes = random(2 << 20);
         put(CHUNK, bytes, BLOCK, true);
         CompletionStage<ByteString> read = get(node.get(CHUNK, 0, Integer.MAX_VALUE))
@@ -425,7 +425,7 @@ class DataNodeHopTest {
     }
 
     private void assertIdle(int connections) {
-        // The node may learn after its caller that the last byte was taken.
+        // The node may see the end of the transfer later than its caller.
         await().untilAsserted(() -> {
             assertThat(port.connections()).isEqualTo(connections);
             assertThat(port.fake.openReads).hasValue(0);

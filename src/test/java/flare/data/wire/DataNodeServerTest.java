@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the port refuses, spoken to byte by byte. Row numbers are those of the bad-input table. */
+/** Sends invalid requests to a data node's server over a raw socket. */
 class DataNodeServerTest {
 
     private static final ChunkId CHUNK = new ChunkId(new BlobId(5, 9), 2);
@@ -55,9 +55,9 @@ class DataNodeServerTest {
         port.close();
     }
 
-    /** Rows N1, N2, N3 and test F12: the node itself is never asked. */
+    /** The node itself must never be called. */
     @Test
-    void refusesEveryCallWithoutATokenMadeForIt() throws IOException {
+    void rejectsEveryCallWithoutAMatchingToken() throws IOException {
         for (NodeCall call : CALLS) {
             for (Map.Entry<String, String> wrong : wrongTokens(call).entrySet()) {
                 String answer = exchange(call.method(), call.target(), wrong.getValue(), "");
@@ -74,9 +74,9 @@ class DataNodeServerTest {
         }
     }
 
-    /** Whoever captured one, and can set the node's wall clock back, gains no time by it. */
+    /** Setting the node's wall clock back must not extend the life of a captured token. */
     @Test
-    void refusesATokenAfterItsLifeWhateverTheWallClockSays() throws IOException {
+    void rejectsAnExpiredTokenRegardlessOfTheWallClock() throws IOException {
         SetClock wall = new SetClock();
         AtomicLong nanos = new AtomicLong();
         port.startAgain(new SteadyClock(wall, nanos::get));
@@ -124,15 +124,14 @@ class DataNodeServerTest {
         return wrong;
     }
 
-    /** N1: 8 MiB are announced and never sent. */
+    /** The request declares 8 MiB but never sends them. */
     @Test
-    void refusesWithoutReadingTheBody() throws IOException {
+    void rejectsWithoutReadingTheBody() throws IOException {
         assertThat(status(exchange("PUT", PATH, "", "Content-Length: 8388608\r\n")))
                 .isEqualTo(401);
         assertThat(port.fake.calls).hasValue(0);
     }
 
-    /** N4. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -158,14 +157,14 @@ class DataNodeServerTest {
                 "/chunks?limit=5&after=..",
                 "/chunks"
             })
-    void refusesWhatNamesNoChunkOrPage(String target) throws IOException {
+    void rejectsAnInvalidChunkIdOrQuery(String target) throws IOException {
         assertThat(status(exchange("GET", target, port.token("GET", target), "")))
                 .isEqualTo(400);
         assertThat(port.fake.calls).hasValue(0);
     }
 
     @Test
-    void refusesATargetLongerThanAnyRoute() throws IOException {
+    void rejectsAnOverlongTarget() throws IOException {
         String target = "/chunks/" + "a".repeat(10 * 1024) + "/0";
         assertThat(status(exchange("GET", target, port.token("GET", target), "")))
                 .isIn(400, 414);
@@ -175,7 +174,7 @@ class DataNodeServerTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"?freed=0", "?freed=-1", "?freed=9223372036854775808", "?freed=", "", "?freed=1&generation=2"})
-    void refusesADeleteWithoutAFreedIndex(String query) throws IOException {
+    void rejectsADeleteWithoutAValidFreedIndex(String query) throws IOException {
         assertThat(status(exchange("DELETE", PATH + query, port.token("DELETE", PATH + query), "")))
                 .isEqualTo(400);
         assertThat(port.fake.calls).hasValue(0);
@@ -192,15 +191,14 @@ class DataNodeServerTest {
                 "x",
                 "bytes=999999999999999936-"
             })
-    void refusesARangeThatIsNotOfWholeBlocks(String range) throws IOException {
+    void rejectsARangeThatIsNotWholeBlocks(String range) throws IOException {
         assertThat(status(exchange("GET", PATH, port.token("GET", PATH), "Range: " + range + "\r\n")))
                 .isEqualTo(400);
         assertThat(port.fake.calls).hasValue(0);
     }
 
-    /** N5: the bytes are not those declared. */
     @Test
-    void keepsNothingOfABodyThatIsNotTheOneDeclared() throws IOException {
+    void storesNothingOnAChecksumMismatch() throws IOException {
         ByteString bytes = ByteString.fromString("hello");
         String right = String.format("%08x", FakeDataNode.receipt(bytes).crc32c());
         String headers = "Content-Length: 5\r\n" + NodeWire.CRC32C + ": ";
@@ -214,9 +212,9 @@ class DataNodeServerTest {
         assertThat(port.fake.bytes(CHUNK)).isEqualTo(bytes);
     }
 
-    /** N6: refused by its length alone, or as soon as it is too long. */
+    /** The request is rejected based on its declared length alone. */
     @Test
-    void refusesABodyLongerThanAnyChunk() throws IOException {
+    void rejectsABodyAboveTheMaximumChunkSize() throws IOException {
         long tooLong = ObjectSettings.MAX_CHUNK.bytes() + 1;
         assertThat(status(exchange("PUT", PATH, port.token("PUT", PATH), "Content-Length: " + tooLong + "\r\n")))
                 .isEqualTo(413);
@@ -225,9 +223,8 @@ class DataNodeServerTest {
         assertThat(port.fake.calls).hasValue(0);
     }
 
-    /** N10: no route but PUT takes a body, JSON or other. */
     @Test
-    void refusesABodyWhereNoneBelongs() throws IOException {
+    void rejectsABodyOnRequestsOtherThanPut() throws IOException {
         NodeCall pull = CALLS.get(5);
         String nested = "[".repeat(10_000);
         String answer = exchange(
@@ -240,15 +237,14 @@ class DataNodeServerTest {
         assertThat(port.fake.calls).hasValue(0);
     }
 
-    /** N13. */
     @ParameterizedTest
     @ValueSource(strings = {"/metrics", "/admin", "/debug", "/", "/chunks?limit=1", "/health?x=1", "//health"})
-    void answersNothingButHealthWithoutAToken(String target) throws IOException {
+    void servesOnlyHealthWithoutAToken(String target) throws IOException {
         assertThat(status(exchange("GET", target, "", ""))).isEqualTo(401);
     }
 
     @Test
-    void tellsItsHealthToAnyoneAndNoSecret() throws IOException {
+    void servesHealthToAnyoneWithoutRevealingSecrets() throws IOException {
         String answer = exchange("GET", "/health", "", "");
         assertThat(status(answer)).isEqualTo(200);
         assertThat(answer)
@@ -259,7 +255,7 @@ class DataNodeServerTest {
     }
 
     @Test
-    void namesWhatItRefuses() throws IOException {
+    void identifiesTheErrorInStatusHeaderAndBody() throws IOException {
         assertThat(exchange("GET", PATH, port.token("GET", PATH), ""))
                 .contains("404 Not Found", NodeWire.ERROR + ": NOT_FOUND", "\"kind\":\"NOT_FOUND\"", CHUNK.toString());
         assertThat(status(exchange("PATCH", PATH, port.token("PATCH", PATH), "")))
@@ -268,9 +264,9 @@ class DataNodeServerTest {
                 .isEqualTo(404);
     }
 
-    /** The body ends early, or its chunked framing is broken: no copy, and no second request read out of it. */
+    /** A truncated or badly framed body must store no copy, and must not be parsed as a second request. */
     @Test
-    void keepsNothingOfABodyCutShort() throws IOException {
+    void storesNothingOfATruncatedBody() throws IOException {
         String token = port.token("PUT", PATH);
         exchange("PUT", PATH, token, "Content-Length: 100\r\n", "hello", true);
         exchange("PUT", PATH, token, "Transfer-Encoding: chunked\r\n", "5\r\nhello\r\n", true);
@@ -290,7 +286,7 @@ class DataNodeServerTest {
         return exchange(method, target, token, headers, body, false);
     }
 
-    /** Who breaks off in a body may be reset before the answer, which is an end, too. */
+    /** Treats a reset as the end of the stream if allowed, because a truncated request may be reset. */
     private static int read(Socket socket, boolean mayBeReset) throws IOException {
         try {
             return socket.getInputStream().read();
@@ -302,7 +298,7 @@ class DataNodeServerTest {
         }
     }
 
-    /** All that the port sends until it closes or, on a connection it keeps, until its answer's length is reached. */
+    /** Sends a request and reads until the response is complete or the connection closes. */
     private String exchange(
             String method, String target, String token, String headers, String body, boolean endOfRequests)
             throws IOException {

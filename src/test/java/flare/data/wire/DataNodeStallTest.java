@@ -25,7 +25,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Ends that fall silent, with a stall time short enough for a test. */
+/** Tests stalled clients and nodes, using a short stall timeout. */
 class DataNodeStallTest {
 
     private static final ChunkId CHUNK = new ChunkId(new BlobId(5, 9), 2);
@@ -40,7 +40,7 @@ class DataNodeStallTest {
     }
 
     @Test
-    void letsAChunkThatWasOpenedAheadWaitForItsReader() throws InterruptedException {
+    void letsAPrefetchedChunkWaitForItsReader() throws InterruptedException {
         ByteString bytes = random(6 << 20);
         put(CHUNK, bytes, BLOCK, true);
         CopyContent content = get(node.get(CHUNK, 0, Integer.MAX_VALUE));
@@ -62,7 +62,7 @@ class DataNodeStallTest {
     }
 
     @Test
-    void givesUpANodeThatDoesNotAnswer() {
+    void timesOutANodeThatDoesNotRespond() {
         port.fake.silent = true;
         assertKind(Kind.UNREACHABLE, node.verify(CHUNK));
         assertKind(Kind.UNREACHABLE, store(CHUNK, random(10), 10, true));
@@ -71,7 +71,7 @@ class DataNodeStallTest {
     }
 
     @Test
-    void givesUpABodyThatStalls() {
+    void timesOutABodyThatStalls() {
         put(CHUNK, random(BLOCK), BLOCK, true);
         ChunkId other = new ChunkId(new BlobId(5, 9), 3);
         CompletionStage<CopyReceipt> receipt =

@@ -22,7 +22,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** One data node's port over TLS: only nodes get on, and over TLS only. */
+/** A data node with TLS accepts only other nodes, and only over TLS. */
 class DataNodeTlsTest {
 
     private final NodePort port = new NodePort();
@@ -50,7 +50,7 @@ class DataNodeTlsTest {
     }
 
     @Test
-    void answersANodeWhateverItsHost() {
+    void servesANodeRegardlessOfItsHostName() {
         DataNode node = caller(node(), "https");
         for (int call = 0; call < 3; call++) {
             assertThat(NodePort.get(node.health()).uuid()).isEqualTo(port.fake.uuid);
@@ -59,15 +59,15 @@ class DataNodeTlsTest {
     }
 
     @Test
-    void refusesACallerWithACertificateOfAnotherAuthority() {
-        // Its own authority is not this node's either: both sides refuse.
+    void rejectsACallerFromAnotherCertificateAuthority() {
+        // The caller does not trust this node's certificate authority either, so both sides reject.
         DataNode stranger =
                 caller(Optional.of(TlsFiles.node("strangers-ca.crt", "stranger.crt", "stranger.key")), "https");
         assertThatThrownBy(() -> NodePort.get(stranger.health())).isInstanceOf(DataNodeException.class);
     }
 
     @Test
-    void refusesACallerThatTrustsItButIsNotTrusted() throws Exception {
+    void rejectsACallerThatTrustsItButIsNotTrusted() throws Exception {
         assertThat(TlsFiles.health(TlsFiles.context("nodes-ca.crt", "node-2.crt", "node-2.key"), server.port()))
                 .startsWith("HTTP/1.1 200");
         assertThat(TlsFiles.health(TlsFiles.context("nodes-ca.crt", "stranger.crt", "stranger.key"), server.port()))
@@ -77,7 +77,7 @@ class DataNodeTlsTest {
     }
 
     @Test
-    void tellsAPlainCallerOnlyThatItSpeaksTls() throws IOException {
+    void returnsAnErrorToAPlainHttpCaller() throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             socket.getOutputStream()
                     .write("GET /health HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -90,7 +90,7 @@ class DataNodeTlsTest {
     }
 
     @Test
-    void callsNobodyInTheOtherWay() {
+    void rejectsAUrlWithTheWrongScheme() {
         assertThatThrownBy(() -> NodePort.get(caller(node(), "http").health()))
                 .hasMessageContaining("must use https:// when flare.nodes-tls is set");
         assertThatThrownBy(() -> NodePort.get(caller(Optional.empty(), "https").health()))

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/** What a data node reads from others: calls and answers. */
+/** Fuzz targets for the requests and responses of the data node API. */
 public final class DataTargets {
 
     private static final ChunkId CHUNK = new ChunkId(new BlobId(1, 2), 3);

@@ -25,7 +25,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** A data node in memory, which counts what is asked of it and what is left open. */
+/** An in-memory data node that counts calls and open transfers. */
 final class FakeDataNode implements DataNode {
 
     static final SyncTimes SYNCS = new SyncTimes(1_000_000, 2_000_000, 50, "ext4");
@@ -70,7 +70,7 @@ final class FakeDataNode implements DataNode {
         return new BlockCrcs(crcs);
     }
 
-    /** Of a chunk that is there. */
+    /** Returns the contents of an existing chunk. */
     ByteString bytes(ChunkId chunk) {
         return Objects.requireNonNull(copies.get(chunk)).bytes();
     }

@@ -24,7 +24,7 @@ class NodeClockTest {
         nanos += TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
-    /** The node's clock is ahead by so much, and the answer takes 200 ms. */
+    /** Measures a node whose clock is ahead by the given amount, with a round trip of 200 ms. */
     private CompletionStage<Long> measure(long aheadMillis) {
         measured++;
         NodeClock.Reading reading = clock.begin();
@@ -39,14 +39,14 @@ class NodeClockTest {
     }
 
     @Test
-    void takesTheAnswersClockForTheMomentHalfWayAndAsksOnce() {
+    void measuresOnceAtTheMidpointOfTheRoundTrip() {
         assertThat(offset(4_000)).isEqualTo(4_000);
         assertThat(offset(9_000)).isEqualTo(4_000);
         assertThat(measured).isOne();
     }
 
     @Test
-    void asksAgainOnceForgotten() {
+    void measuresAgainAfterInvalidation() {
         offset(4_000);
         clock.forget();
         assertThat(offset(-9_000)).isEqualTo(-9_000);
@@ -54,7 +54,7 @@ class NodeClockTest {
     }
 
     @Test
-    void aJumpOfTheOwnWallClockChangesNothingNotEvenWhileAReadingIsUnderWay() {
+    void ignoresWallClockJumpsEvenDuringAMeasurement() {
         NodeClock.Reading reading = clock.begin();
         wall.move(DAY);
         pass(10);
@@ -64,7 +64,7 @@ class NodeClockTest {
     }
 
     @Test
-    void whatACallMeasuredCountsThoughAnotherHadItForgottenMeanwhile() {
+    void usesItsOwnMeasurementEvenIfAnotherCallInvalidatesIt() {
         long shown = NodePort.get(clock.offsetMillis(() -> measure(4_000).thenApply(offset -> {
             clock.forget();
             return offset;

@@ -28,10 +28,11 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * What one hop to a data node costs without a disk: chunks from memory, over loopback, to nowhere; and back. Both ends in
- * this JVM, so the CPU is that of sender and receiver together.
+ * Measures the cost of transferring chunks to and from a data node over loopback, without a disk. Both ends run in this
+ * JVM, so the CPU time covers sender and receiver.
  *
- * <p>Run with the test class path. Arguments: MiB a round (1024), connections (4), KiB a piece (128), rounds (5).
+ * <p>Run it with the test class path. Arguments: MiB per round (1024), connections (4), KiB per element (128), rounds
+ * (5).
  */
 public final class NodeHopBench {
 
@@ -144,7 +145,7 @@ public final class NodeHopBench {
         return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime();
     }
 
-    /** Takes any bytes and keeps none; gives zeros. */
+    /** A data node that discards writes and returns zeros for reads. */
     private final class Sinkhole implements DataNode {
 
         private final UUID uuid = new UUID(4, 4);

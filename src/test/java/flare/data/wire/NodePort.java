@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** A data node's port over a {@link FakeDataNode}, and clients of it, in one actor system. */
+/** A data node server backed by a {@link FakeDataNode}, and its clients, in one actor system. */
 final class NodePort implements AutoCloseable {
 
     static final UUID CLUSTER = UUID.fromString("11111111-2222-3333-4444-555555555555");
@@ -31,7 +31,7 @@ final class NodePort implements AutoCloseable {
     final DataSettings settings;
     final DataNodeClients clients;
     HttpServer server;
-    /** The cluster's feature level as the clients know it, and as the node was told last. */
+    /** The feature level that the clients send. */
     final AtomicInteger level = new AtomicInteger();
 
     final AtomicInteger toldLevel = new AtomicInteger(-1);
@@ -61,7 +61,7 @@ final class NodePort implements AutoCloseable {
         return get(new DataNodeServer(system, fake, SECRET, this::adopt, settings, clock).bind("127.0.0.1", port));
     }
 
-    /** @param clock that tokens expire by from then on */
+    /** Restarts the server with the given clock for token expiry. */
     void startAgain(Clock clock) {
         get(server.stop(Duration.ZERO));
         server = bind(server.port(), clock);
@@ -83,7 +83,7 @@ final class NodePort implements AutoCloseable {
         return new NodeCredentials(secret, () -> cluster, settings.tokenTtl(), clock, level::get);
     }
 
-    /** Clients of a process of this clock. */
+    /** Returns clients that use the given clock. */
     DataNodeClients clientsBy(Clock clock) {
         return new DataNodeClients(system, credentials(SECRET, CLUSTER, clock), settings);
     }
@@ -100,7 +100,7 @@ final class NodePort implements AutoCloseable {
         return clients.openTo(url());
     }
 
-    /** A token that is right for the call. */
+    /** Returns a valid token for the call. */
     String token(String method, String target) {
         return NodeToken.issue(
                 SECRET,

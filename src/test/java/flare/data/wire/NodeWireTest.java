@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The JSON that a data node answers with, and what another may answer instead (N10, from the reader's side). */
+/** Tests the decoding of valid and invalid JSON responses from a data node. */
 class NodeWireTest {
 
     private static final NodeHealth HEALTH = new NodeHealth(
@@ -33,7 +33,7 @@ class NodeWireTest {
             false);
 
     @Test
-    void readsWhatItWroteAndPassesOverANewerNodesFields() {
+    void roundTripsAndIgnoresUnknownFields() {
         String json = NodeWire.health(HEALTH);
         assertThat(NodeWire.health(json)).isEqualTo(HEALTH);
         assertThat(NodeWire.health(json.replace("\"disk\"", "\"mood\":[1,{}],\"disk\"")))
@@ -66,19 +66,19 @@ class NodeWireTest {
                 "{\"chunks\":[{}]}",
                 "{\"chunks\":[],\"chunks\":[]}"
             })
-    void neverTakesWhatIsNoInventoryForAnEmptyOne(String answer) {
+    void neverTreatsAnInvalidInventoryAsEmpty(String answer) {
         assertThatThrownBy(() -> NodeWire.inventory(answer)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"NaN", "1e400", "-", "\"5\"", "null", "9223372036854775808", "5,\"incarnation\":5", "{}"})
-    void refusesAHealthWhoseFiguresAreNone(String figure) {
+    void rejectsAHealthReportWithInvalidNumbers(String figure) {
         String json = NodeWire.health(HEALTH).replace("\"incarnation\":5", "\"incarnation\":" + figure);
         assertThatThrownBy(() -> NodeWire.health(json)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void refusesAnAnswerNestedWithoutEnd() {
+    void rejectsDeeplyNestedJson() {
         for (String nested : List.of("[".repeat(100_000), "{\"a\":".repeat(100_000))) {
             assertThatThrownBy(() -> NodeWire.health(nested)).isInstanceOf(IllegalArgumentException.class);
             assertThatThrownBy(() -> NodeWire.inventory(nested)).isInstanceOf(IllegalArgumentException.class);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes that call each other go from one cluster secret to another, file by file and none at the same moment. */
+/** Rotates the cluster secret one process at a time while the processes call each other. */
 class SecretRotationTest {
 
     private static final String OLD = "the old secret, 32 bytes and more of it";
@@ -49,7 +49,7 @@ class SecretRotationTest {
         port.close();
     }
 
-    /** A data node's port and a client of others, with one file. */
+    /** A process with a data node server, a client, and one secret file. */
     private final class Member implements AutoCloseable {
 
         private final FakeDataNode node;
@@ -100,7 +100,7 @@ class SecretRotationTest {
     }
 
     @Test
-    void noCallIsRefusedInThreePassesUnderLoad() throws Exception {
+    void noCallFailsDuringAThreeStepRotationUnderLoad() throws Exception {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         start(2);
@@ -147,7 +147,7 @@ class SecretRotationTest {
     }
 
     @Test
-    void theOldSecretIsGoodForNothingOnceItIsDropped() throws Exception {
+    void rejectsTheOldSecretOnceItIsRemoved() throws Exception {
         start(2);
         processes.get(0).take(NEW);
         assertThatThrownBy(() -> processes.get(1).call(processes.get(0)))

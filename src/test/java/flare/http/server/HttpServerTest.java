@@ -42,10 +42,10 @@ final class HttpServerTest {
 
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final Duration LIMIT = Duration.ofSeconds(20);
-    /** More than sockets hold: its last bytes are sent only if the client reads. */
+    /** Larger than the socket buffers, so the last bytes are sent only if the client reads. */
     private static final int LONG_BODY = 32 * 1024 * 1024;
 
-    /** Little enough to be handed to the socket before the client reads any of it. */
+    /** Small enough to fit into the socket buffers before the client reads. */
     private static final int BUFFERED_BODY = 1024 * 1024;
 
     private final CompletableFuture<Done> mayAnswer = new CompletableFuture<>();
@@ -128,7 +128,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void lastByteOfALongAnswerComesBeforeTheEndOfAServerThatStops() throws Exception {
+    void stopWaitsForALongResponse() throws Exception {
         HttpServer server = server();
         try (Socket socket = connect(server, "GET /long HTTP/1.1\r\nHost: x\r\n\r\n")) {
             asked.await();
@@ -141,9 +141,9 @@ final class HttpServerTest {
         }
     }
 
-    /** What is opened for the second would be given up while the client reads the first. */
+    /** Otherwise resources opened for the second request would time out while the client reads the first response. */
     @Test
-    void handlesARequestOnceTheAnswerBeforeIsSent() throws Exception {
+    void handlesAPipelinedRequestOnlyAfterThePreviousResponse() throws Exception {
         HttpServer server = server();
         String get = "GET /long HTTP/1.1\r\nHost: x\r\n";
         try (Socket socket = connect(server, get + "\r\n" + get + "Connection: close\r\n\r\n")) {
@@ -157,9 +157,9 @@ final class HttpServerTest {
         server.stop(LIMIT).toCompletableFuture().get(20, TimeUnit.SECONDS);
     }
 
-    /** It would be stored as an object that is shorter. */
+    /** Otherwise the partial body would be stored as a shorter object. */
     @Test
-    void aBodyInChunksThatBreaksOffWhileNobodyAsksForItIsNotWhole() throws Exception {
+    void failsAChunkedBodyThatBreaksWhileThereIsNoDemand() throws Exception {
         HttpServer server = server();
         Socket socket =
                 connect(server, "PUT /held HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n");
@@ -177,7 +177,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void answersTheUploadThatEndsWhileItStopsAndAsksForTheConnectionsEnd() throws Exception {
+    void finishesAnUploadDuringStopAndClosesTheConnection() throws Exception {
         HttpServer server = server();
         try (Socket socket = connect(server, "PUT /a HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nab")) {
             asked.await();
@@ -196,7 +196,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void refusesConnectionsWhileTheHeapHasNoRoomAndGivesBackWhatTheyTook() throws Exception {
+    void rejectsConnectionsWhileMemoryIsLowAndReleasesReservations() throws Exception {
         MemoryBudget heap = new MemoryBudget(new ByteSize(Admission.LEFT_FOR_REQUESTS + Admission.IDLE_BYTES));
         HttpServer server = server(new HttpServer.Limits(100, LIMIT).within(heap), HttpServer.Patience.DEFAULT);
         String request = "GET /a HTTP/1.1\r\nHost: x\r\n\r\n";
@@ -226,7 +226,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void idleClientsThatNeverCloseDoNotHoldItUp() throws Exception {
+    void idleClientsDoNotDelayStop() throws Exception {
         HttpServer server = server();
         try (Socket socket = connect(server, "")) {
             server.stop(LIMIT).toCompletableFuture().get(5, TimeUnit.SECONDS);
@@ -235,7 +235,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void cutsWhatIsLeftAfterTheLimit() throws Exception {
+    void resetsRemainingConnectionsAfterTheStopTimeout() throws Exception {
         HttpServer server = server();
         try (Socket socket = connect(server, "GET /long HTTP/1.1\r\nHost: x\r\n\r\n")) {
             asked.await();
@@ -244,7 +244,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void slowClientsMayTakeTheLastOfALongAnswerUpToTheLimit() throws Exception {
+    void stopWaitsForASlowClientToReadABufferedResponse() throws Exception {
         HttpServer server = server(LIMIT, Duration.ofMillis(50), 100);
         try (Socket socket = connect(server, "GET /buffered HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")) {
             asked.await();
@@ -260,7 +260,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void clientsThatEndTheirSideFirstGetTheWholeOfALongAnswer() throws Exception {
+    void stopDeliversALongResponseToAHalfClosedClient() throws Exception {
         HttpServer server = server();
         try (Socket socket = connect(server, "GET /long HTTP/1.1\r\nHost: x\r\n\r\n")) {
             socket.shutdownOutput();
@@ -274,7 +274,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void clientsThatEndTheirSideFirstMayTakeWhatIsInBuffersUpToTheLimit() throws Exception {
+    void stopDeliversABufferedResponseToAHalfClosedClient() throws Exception {
         HttpServer server = server();
         try (Socket socket = connect(server, "GET /buffered HTTP/1.1\r\nHost: x\r\n\r\n")) {
             socket.shutdownOutput();
@@ -291,7 +291,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void cutsClientsThatEndedTheirSideAndDoNotRead() throws Exception {
+    void resetsHalfClosedClientsThatDoNotRead() throws Exception {
         HttpServer server = server();
         try (Socket socket = connect(server, "GET /long HTTP/1.1\r\nHost: x\r\n\r\n")) {
             socket.shutdownOutput();
@@ -302,7 +302,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void refusesTheFirstRequestOfAConnectionTooMany() throws Exception {
+    void rejectsTheFirstRequestOfAConnectionOverTheLimit() throws Exception {
         HttpServer server = server(LIMIT, LIMIT, 1);
         mayAnswer.complete(Done.getInstance());
         String request = "GET /a HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
@@ -319,7 +319,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void refusesAHeadThatTakesTooLong() throws Exception {
+    void rejectsAHeadThatTakesTooLong() throws Exception {
         HttpServer server = server(Duration.ofMillis(300), LIMIT, 100);
         try (Socket socket = connect(server, "GET /a HTTP/1.1\r\nHo")) {
             mayAnswer.complete(Done.getInstance());
@@ -332,7 +332,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void letsGoOfWhoSaysNothingAndOfNobodyWhoHas() throws Exception {
+    void firstByteTimeoutClosesOnlySilentConnections() throws Exception {
         Duration silence = Duration.ofMillis(300);
         HttpServer server = server(new HttpServer.Limits(100, LIMIT, silence), HttpServer.Patience.DEFAULT);
         mayAnswer.complete(Done.getInstance());
@@ -351,7 +351,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void headLimitDoesNotRunDuringABodyOrBetweenRequests() throws Exception {
+    void headTimeoutDoesNotRunDuringABodyOrBetweenRequests() throws Exception {
         HttpServer server = server(Duration.ofMillis(200), LIMIT, 100);
         mayAnswer.complete(Done.getInstance());
         try (Socket socket = connect(server, "PUT /a HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\na")) {
@@ -368,7 +368,7 @@ final class HttpServerTest {
     }
 
     @Test
-    void clientsThatConnectWhileItStopsDoNotHoldItUp() throws Exception {
+    void clientsThatConnectDuringStopDoNotDelayIt() throws Exception {
         for (int round = 0; round < 50; round++) {
             HttpServer server = server();
             try (Socket socket = connect(server, "")) {

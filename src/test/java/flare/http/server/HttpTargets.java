@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.apache.pekko.util.ByteString;
 
-/** What of a request's head and framing is read by our own code. */
+/** Fuzz targets for Flare's own parsers of request heads and framing. */
 public final class HttpTargets {
 
     private static final Set<Class<? extends Exception>> REFUSALS = Set.of(FlareException.class);
@@ -49,7 +49,7 @@ public final class HttpTargets {
                     int end = RequestHead.end(bytes, 0);
                     Target.require(end <= text.length(), "a head ends within what came");
                     for (int split = 3; split < Math.min(text.length(), 200); split += 7) {
-                        // As the guard does: what was looked at is looked at again from three bytes before its end.
+                        // Like the guard, resume the scan three bytes before the end of the previous input.
                         int first = RequestHead.end(bytes.take(split), 0);
                         int second = first == RequestHead.UNFINISHED
                                 ? RequestHead.end(bytes, Math.max(0, split - 3))
@@ -65,7 +65,7 @@ public final class HttpTargets {
                         Target.require(
                                 again.length() == head.length() && again.chunked() == head.chunked(),
                                 "annotations change no framing");
-                        // The last head of a connection is told so each time it is read.
+                        // A connection's final head gets another Connection header each time it is parsed.
                         Target.require(
                                 head.last() || again.annotated().equals(head.annotated()),
                                 "nobody's annotations but ours");

@@ -34,11 +34,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A port over TLS whose certificate a test can replace, and Java's own TLS client. */
+/** A TLS server with a replaceable certificate, and the JDK's TLS client. */
 abstract class HttpsFixture {
 
     static final Duration LIMIT = Duration.ofSeconds(20);
-    /** Of a handshake, too, which takes a while on a busy machine. */
+    /** The head timeout also limits the handshake, which can be slow on a busy machine. */
     static final Duration HEAD_LIMIT = Duration.ofSeconds(2);
 
     static final int LONG_BODY = 32 * 1024 * 1024;
@@ -85,7 +85,7 @@ abstract class HttpsFixture {
         server.stop(Duration.ofSeconds(3)).toCompletableFuture().get(10, TimeUnit.SECONDS);
     }
 
-    /** Puts this certificate in the place of the one served. */
+    /** Replaces the server's certificate. */
     void install(String name) throws IOException {
         for (String part : new String[] {"crt", "key"}) {
             Files.copy(TlsFiles.path(name + "." + part), dir.resolve(part), StandardCopyOption.REPLACE_EXISTING);
@@ -136,7 +136,7 @@ abstract class HttpsFixture {
         return socket;
     }
 
-    /** Without TLS. */
+    /** Connects without TLS. */
     Socket connectPlainly() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
         socket.setSoTimeout((int) LIMIT.toMillis());

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whom the port over TLS shakes hands with, for how long it waits for that, and which certificate it shows. */
+/** Tests which handshakes the server accepts, its handshake timeout, and the certificate that it presents. */
 class HttpsHandshakeTest extends HttpsFixture {
 
     @Test
-    void tellsWhoSpeaksHttpThatItShouldBeHttps() throws Exception {
+    void returnsAnHttpErrorToAPlainHttpClient() throws Exception {
         try (Socket socket = connectPlainly()) {
             send(socket, "PUT /object/k HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\n\r\nabc");
             String answer = rest(socket.getInputStream());
@@ -33,8 +33,8 @@ class HttpsHandshakeTest extends HttpsFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.1", "TLSv1"})
-    void refusesOlderProtocols(String protocol) throws Exception {
-        // Java's own client has these disabled: a hello by hand that offers no newer version.
+    void rejectsOlderProtocols(String protocol) throws Exception {
+        // The JDK's client has these versions disabled, so build the ClientHello manually.
         byte minor = (byte) (protocol.equals("TLSv1.1") ? 2 : 1);
         byte[] hello = new byte[5 + 4 + 2 + 32 + 1 + 4 + 2];
         hello[0] = 0x16;
@@ -68,7 +68,7 @@ class HttpsHandshakeTest extends HttpsFixture {
     }
 
     @Test
-    void headLimitGoesOnBehindTheHandshake() throws Exception {
+    void headTimeoutAppliesAfterTheHandshake() throws Exception {
         try (SSLSocket socket = connect("TLSv1.3")) {
             socket.startHandshake();
             Thread.sleep(HEAD_LIMIT.multipliedBy(2).toMillis());
@@ -78,7 +78,7 @@ class HttpsHandshakeTest extends HttpsFixture {
     }
 
     @Test
-    void aSecondHandshakeIsRefused() throws Exception {
+    void rejectsRenegotiation() throws Exception {
         mayAnswer.complete(Done.getInstance());
         try (SSLSocket socket = connect("TLSv1.2")) {
             send(socket, "GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
@@ -94,7 +94,7 @@ class HttpsHandshakeTest extends HttpsFixture {
     }
 
     @Test
-    void clientsThatDontTrustUsDoNotHarm() throws Exception {
+    void survivesClientsThatRejectTheCertificate() throws Exception {
         HttpClient stranger =
                 HttpClient.newBuilder().sslContext(TlsFiles.trusting("rsa.crt")).build();
         URI uri = URI.create("https://localhost:" + server.port() + "/echo");
@@ -109,7 +109,7 @@ class HttpsHandshakeTest extends HttpsFixture {
     }
 
     @Test
-    void newConnectionsGetANewCertificateWhileOldOnesGoOn() throws Exception {
+    void newConnectionsGetANewCertificateWhileOldOnesContinue() throws Exception {
         try (SSLSocket old = connect("TLSv1.3")) {
             assertThat(subject(old)).isEqualTo("CN=ec");
             send(old, "PUT /echo HTTP/1.1\r\nHost: x\r\nContent-Length: 6\r\n\r\nabc");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The port over TLS: what plain sockets get, over Java's own TLS client. */
+/** Checks that TLS connections behave like plain ones, using the JDK's TLS client. */
 @SuppressWarnings("try") // sockets that are only held
 final class HttpsServerTest extends HttpsFixture {
 
@@ -50,7 +50,7 @@ final class HttpsServerTest extends HttpsFixture {
         }
     }
 
-    /** Where the answer's head that begins at {@code from} ends. */
+    /** Returns the end of the response head that starts at {@code from}. */
     private static int head(byte[] answers, int from) {
         String head = new String(answers, from, Math.min(2_000, answers.length - from), StandardCharsets.ISO_8859_1);
         assertThat(head).startsWith("HTTP/1.1 200");
@@ -70,7 +70,7 @@ final class HttpsServerTest extends HttpsFixture {
     }
 
     @Test
-    void readsRecordsHoweverTheSocketCutsThem() throws Exception {
+    void readsRecordsSplitAtAnyOffset() throws Exception {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         byte[] body = new byte[300_000];
@@ -94,7 +94,7 @@ final class HttpsServerTest extends HttpsFixture {
     }
 
     @Test
-    void clientsThatEndTheirSideFirstGetTheWholeAnswer() throws Exception {
+    void halfClosedClientsGetTheWholeResponse() throws Exception {
         try (SSLSocket socket = connect("TLSv1.3")) {
             send(socket, "GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
             socket.shutdownOutput();
@@ -105,10 +105,10 @@ final class HttpsServerTest extends HttpsFixture {
         }
     }
 
-    /** In TLS 1.3 that is no end of the socket's bytes. */
+    /** In TLS 1.3, close_notify does not close the socket. */
     @ParameterizedTest
     @ValueSource(strings = {"", "GET /echo HTTP/1.1\r\nHost: x\r\n\r\n"})
-    void closesConnectionsOfClientsThatOnlySayTheyAreDone(String request) throws Exception {
+    void closesConnectionsOfClientsThatOnlySendCloseNotify(String request) throws Exception {
         try (LastWords raw = new LastWords(server.port(), "");
                 SSLSocket socket = over(raw)) {
             send(socket, request);
@@ -119,7 +119,7 @@ final class HttpsServerTest extends HttpsFixture {
     }
 
     @Test
-    void readsPastWhatFollowsALastWord() throws Exception {
+    void discardsBytesAfterCloseNotify() throws Exception {
         try (LastWords raw = new LastWords(server.port(), "x");
                 SSLSocket socket = over(raw)) {
             send(socket, "GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
@@ -136,7 +136,7 @@ final class HttpsServerTest extends HttpsFixture {
     }
 
     @Test
-    void slowClientsThatEndTheirSideFirstGetTheWholeAnswer() throws Exception {
+    void slowHalfClosedClientsGetTheWholeResponse() throws Exception {
         try (SSLSocket socket = connect("TLSv1.3")) {
             send(socket, "GET /long HTTP/1.1\r\nHost: x\r\n\r\n");
             socket.shutdownOutput();
@@ -163,7 +163,7 @@ final class HttpsServerTest extends HttpsFixture {
         assertThat(server.openConnections()).isZero();
     }
 
-    /** Adds something to a piece that TLS writes. */
+    /** A socket that appends extra bytes to a TLS write. */
     private static final class LastWords extends Socket {
         private final String words;
         private volatile boolean areNext;
@@ -194,7 +194,7 @@ final class HttpsServerTest extends HttpsFixture {
     }
 
     @Test
-    void aBodyThatBreaksOffDoesNotLookWhole() throws Exception {
+    void aTruncatedBodyDoesNotLookComplete() throws Exception {
         try (SSLSocket socket = connect("TLSv1.3")) {
             send(socket, "GET /broken HTTP/1.1\r\nHost: x\r\n\r\n");
             assertThatThrownBy(() -> socket.getInputStream().readAllBytes()).isInstanceOf(IOException.class);
@@ -230,7 +230,7 @@ final class HttpsServerTest extends HttpsFixture {
     }
 
     @Test
-    void anAnswerUnderWayIsWholeWhenTheServerStops() throws Exception {
+    void stopCompletesAResponseInFlight() throws Exception {
         try (SSLSocket socket = connect("TLSv1.3")) {
             send(socket, "GET /long HTTP/1.1\r\nHost: x\r\n\r\n");
             asked.await();
@@ -242,7 +242,7 @@ final class HttpsServerTest extends HttpsFixture {
         }
     }
 
-    /** Passes bytes on in pieces of odd sizes. */
+    /** A proxy that forwards bytes in irregular pieces. */
     private static final class CuttingProxy implements AutoCloseable {
         private final java.net.ServerSocket listener;
 
@@ -272,7 +272,7 @@ final class HttpsServerTest extends HttpsFixture {
                 }
                 to.shutdownOutput();
             } catch (IOException e) {
-                // The test sees that its connection broke.
+                // The test notices the broken connection itself.
                 return;
             }
         }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A port that speaks HTTPS to who wants it, and HTTP to all others. */
+/** Tests a port that accepts both HTTPS and plain HTTP. */
 class OptionalTlsTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -56,7 +56,7 @@ class OptionalTlsTest {
         kit.shutdownTestKit();
     }
 
-    /** The request's body, and in the status whether it came over TLS. */
+    /** Echoes the request body. The status code shows whether the request used TLS. */
     private static CompletionStage<HttpResponse> echo(HttpRequest request) {
         boolean secure = request.getAttribute(HttpServer.SECURE).orElseThrow();
         return CompletableFuture.completedStage(
@@ -87,7 +87,7 @@ class OptionalTlsTest {
     }
 
     @Test
-    void servesEachClientAsItSpeaks() throws Exception {
+    void servesBothHttpAndHttps() throws Exception {
         try (Socket plain = plain();
                 Socket tls = TlsFiles.trusting("ec.crt")
                         .getSocketFactory()
@@ -112,7 +112,7 @@ class OptionalTlsTest {
         }
     }
 
-    /** A client may end its side behind the request, and still gets the whole answer. */
+    /** A client may half-close after its request and still gets the whole response. */
     @Test
     void carriesLongPlainBodiesBothWaysToTheirEnds() throws Exception {
         byte[] body = new byte[9_000_001];
@@ -137,7 +137,7 @@ class OptionalTlsTest {
     }
 
     @Test
-    void closesAConnectionThatSaysNothingOfEither() throws Exception {
+    void closesAConnectionThatSendsNothing() throws Exception {
         try (Socket socket = plain()) {
             socket.shutdownOutput();
             assertThat(socket.getInputStream().readAllBytes()).isEmpty();

@@ -16,7 +16,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** The stage by itself; what it refuses is asked over the wire in {@code RequestFramingTest}. */
+/** Tests the stage in isolation. {@code RequestFramingTest} covers rejected requests over a socket. */
 final class RequestGuardTest {
 
     private static final ActorTestKit KIT = ActorTestKit.create();
@@ -31,7 +31,7 @@ final class RequestGuardTest {
     }
 
     @Test
-    void connectionsThatAreGoneAreForgotten() throws Exception {
+    void unregistersClosedConnections() throws Exception {
         for (int i = 0; i < 20; i++) {
             passed(GET);
         }
@@ -39,7 +39,7 @@ final class RequestGuardTest {
     }
 
     @Test
-    void endsWhereTheDrainBeganBeforeIt() throws Exception {
+    void completesIfTheDrainHasAlreadyBegun() throws Exception {
         drain.begin();
         assertThat(passed("")).isEmpty();
     }
@@ -52,8 +52,8 @@ final class RequestGuardTest {
     }
 
     @Test
-    void manyHeadsInOnePieceAreReadInOneGo() throws Exception {
-        // Each head copied all that was left: 600 MB of copies for these.
+    void readsManyHeadsFromOneElementWithoutCopying() throws Exception {
+        // Copying the remaining input for each head would allocate 600 MB here.
         String heads = GET.repeat(8_000);
         long begin = allocated();
         assertThat(passed(heads).split("GET /k", -1)).hasSize(8_001);

@@ -44,7 +44,7 @@ class ListenerTest {
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final int MAX_OPEN = 4;
-    /** More than the system's buffers of both ends hold. */
+    /** More than the kernel buffers of both ends can hold. */
     private static final int MUCH = 48 * 1024 * 1024;
 
     private static final ActorSystem SYSTEM = ActorSystem.create("sockets");
@@ -78,7 +78,7 @@ class ListenerTest {
     }
 
     @Test
-    void echoesEveryByteInOrderHoweverItIsCutAndWhoeverIsSlower() throws Exception {
+    void echoesAllBytesInOrderAtAnySplitAndSpeed() throws Exception {
         List<Future<Boolean>> clients = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             Random random = new Random(i);
@@ -112,7 +112,7 @@ class ListenerTest {
     }
 
     @Test
-    void sendsAllToAClientThatEndedItsSideAndReadsLate() throws Exception {
+    void sendsEverythingToAHalfClosedClientThatReadsLate() throws Exception {
         try (Socket socket = connect()) {
             socket.shutdownOutput();
             CompletionStage<Done> read = run(Source.single(ByteString.fromArrayUnsafe(new byte[MUCH])));
@@ -123,7 +123,7 @@ class ListenerTest {
     }
 
     @Test
-    void givesThePlaceOfAClientThatNeverTakesItsLastBytesToAnother() throws Exception {
+    void freesTheSlotOfAClientThatStopsReading() throws Exception {
         listener.close();
         patience = Duration.ofMillis(300);
         listener = bind(0);
@@ -135,7 +135,7 @@ class ListenerTest {
                 run(Source.single(ByteString.fromArrayUnsafe(new byte[MUCH])));
             }
 
-            // Any of the first clients may have been the one whose timeout freed the place.
+            // Any of the first clients may be the one whose timeout freed the slot.
             assertThat(sockets.subList(0, MAX_OPEN))
                     .anySatisfy(socket -> assertThatThrownBy(
                                     () -> socket.getInputStream().readAllBytes())
@@ -148,7 +148,7 @@ class ListenerTest {
     }
 
     @Test
-    void readsOnBehindItsOwnEnd() throws Exception {
+    void keepsReadingAfterItsOutputEnds() throws Exception {
         try (Socket socket = connect()) {
             CompletionStage<ByteString> read = Source.<ByteString>empty()
                     .via(accepted.take().flow())
@@ -162,7 +162,7 @@ class ListenerTest {
     }
 
     @Test
-    void aStreamThatFailsResetsItsConnectionSoThatAPartIsNotTakenForAll() throws Exception {
+    void aFailedStreamResetsItsConnection() throws Exception {
         try (Socket socket = connect()) {
             CompletableFuture<ByteString> second = new CompletableFuture<>();
             run(Source.single(ByteString.fromString("a")).concatLazy(Source.completionStage(second)));
@@ -185,7 +185,7 @@ class ListenerTest {
     }
 
     @Test
-    void aResetIsNoticedThoughNobodyAsksForMore() throws Exception {
+    void detectsAResetWithoutDemand() throws Exception {
         CompletionStage<Done> read;
         try (Socket socket = connect()) {
             read = Source.<ByteString>never()
@@ -200,7 +200,7 @@ class ListenerTest {
     }
 
     @Test
-    void readsLittleThatNobodyAsksFor() throws Exception {
+    void readsLittleAheadOfDemand() throws Exception {
         try (SocketChannel client = SocketChannel.open(new InetSocketAddress(LOOPBACK, listener.port()))) {
             Source.<ByteString>never().via(accepted.take().flow()).runWith(Sink.never(), SYSTEM);
             client.configureBlocking(false);
@@ -214,7 +214,7 @@ class ListenerTest {
     }
 
     @Test
-    void throwsAwayWhatComesOnceNobodyWantsItSoThatTheClientComesToItsAnswer() throws Exception {
+    void discardsInputAfterCancellationSoThatTheClientCanReadTheResponse() throws Exception {
         try (Socket socket = connect()) {
             CompletableFuture<ByteString> answer = new CompletableFuture<>();
             Source.completionStage(answer).via(accepted.take().flow()).runWith(Sink.cancelled(), SYSTEM);
@@ -226,7 +226,7 @@ class ListenerTest {
     }
 
     @Test
-    void acceptsNoMoreThanMayBeOpenAndGoesOnWhenOneCloses() throws Exception {
+    void pausesAcceptingAtTheLimitAndResumesAfterAClose() throws Exception {
         List<Socket> sockets = new ArrayList<>();
         try {
             for (int i = 0; i <= MAX_OPEN; i++) {
@@ -244,7 +244,7 @@ class ListenerTest {
     }
 
     @Test
-    void givesItsPortBackAtOnceAndItsThreadWithItsLastConnection() throws Exception {
+    void releasesThePortAtOnceAndTheThreadAfterTheLastConnection() throws Exception {
         String thread = "flare-port-" + listener.port();
         try (Socket socket = connect()) {
             accepted.take().flow().join(Flow.of(ByteString.class)).run(SYSTEM);
@@ -261,7 +261,7 @@ class ListenerTest {
     }
 
     @Test
-    void closingResetsWhatIsOpenAndFailsItsStreams() throws Exception {
+    void closeResetsOpenConnectionsAndFailsTheirStreams() throws Exception {
         try (Socket socket = connect()) {
             CompletionStage<Done> read = run(Source.never());
             listener.close();
@@ -277,7 +277,7 @@ class ListenerTest {
         return socket;
     }
 
-    /** Sends these on the next connection; completes when all that comes on it was read. */
+    /** Sends the bytes on the next connection, and completes when all of its input has been read. */
     private CompletionStage<Done> run(Source<ByteString, ?> sent) throws InterruptedException {
         return sent.via(accepted.take().flow()).runWith(Sink.ignore(), SYSTEM);
     }

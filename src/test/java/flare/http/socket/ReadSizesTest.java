@@ -17,20 +17,20 @@ class ReadSizesTest {
             Stream.generate(sizes::another).limit(1000).toList();
 
     @Test
-    void aCrowdHoldsTheRoomAndASmallPieceEach() {
+    void manySocketsHoldAtMostTheBudgetPlusOneSmallReadEach() {
         assertThat(allRead()).isEqualTo(ROOM + 990L * SMALL_BYTES);
         assertThat(allRead()).isEqualTo(1000L * SMALL_BYTES);
     }
 
     @Test
-    void socketsThatWaitForTheirClientsTakeNothingFromOthers() {
+    void idleSocketsUseNoBudget() {
         allRead();
         crowd.forEach(socket -> socket.holds(0));
 
         assertThat(sizes.another().next()).isEqualTo(LARGE_BYTES);
     }
 
-    /** Answers what they hold then. */
+    /** Reads from all sockets and returns the total that they hold. */
     private long allRead() {
         long held = 0;
         for (ReadSizes.OfSocket socket : crowd) {

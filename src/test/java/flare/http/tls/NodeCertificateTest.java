@@ -50,14 +50,14 @@ class NodeCertificateTest {
                 "node.key | node.crt | node.key | node.key: no certificate found",
                 "nodes-ca.crt | ed25519.crt | ed25519.key | ed25519.crt: the key algorithm is EdDSA, but the metadata log supports only RSA",
             })
-    void refusesWhatOtherNodesWouldRefuse(String ca, String chain, String key, String sentence) {
+    void rejectsFilesThatOtherNodesWouldReject(String ca, String chain, String key, String sentence) {
         assertThatThrownBy(() -> load(ca, chain, key))
                 .isInstanceOf(CertificateRefusedException.class)
                 .hasMessageContaining(sentence);
     }
 
     @Test
-    void takesWhatTheAuthoritySigned() {
+    void acceptsACertificateFromTheAuthority() {
         NodeCertificate.State state =
                 load("nodes-ca.crt", "node.crt", "node.key").state();
         assertThat(state.subject()).isEqualTo("CN=node");
@@ -65,7 +65,7 @@ class NodeCertificateTest {
     }
 
     @Test
-    void usesNewFilesAndKeepsTheOldOnesWhereTheyCantBeUsed() throws IOException {
+    void reloadsValidFilesAndKeepsTheOldCertificateOtherwise() throws IOException {
         Path ca = copy("nodes-ca.crt", "ca.crt");
         Path chain = copy("node.crt", "own.crt");
         Path key = copy("node.key", "own.key");
@@ -93,7 +93,7 @@ class NodeCertificateTest {
     }
 
     @Test
-    void takesACertificateThatWasNotGoodYetOnceTheClockIsRight() throws IOException {
+    void acceptsANotYetValidCertificateOnceTheClockIsCorrected() throws IOException {
         Path chain = copy("node.crt", "own.crt");
         Path key = copy("node.key", "own.key");
         SetClock clock = SetClock.right();
@@ -125,14 +125,14 @@ class NodeCertificateTest {
 
     @ParameterizedTest
     @CsvSource({"ca, certificate", "certificate, ca", "key, ca"})
-    void refusesSettingsThatAreNotWhole(String given, String missing) {
+    void rejectsIncompleteSettings(String given, String missing) {
         assertThatThrownBy(() -> Settings.load("flare.nodes-tls." + given + " = a.pem"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageStartingWith("flare.nodes-tls." + missing + " = null is not allowed: with one of ca,");
     }
 
     @Test
-    void refusesUrlsOfDataNodesThatAreNotReachedThatWay() {
+    void rejectsDataNodeUrlsWithTheWrongScheme() {
         String secret = "flare.cluster-secret = \"0123456789abcdef0123456789abcdef\"\n";
         assertThatThrownBy(() -> Settings.load(secret + "flare.data-nodes = [\"https://10.0.0.7:9000\"]"))
                 .hasMessageContaining("is not allowed without flare.nodes-tls: URLs with http:// are");
@@ -146,7 +146,7 @@ class NodeCertificateTest {
     }
 
     @Test
-    void trustsItsAuthorityOnlyWhateverTheHost() throws Exception {
+    void trustsOnlyItsAuthorityRegardlessOfHostName() throws Exception {
         X509ExtendedTrustManager trust =
                 load("nodes-ca.crt", "node.crt", "node.key").trust();
         SSLEngine engine = SSLContext.getDefault().createSSLEngine("elsewhere.example", 443);

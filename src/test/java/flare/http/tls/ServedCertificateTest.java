@@ -32,7 +32,7 @@ class ServedCertificateTest {
         "chain.crt, chain.key",
         "expired.crt, ec.key"
     })
-    void takesKeysInEachFormThatToolsWrite(String chain, String key) {
+    void acceptsAllCommonKeyFormats(String chain, String key) {
         ServerCertificate certificate = ServerCertificate.load(TlsFiles.path(chain), TlsFiles.path(key));
         assertThat(certificate.names()).containsExactly("localhost", "*.s3.example");
         assertThat(certificate.engine().getEnabledProtocols()).containsExactly("TLSv1.3", "TLSv1.2");
@@ -59,14 +59,14 @@ class ServedCertificateTest {
                 "backwards.crt | ec.key | backwards.crt: invalid certificate chain: the server's certificate must come first,"
                         + " and each certificate must be followed by its issuer",
             })
-    void refusesInASentenceThatNamesTheFile(String chain, String key, String sentence) {
+    void rejectsInvalidFilesWithAMessageThatNamesTheFile(String chain, String key, String sentence) {
         assertThatThrownBy(() -> ServerCertificate.load(TlsFiles.path(chain), TlsFiles.path(key)))
                 .isInstanceOf(CertificateRefusedException.class)
                 .hasMessageEndingWith("/" + sentence);
     }
 
     @Test
-    void refusesADamagedCertificate() throws IOException {
+    void rejectsACorruptCertificate() throws IOException {
         String text = Files.readString(TlsFiles.path("ec.crt"));
         int middle = text.length() / 2;
         Path damaged =
@@ -80,7 +80,7 @@ class ServedCertificateTest {
     }
 
     @Test
-    void refusesAChainThatBreaksOff() throws IOException {
+    void rejectsATruncatedChain() throws IOException {
         String text = Files.readString(TlsFiles.path("chain.crt"));
         Path cut = Files.writeString(dir.resolve("cut.crt"), text.substring(0, text.length() - 100));
         assertThatThrownBy(() -> ServerCertificate.load(cut, TlsFiles.path("chain.key")))
@@ -88,7 +88,7 @@ class ServedCertificateTest {
     }
 
     @Test
-    void isGoodUntilTheFirstOfItsChainExpires() {
+    void expiresWithTheEarliestCertificateOfItsChain() {
         Instant ofAuthority = ServerCertificate.load(TlsFiles.path("ec.crt"), TlsFiles.path("ec.key"))
                 .notAfter();
         assertThat(ServerCertificate.load(TlsFiles.path("chain.crt"), TlsFiles.path("chain.key"))
@@ -96,7 +96,10 @@ class ServedCertificateTest {
                 .isEqualTo(ofAuthority);
     }
 
-    /** As tools replace files: under another name first. Their times are ours, so that no clock's grain matters. */
+    /**
+     * Replaces a file by renaming, as tools do. Sets its time explicitly, so that timestamp granularity does not
+     * matter.
+     */
     private void put(String source, String target) throws IOException {
         Path temporary = Files.copy(TlsFiles.path(source), dir.resolve("temporary"));
         modified = modified.plusSeconds(1);
@@ -128,7 +131,7 @@ class ServedCertificateTest {
     }
 
     @Test
-    void servesTheOldOneWhileTheNewFilesCantBe() throws IOException {
+    void keepsTheOldCertificateWhileTheNewFilesAreInvalid() throws IOException {
         ServedCertificate served = served();
         Instant before = served.state().notAfter();
         put("rsa.key", "tls.key");
@@ -150,7 +153,7 @@ class ServedCertificateTest {
     }
 
     @Test
-    void triesRefusedFilesAgainThatLookTheSame() throws IOException {
+    void retriesRejectedFilesWithUnchangedAttributes() throws IOException {
         ServedCertificate served = served();
         put("rsa.crt", "tls.crt");
         put("rsa.key", "tls.key");

@@ -29,7 +29,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 
-/** The certificates of src/test/resources/tls, and a client that trusts some of them. */
+/** The test certificates in src/test/resources/tls, and TLS clients that use them. */
 public final class TlsFiles {
 
     private TlsFiles() {}
@@ -38,7 +38,7 @@ public final class TlsFiles {
         return Path.of("src/test/resources/tls", name).toAbsolutePath();
     }
 
-    /** @param names certificates trusted */
+    /** @param names the certificates to trust */
     public static SSLContext trusting(String... names) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
@@ -55,7 +55,7 @@ public final class TlsFiles {
         return context;
     }
 
-    /** A node's certificate, of these files. */
+    /** Loads a node certificate from these files. */
     public static NodeCertificate node(String ca, String chain, String key) {
         return NodeCertificate.of(
                         new NodeTlsSettings(
@@ -67,7 +67,7 @@ public final class TlsFiles {
                 .orElseThrow();
     }
 
-    /** A client that trusts one authority and shows a certificate that may be another's. */
+    /** Returns a client context that trusts one authority and presents a certificate, possibly from another. */
     public static SSLContext context(String ca, String chain, String key) throws IOException, GeneralSecurityException {
         List<X509Certificate> certificates = ServerCertificate.chain(PemFile.read(path(chain)));
         PrivateKey privateKey =
@@ -89,12 +89,12 @@ public final class TlsFiles {
         return context;
     }
 
-    /** What is answered to GET /health; empty: nothing. */
+    /** Returns the response to GET /health, or an empty string if there is none. */
     public static String health(SSLContext context, int port) throws IOException {
         return answer(context, port, "http/1.1", "GET /health HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
     }
 
-    /** The first bytes that come of a server that was sent these; empty: none. */
+    /** Sends the text and returns the start of the response, or an empty string if there is none. */
     public static String answer(SSLContext context, int port, String protocol, String sent) throws IOException {
         try (SSLSocket socket =
                 (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
@@ -111,7 +111,7 @@ public final class TlsFiles {
         }
     }
 
-    /** Shows its certificate also to a server that names other authorities. */
+    /** Presents its certificate even if the server requests other authorities. */
     private static final class Insistent extends X509ExtendedKeyManager {
         private final X509ExtendedKeyManager own;
 

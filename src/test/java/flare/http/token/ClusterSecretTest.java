@@ -55,7 +55,7 @@ class ClusterSecretTest {
     }
 
     @Test
-    void aFingerprintTellsSecretsApartAndNothingElse() {
+    void fingerprintsDistinguishSecretsWithoutRevealingThem() {
         assertThat(ClusterSecret.of(A + "\n" + B).fingerprints())
                 .containsExactly(
                         ClusterSecret.of(A).fingerprints().get(0),
@@ -65,7 +65,7 @@ class ClusterSecretTest {
     }
 
     @Test
-    void refusesAShortOneAndTooMany() {
+    void rejectsAShortSecretAndTooManySecrets() {
         assertThatThrownBy(() -> ClusterSecret.of(A + "\nswordfish"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("the cluster secret has 9 bytes on line 2, but needs at least 32 random bytes");
@@ -107,7 +107,7 @@ class ClusterSecretTest {
     }
 
     @Test
-    void followsItsFileOnceThatIsLeftAlone() throws IOException {
+    void reloadsTheFileOnceItIsStable() throws IOException {
         Path file = directory.resolve("secret");
         write(file, A);
         ClusterSecretFile followed = new ClusterSecretFile(file);
@@ -127,7 +127,7 @@ class ClusterSecretTest {
     }
 
     @Test
-    void staysAsItIsWhereTheFileCanNotBeUsed() throws IOException {
+    void keepsTheSecretIfTheFileIsInvalid() throws IOException {
         Path file = directory.resolve("secret");
         write(file, A);
         ClusterSecretFile followed = new ClusterSecretFile(file);
@@ -148,7 +148,7 @@ class ClusterSecretTest {
     }
 
     @Test
-    void triesARefusedFileAgainThatLooksTheSame() throws IOException {
+    void retriesARejectedFileWithUnchangedAttributes() throws IOException {
         Path file = directory.resolve("secret");
         write(file, A);
         ClusterSecretFile followed = new ClusterSecretFile(file);
@@ -164,14 +164,14 @@ class ClusterSecretTest {
     }
 
     @Test
-    void wantsTheFileToBeThereAtTheStart() {
+    void requiresTheFileAtStartup() {
         assertThatThrownBy(() -> new ClusterSecretFile(directory.resolve("none")))
                 .isInstanceOf(NoSuchFileException.class);
     }
 
-    /** While the cluster goes from one secret to the next, processes have other first ones. */
+    /** During a rotation, processes sign with different secrets. */
     @Test
-    void opensWhatAnotherProcessWrapped() {
+    void unwrapsAKeyThatAnotherProcessWrapped() {
         String first = "0123456789abcdef0123456789abcdef";
         String second = "fedcba9876543210fedcba9876543210";
         byte[] key = new byte[32];

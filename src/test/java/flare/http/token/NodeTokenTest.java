@@ -21,22 +21,22 @@ class NodeTokenTest {
     private static final Duration LIFE = Duration.ofSeconds(2);
 
     @Test
-    void namesTheClusterItWasMadeFor() throws NodeTokenException {
+    void returnsTheClusterItWasIssuedFor() throws NodeTokenException {
         String token = NodeToken.issue(SECRET, CLUSTER, CALL, NOW + 1);
         assertThat(NodeToken.check(SECRET, token, CALL, NOW, LIFE)).isEqualTo(CLUSTER);
     }
 
     @Test
-    void isRefusedFromItsExpiryOn() {
+    void isRejectedOnceExpired() {
         String token = NodeToken.issue(SECRET, CLUSTER, CALL, NOW);
         assertThatThrownBy(() -> NodeToken.check(SECRET, token, CALL, NOW, LIFE))
                 .isInstanceOf(NodeTokenException.class)
                 .hasMessageContaining("expired");
     }
 
-    /** Whoever has its maker believe in a wrong clock gets none that lives for long. */
+    /** An attacker who feeds the issuer a wrong clock must not obtain a long-lived token. */
     @Test
-    void isRefusedIfItWouldLiveTooLong() throws NodeTokenException {
+    void isRejectedIfItWouldLiveTooLong() throws NodeTokenException {
         String longest = NodeToken.issue(SECRET, CLUSTER, CALL, NOW + 2_000);
         assertThat(NodeToken.check(SECRET, longest, CALL, NOW, LIFE)).isEqualTo(CLUSTER);
         String longer = NodeToken.issue(SECRET, CLUSTER, CALL, NOW + 2_001);
@@ -47,7 +47,7 @@ class NodeTokenTest {
     }
 
     @Test
-    void isRefusedForAnyOtherCall() {
+    void isRejectedForAnyOtherCall() {
         String token = NodeToken.issue(SECRET, CLUSTER, CALL, NOW + 1000);
         List<NodeToken.Call> others = List.of(
                 new NodeToken.Call("GET", CALL.rawTarget(), NODE),
@@ -62,7 +62,7 @@ class NodeTokenTest {
     }
 
     @Test
-    void isRefusedUnderAnotherSecret() {
+    void isRejectedUnderAnotherSecret() {
         ClusterSecret other = ClusterSecret.of(ClusterSecret.randomText(new SecureRandom()));
         String token = NodeToken.issue(other, CLUSTER, CALL, NOW + 1000);
         assertThatThrownBy(() -> NodeToken.check(SECRET, token, CALL, NOW, LIFE))
@@ -70,7 +70,7 @@ class NodeTokenTest {
     }
 
     @Test
-    void isRefusedWithAnyCharacterChanged() {
+    void isRejectedWithAnyCharacterChanged() {
         String token = NodeToken.issue(SECRET, CLUSTER, CALL, NOW + 1000);
         long seed = 20_260_101;
         Random random = new Random(seed);
@@ -89,7 +89,7 @@ class NodeTokenTest {
     }
 
     @Test
-    void refusesAShortSecretWithoutShowingIt() {
+    void rejectsAShortSecretWithoutShowingIt() {
         assertThatThrownBy(() -> ClusterSecret.of("swordfish"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageNotContaining("swordfish");

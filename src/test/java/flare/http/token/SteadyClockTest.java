@@ -14,7 +14,7 @@ class SteadyClockTest {
     private long nanos = -7;
 
     @Test
-    void goesOnFromWhereTheWallClockWasAndNeverJumpsWithIt() {
+    void startsAtTheWallClockAndIgnoresItsJumps() {
         wall.set(Instant.parse("2026-01-02T03:04:05Z"));
         SteadyClock clock = new SteadyClock(wall, () -> nanos);
         assertThat(clock.instant()).isEqualTo(wall.instant());
