@@ -38,7 +38,7 @@ enum Comparison {
     private static final java.util.regex.Pattern NUMBER = java.util.regex.Pattern.compile("[+-]?[0-9]++(\\.[0-9]++)?");
 
     /** A condition value from the policy, validated at parse time. */
-    record Expected(WildcardPattern pattern, String text, Optional<AddressBlock> block) {
+    record Value(WildcardPattern pattern, String text, Optional<AddressBlock> block) {
 
         boolean isTrue() {
             return Boolean.parseBoolean(text);
@@ -50,7 +50,7 @@ enum Comparison {
     }
 
     /** Parses a condition value. Throws {@link MalformedPolicyException} if it has the wrong type. */
-    Expected parseValue(String value, boolean withVariables) {
+    Value parseValue(String value, boolean withVariables) {
         Wildcards wildcards = this == STRING_LIKE || this == ARN_LIKE ? Wildcards.YES : Wildcards.NO;
         WildcardPattern pattern = isTextual() && withVariables
                 ? WildcardPattern.withVariables(value, wildcards)
@@ -74,7 +74,7 @@ enum Comparison {
                 require(block.isPresent(), value, "an IP address or CIDR block such as 10.0.0.0/8");
             }
         }
-        return new Expected(pattern, value, block);
+        return new Value(pattern, value, block);
     }
 
     private static void require(boolean valid, String value, String expected) {
@@ -83,7 +83,7 @@ enum Comparison {
         }
     }
 
-    boolean matches(Expected expected, String actual, RequestContext context) {
+    boolean matches(Value expected, String actual, RequestContext context) {
         return switch (this) {
             case STRING_EQUALS, STRING_LIKE, ARN_LIKE -> expected.pattern().matches(actual, context);
             case STRING_EQUALS_IGNORE_CASE ->

@@ -22,7 +22,7 @@ record Condition(
         Quantifier quantifier,
         boolean ifExists,
         ConditionKey key,
-        List<Comparison.Expected> values) {
+        List<Comparison.Value> values) {
 
     /** Address blocks with a shorter prefix are considered public. */
     private static final int MIN_IPV4_BITS = 8;
@@ -55,7 +55,7 @@ record Condition(
             return !negated;
         }
         if (comparison == Comparison.NULL) {
-            return values.stream().anyMatch(wanted -> wanted.isTrue() == actual.isEmpty());
+            return values.stream().anyMatch(expected -> expected.isTrue() == actual.isEmpty());
         }
         if (actual.isEmpty()) {
             return ifExists || (quantifier == Quantifier.NONE ? negated : quantifier == Quantifier.ALL_VALUES);
@@ -94,7 +94,7 @@ record Condition(
         if (!key.text().equals(PRINCIPAL_ARN) || !comparison.isTextual()) {
             return;
         }
-        for (Comparison.Expected expected : values) {
+        for (Comparison.Value expected : values) {
             // Check the resource part of the ARN separately: a wildcard in the account part
             // could otherwise match the "user/" prefix too.
             String[] parts = expected.text().split(":", Comparison.ARN_COLONS + 1);
@@ -118,7 +118,7 @@ record Condition(
                 .filter(expected -> !expected.pattern().uses(variable -> true))
                 .filter(expected ->
                         possible.stream().noneMatch(value -> comparison.matches(expected, value, RequestContext.EMPTY)))
-                .map(Comparison.Expected::text)
+                .map(Comparison.Value::text)
                 .findFirst();
     }
 

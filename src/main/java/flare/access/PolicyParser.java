@@ -235,7 +235,7 @@ final class PolicyParser {
         ConditionKey key = ConditionKey.parse(name)
                 .orElseThrow(() -> new MalformedPolicyException("Unknown condition key '" + name + "'"));
         Comparison comparison = operator.comparison();
-        List<Comparison.Expected> expected = new ArrayList<>();
+        List<Comparison.Value> expected = new ArrayList<>();
         for (String value : PolicyJson.texts(values, name)) {
             requireVersionForVariables(value);
             boolean isGrantList = key.isGrantList() && comparison.isTextual();

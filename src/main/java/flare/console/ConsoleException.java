@@ -7,8 +7,8 @@ final class ConsoleException extends RuntimeException {
 
     private final int status;
 
-    ConsoleException(int status, String sentence) {
-        super(sentence, null, false, false);
+    ConsoleException(int status, String message) {
+        super(message, null, false, false);
         this.status = status;
     }
 

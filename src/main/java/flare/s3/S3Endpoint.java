@@ -27,7 +27,7 @@ import flare.s3.authn.SignatureAuthenticator;
 import flare.s3.authn.SignedForms;
 import flare.s3.authz.Authorization;
 import flare.s3.authz.AuthorizedRequest;
-import flare.s3.authz.Rights;
+import flare.s3.authz.RequestPermissions;
 import flare.s3.op.MinioAdminApi;
 import flare.s3.op.VirtualHostCheck;
 import flare.s3.route.AmzHeaders;
@@ -266,7 +266,8 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
     private CompletionStage<HttpResponse> authorizeAndHandle(
             Exchange exchange, Operation operation, AuthenticatedRequest request) {
         if (operation.route() == BucketRoute.POST_OBJECT) {
-            return step(exchange, () -> handlers.handle(operation, AuthorizedRequest.of(request, Rights.ALL)));
+            return step(
+                    exchange, () -> handlers.handle(operation, AuthorizedRequest.of(request, RequestPermissions.ALL)));
         }
         return step(
                 exchange,
@@ -281,7 +282,7 @@ public final class S3Endpoint implements Function<HttpRequest, CompletionStage<H
 
     /** Hides missing keys and delete markers from callers who may not list the bucket. */
     private static FlareException hideExistence(
-            FlareException error, Operation operation, Principal principal, Rights rights) {
+            FlareException error, Operation operation, Principal principal, RequestPermissions rights) {
         boolean revealsExistence = error.fault() == Fault.NO_SUCH_KEY || error.fault() == Fault.NO_SUCH_VERSION;
         if (revealsExistence && !rights.mayList()) {
             return Authorization.denied(principal, operation.name());

@@ -51,10 +51,10 @@ public final class FormClaim {
         if (version4 && version2) {
             throw malformed("The form has both a signature and an x-amz-signature field");
         }
-        return Optional.of(version2 ? versionTwo(fields) : versionFour(fields, service));
+        return Optional.of(version2 ? parseVersion2(fields) : parseVersion4(fields, service));
     }
 
-    private static FormClaim versionFour(Map<String, String> fields, String service) {
+    private static FormClaim parseVersion4(Map<String, String> fields, String service) {
         Signature signature = Signature.of(field(fields, "x-amz-signature"));
         if (!field(fields, "x-amz-algorithm").equals(SigningKey.ALGORITHM)) {
             throw new SignatureRejectedException(
@@ -69,7 +69,7 @@ public final class FormClaim {
         return new FormClaim(credential.accessKey(), Optional.of(credential), time, signature, field(fields, POLICY));
     }
 
-    private static FormClaim versionTwo(Map<String, String> fields) {
+    private static FormClaim parseVersion2(Map<String, String> fields) {
         String accessKey = field(fields, "awsaccesskeyid");
         if (!AccessKeyId.isValid(accessKey)) {
             throw malformed("AWSAccessKeyId is malformed");

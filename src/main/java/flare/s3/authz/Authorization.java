@@ -62,7 +62,7 @@ public final class Authorization implements Authorizer {
     }
 
     @Override
-    public CompletionStage<Rights> authorize(Principal principal, Operation operation, S3Request head) {
+    public CompletionStage<RequestPermissions> authorize(Principal principal, Operation operation, S3Request head) {
         Caller caller = open ? Caller.ROOT : caller(principal);
         if (operation instanceof Operation.OfBucket of) {
             return of.route() == BucketRoute.CREATE_BUCKET
@@ -77,11 +77,11 @@ public final class Authorization implements Authorizer {
                 new AccessRequest(caller, operation.route().rule().action(), AccessRequest.ALL_RESOURCES, context);
         VisibleBuckets visible = VisibleBuckets.of(listing, this::account)
                 .orElseThrow(() -> denied(principal, listing, Optional.empty()));
-        return CompletableFuture.completedFuture(Rights.ALL.withVisibleBuckets(visible));
+        return CompletableFuture.completedFuture(RequestPermissions.ALL.withVisibleBuckets(visible));
     }
 
     /** Authorizes CreateBucket, treating the caller as the owner of the new bucket. */
-    private CompletionStage<Rights> authorizeCreateBucket(
+    private CompletionStage<RequestPermissions> authorizeCreateBucket(
             Caller caller, Principal principal, Operation.OfBucket operation, S3Request head) {
         RequestContext context = RequestContexts.of(
                 principal, operation, head, account(principal.owner().orElse("")), clock.instant());
@@ -103,10 +103,10 @@ public final class Authorization implements Authorizer {
             }
         };
         actions.forEach(require);
-        return CompletableFuture.completedFuture(Rights.ALL.withChecks(
+        return CompletableFuture.completedFuture(RequestPermissions.ALL.withChecks(
                 true,
                 tags -> CompletableFuture.completedFuture("s3:PutBucketTagging").thenAccept(require),
-                Rights.DeleteCheck.ANY));
+                RequestPermissions.DeleteCheck.ANY));
     }
 
     /** Returns true if CreateBucket enables object lock. Throws {@link FlareException} with INVALID_ARGUMENT unless the header is true or false. */
@@ -119,7 +119,7 @@ public final class Authorization implements Authorizer {
         return value.equalsIgnoreCase("true");
     }
 
-    private CompletionStage<Rights> authorizeInBucket(
+    private CompletionStage<RequestPermissions> authorizeInBucket(
             BucketName name, Caller caller, Principal principal, Operation operation, S3Request head) {
         boolean isRoot = caller.isRoot();
         boolean writesAcl = NewObjectAcl.appliesTo(operation) && AclHeaders.isPresent(head.headers());
@@ -127,7 +127,7 @@ public final class Authorization implements Authorizer {
                 && !writesAcl
                 && !head.headers().has(ExpectedOwner.OF_BUCKET)
                 && !head.headers().has(ExpectedOwner.OF_SOURCE)) {
-            return CompletableFuture.completedFuture(Rights.ALL);
+            return CompletableFuture.completedFuture(RequestPermissions.ALL);
         }
         return bucket(name, head, ExpectedOwner.OF_BUCKET)
                 .thenCompose(bucket -> authorizeSource(caller, principal, operation, head)
@@ -166,7 +166,7 @@ public final class Authorization implements Authorizer {
     private record Source(
             Optional<BucketInfo> bucket, boolean mayList, Consumer<ObjectInfo> versionCheck, Map<String, String> tags) {
 
-        Rights addTo(Rights permissions) {
+        RequestPermissions addTo(RequestPermissions permissions) {
             return bucket.isPresent() ? permissions.withSource(bucket.get(), mayList, versionCheck) : permissions;
         }
     }
@@ -183,7 +183,8 @@ public final class Authorization implements Authorizer {
         Map<String, String> given =
                 NewObjectAcl.appliesTo(operation) && !copiesTags ? TagSet.ofHeader(headers) : Map.of();
         if (!operation.route().rule().copies() || header.isEmpty()) {
-            return CompletableFuture.completedFuture(new Source(Optional.empty(), true, Rights.ANY_VERSION, given));
+            return CompletableFuture.completedFuture(
+                    new Source(Optional.empty(), true, RequestPermissions.ANY_VERSION, given));
         }
         CopySource source = CopySource.parse(header.get());
         return bucket(source.bucket(), head, ExpectedOwner.OF_SOURCE).thenCompose(bucket -> {

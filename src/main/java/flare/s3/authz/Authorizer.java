@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionStage;
 public interface Authorizer {
 
     /** Allows everything. Used in tests of the surrounding stages. */
-    Authorizer ALLOW_ALL = (principal, operation, head) -> CompletableFuture.completedFuture(Rights.ALL);
+    Authorizer ALLOW_ALL = (principal, operation, head) -> CompletableFuture.completedFuture(RequestPermissions.ALL);
 
     /** Throws or fails with {@link flare.model.FlareException}: ACCESS_DENIED, or a not-found fault. */
-    CompletionStage<Rights> authorize(Principal principal, Operation operation, S3Request head);
+    CompletionStage<RequestPermissions> authorize(Principal principal, Operation operation, S3Request head);
 }

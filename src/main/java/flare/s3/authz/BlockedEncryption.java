@@ -35,18 +35,18 @@ public final class BlockedEncryption implements Authorizer {
 
     private static final String CUSTOMER_KEY = HeaderList.CUSTOMER_KEY_PREFIX + "key";
 
-    private final Authorizer permissions;
+    private final Authorizer delegate;
     private final BucketService buckets;
 
-    /** @param permissions runs first, so that only callers with write access learn about the block */
-    public BlockedEncryption(Authorizer permissions, BucketService buckets) {
-        this.permissions = permissions;
+    /** @param delegate runs first, so that only callers with write access learn about the block */
+    public BlockedEncryption(Authorizer delegate, BucketService buckets) {
+        this.delegate = delegate;
         this.buckets = buckets;
     }
 
     @Override
-    public CompletionStage<Rights> authorize(Principal principal, Operation operation, S3Request head) {
-        CompletionStage<Rights> authorized = permissions.authorize(principal, operation, head);
+    public CompletionStage<RequestPermissions> authorize(Principal principal, Operation operation, S3Request head) {
+        CompletionStage<RequestPermissions> authorized = delegate.authorize(principal, operation, head);
         if (!(operation instanceof Operation.OfObject write)
                 || !WRITES.contains(write.route())
                 || !head.headers().has(CUSTOMER_KEY)) {

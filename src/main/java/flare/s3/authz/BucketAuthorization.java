@@ -104,11 +104,12 @@ final class BucketAuthorization {
         return ofVersion;
     }
 
-    CompletionStage<Rights> permit(Operation operation, S3Request head) {
+    CompletionStage<RequestPermissions> permit(Operation operation, S3Request head) {
         if (caller.isRoot()) {
-            return CompletableFuture.completedFuture(Rights.ALL.withBucket(bucket));
+            return CompletableFuture.completedFuture(RequestPermissions.ALL.withBucket(bucket));
         }
-        Rights permissions = Rights.ALL.withBucket(bucket).withOtherActions(this::isAllowed);
+        RequestPermissions permissions =
+                RequestPermissions.ALL.withBucket(bucket).withOtherActions(this::isAllowed);
         if (operation instanceof Operation.OfObject target) {
             Optional<String> version = head.target().parameter("versionId");
             VersionRef object = new VersionRef(BucketRef.of(bucket), target.key(), version.map(VersionId::parse));
@@ -118,12 +119,15 @@ final class BucketAuthorization {
                 return CompletableFuture.completedFuture(permissions.withChecks(
                         mayList(target.key()),
                         tags -> permit(action, object, WriteConditionKeys.withTags(context, tags)),
-                        Rights.DeleteCheck.ANY));
+                        RequestPermissions.DeleteCheck.ANY));
             }
             if (LOCKS.contains(target.route())) {
                 requirePossibleGrant(operation);
                 return CompletableFuture.completedFuture(permissions
-                        .withChecks(mayList(target.key()), Rights.TagCheck.ANY, Rights.DeleteCheck.ANY)
+                        .withChecks(
+                                mayList(target.key()),
+                                RequestPermissions.TagCheck.ANY,
+                                RequestPermissions.DeleteCheck.ANY)
                         .withLockCheck(lock ->
                                 permit(action, object, WriteConditionKeys.withLock(context, lock, head.arrived()))));
             }
@@ -136,13 +140,16 @@ final class BucketAuthorization {
             }
             return (READS.contains(target.route()) ? orNotFound(permitted, object) : permitted)
                     .thenApply(versionCheck -> permissions
-                            .withChecks(mayList(target.key()), Rights.TagCheck.ANY, Rights.DeleteCheck.ANY)
+                            .withChecks(
+                                    mayList(target.key()),
+                                    RequestPermissions.TagCheck.ANY,
+                                    RequestPermissions.DeleteCheck.ANY)
                             .withVersionCheck(versionCheck));
         }
         if (operation.route() == BucketRoute.DELETE_OBJECTS) {
             requirePossibleGrant(operation);
             return CompletableFuture.completedFuture(
-                    permissions.withChecks(true, Rights.TagCheck.ANY, this::permitDelete));
+                    permissions.withChecks(true, RequestPermissions.TagCheck.ANY, this::permitDelete));
         }
         String action = operation.route().rule().action();
         AccessRequest request = accessRequest(action, AccessRequest.bucketArn(name()), context);
@@ -169,7 +176,7 @@ final class BucketAuthorization {
 
     CompletionStage<SourceGrant> permitCopyOf(CopySource source, boolean withTags) {
         if (caller.isRoot()) {
-            return CompletableFuture.completedFuture(new SourceGrant(Rights.ANY_VERSION, Map.of()));
+            return CompletableFuture.completedFuture(new SourceGrant(RequestPermissions.ANY_VERSION, Map.of()));
         }
         boolean version = source.version().isPresent();
         VersionRef object = new VersionRef(BucketRef.of(bucket), source.key(), source.version());
@@ -250,7 +257,7 @@ final class BucketAuthorization {
                 });
             }
             require(decision, request);
-            return CompletableFuture.completedFuture(Rights.ANY_VERSION);
+            return CompletableFuture.completedFuture(RequestPermissions.ANY_VERSION);
         } catch (FlareException error) {
             return CompletableFuture.failedFuture(error);
         }

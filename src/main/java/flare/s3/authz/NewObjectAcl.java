@@ -47,8 +47,8 @@ public final class NewObjectAcl {
     }
 
     /** @param tagged true if the object will have tags */
-    CompletionStage<Rights> authorize(
-            Rights permissions, Operation.OfObject operation, Headers headers, boolean tagged) {
+    CompletionStage<RequestPermissions> authorize(
+            RequestPermissions permissions, Operation.OfObject operation, Headers headers, boolean tagged) {
         CompletionStage<Void> checks = CompletableFuture.completedFuture(null);
         for (String action : extraActions(headers, tagged)) {
             checks = checks.thenCompose(allowed -> authorization.permitWithWrite(action, operation.key()));

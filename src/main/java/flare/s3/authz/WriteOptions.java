@@ -25,9 +25,9 @@ import java.util.Optional;
 public final class WriteOptions {
 
     private final Headers headers;
-    private final Rights permissions;
+    private final RequestPermissions permissions;
 
-    private WriteOptions(Headers headers, Rights permissions) {
+    private WriteOptions(Headers headers, RequestPermissions permissions) {
         this.headers = headers;
         this.permissions = permissions;
     }
@@ -36,13 +36,13 @@ public final class WriteOptions {
      * @param headers the request headers, or the fields of a form
      * @param permissions the result of authorization, which determines the owner and the ACL
      */
-    public static WriteOptions from(Headers headers, Rights permissions) {
+    public static WriteOptions from(Headers headers, RequestPermissions permissions) {
         return new WriteOptions(headers, permissions);
     }
 
     /** Returns the options as the client requested them, without an owner or ACL, so that they can be authorized. */
     static WriteOptions requested(Headers headers) {
-        return from(headers, Rights.ALL);
+        return from(headers, RequestPermissions.ALL);
     }
 
     public ObjectAttributes attributes(Optional<String> contentType, ByteSize maxUserMetadata) {

@@ -14,7 +14,7 @@ import flare.s3.authn.Forms;
 import flare.s3.authn.PostPolicy.AllowedLength;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.authz.Authorizer;
-import flare.s3.authz.Rights;
+import flare.s3.authz.RequestPermissions;
 import flare.s3.authz.WriteOptions;
 import flare.s3.route.AmzHeaders;
 import flare.s3.route.HeaderList;
@@ -154,7 +154,7 @@ public final class FormHandler {
     private PutRequest putRequest(
             BucketRef bucket,
             ObjectKey key,
-            Rights rights,
+            RequestPermissions rights,
             FormUpload form,
             Headers fields,
             Map<String, String> tags,

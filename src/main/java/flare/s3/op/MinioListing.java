@@ -2,7 +2,7 @@ package flare.s3.op;
 
 import flare.http.RawTarget;
 import flare.model.ObjectInfo;
-import flare.s3.authz.Rights;
+import flare.s3.authz.RequestPermissions;
 import flare.s3.wire.EncryptionHeaders;
 import flare.s3.wire.TagSet;
 import flare.s3.wire.XmlWriter;
@@ -26,7 +26,7 @@ final class MinioListing {
 
     /** Returns the writer of the additional elements of an entry. It writes nothing unless the request asks for them. */
     static BiConsumer<XmlWriter, ObjectInfo> elements(
-            ListQuery.Version version, RawTarget target, Rights.OtherActions rights) {
+            ListQuery.Version version, RawTarget target, RequestPermissions.OtherActions rights) {
         if (version != ListQuery.Version.V2
                 || !target.parameter("metadata").orElse("").equals("true")) {
             return (out, object) -> {};

@@ -19,7 +19,7 @@ import flare.object.ObjectService.ObjectRead;
 import flare.object.ObjectService.PutRequest;
 import flare.object.ObjectService.VersionRef;
 import flare.s3.authz.AuthorizedRequest;
-import flare.s3.authz.Rights;
+import flare.s3.authz.RequestPermissions;
 import flare.s3.authz.WriteOptions;
 import flare.s3.wire.ChecksumHeaders;
 import flare.s3.wire.EncryptionHeaders;
@@ -194,7 +194,7 @@ public final class ObjectHandlers {
         if (lock.isNone()) {
             return List.of();
         }
-        Rights.OtherActions others = request.permissions().otherActions();
+        RequestPermissions.OtherActions others = request.permissions().otherActions();
         String key = info.key().text();
         return LockHeaders.responseHeaders(
                 lock.retention().filter(any -> others.allow("s3:GetObjectRetention", key)),

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param otherActions permissions that affect the operation's behavior or response, but not whether it is allowed
  * @param visibleBuckets the buckets that ListBuckets returns
  */
-public record Rights(
+public record RequestPermissions(
         Optional<BucketInfo> bucket,
         Optional<BucketInfo> source,
         Optional<String> writer,
@@ -86,7 +86,7 @@ public record Rights(
         }
     }
 
-    public static final Rights ALL = new Rights(
+    public static final RequestPermissions ALL = new RequestPermissions(
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
@@ -109,8 +109,8 @@ public record Rights(
                         .findFirst());
     }
 
-    Rights withBucket(BucketInfo known) {
-        return new Rights(
+    RequestPermissions withBucket(BucketInfo known) {
+        return new RequestPermissions(
                 Optional.of(known),
                 source,
                 writer,
@@ -124,8 +124,8 @@ public record Rights(
                 visibleBuckets);
     }
 
-    Rights withSource(BucketInfo known, boolean mayListSource, Consumer<ObjectInfo> sourceCheck) {
-        return new Rights(
+    RequestPermissions withSource(BucketInfo known, boolean mayListSource, Consumer<ObjectInfo> sourceCheck) {
+        return new RequestPermissions(
                 bucket,
                 Optional.of(known),
                 writer,
@@ -139,8 +139,8 @@ public record Rights(
                 visibleBuckets);
     }
 
-    Rights withOwnerAndAcl(Optional<String> owner, Optional<Acl> newAcl) {
-        return new Rights(
+    RequestPermissions withOwnerAndAcl(Optional<String> owner, Optional<Acl> newAcl) {
+        return new RequestPermissions(
                 bucket,
                 source,
                 owner,
@@ -154,8 +154,8 @@ public record Rights(
                 visibleBuckets);
     }
 
-    Rights withChecks(boolean list, TagCheck tags, DeleteCheck deletes) {
-        return new Rights(
+    RequestPermissions withChecks(boolean list, TagCheck tags, DeleteCheck deletes) {
+        return new RequestPermissions(
                 bucket,
                 source,
                 writer,
@@ -169,8 +169,8 @@ public record Rights(
                 visibleBuckets);
     }
 
-    Rights withLockCheck(LockCheck check) {
-        return new Rights(
+    RequestPermissions withLockCheck(LockCheck check) {
+        return new RequestPermissions(
                 bucket,
                 source,
                 writer,
@@ -184,8 +184,8 @@ public record Rights(
                 visibleBuckets);
     }
 
-    Rights withVersionCheck(Consumer<ObjectInfo> check) {
-        return new Rights(
+    RequestPermissions withVersionCheck(Consumer<ObjectInfo> check) {
+        return new RequestPermissions(
                 bucket,
                 source,
                 writer,
@@ -199,8 +199,8 @@ public record Rights(
                 visibleBuckets);
     }
 
-    Rights withOtherActions(OtherActions actions) {
-        return new Rights(
+    RequestPermissions withOtherActions(OtherActions actions) {
+        return new RequestPermissions(
                 bucket,
                 source,
                 writer,
@@ -214,8 +214,8 @@ public record Rights(
                 visibleBuckets);
     }
 
-    Rights withVisibleBuckets(VisibleBuckets visible) {
-        return new Rights(
+    RequestPermissions withVisibleBuckets(VisibleBuckets visible) {
+        return new RequestPermissions(
                 bucket,
                 source,
                 writer,
