@@ -58,7 +58,7 @@ public final class AwsChunkedParser {
     /**
      * Passes each event to the sink as soon as it is parsed, so the sink has seen all events before an error.
      *
-     * @throws SignatureRefusedException with MALFORMED_CHUNK, MALFORMED_TRAILER, INCOMPLETE_CHUNKS or
+     * @throws SignatureRejectedException with MALFORMED_CHUNK, MALFORMED_TRAILER, INCOMPLETE_CHUNKS or
      *     SIGNATURE_MISMATCH
      */
     public void parse(ByteBuffer piece, Consumer<ChunkedEvent> sink) {

@@ -45,7 +45,7 @@ public final class ChunkedBody {
     /**
      * Returns the object's bytes in this piece of the body, as views of the same buffer.
      *
-     * @throws SignatureRefusedException if the body is malformed or a signature does not match
+     * @throws SignatureRejectedException if the body is malformed or a signature does not match
      */
     public List<ByteBuffer> decode(ByteBuffer piece) {
         List<ByteBuffer> decoded = new ArrayList<>();

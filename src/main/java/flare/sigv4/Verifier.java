@@ -76,7 +76,7 @@ public final class Verifier {
 
     /**
      * @param secret the secret for the claim's access key, or null if that key does not exist
-     * @throws SignatureRefusedException unless the signature is valid at {@code now}
+     * @throws SignatureRejectedException unless the signature is valid at {@code now}
      */
     public VerifiedRequest verify(SignatureClaim claim, @Nullable SecretKey secret, Instant now) {
         if (claim instanceof Version4Claim version4) {

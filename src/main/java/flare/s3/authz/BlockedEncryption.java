@@ -52,13 +52,13 @@ public final class BlockedEncryption implements Authorizer {
                 || !head.headers().has(CUSTOMER_KEY)) {
             return authorized;
         }
-        return authorized.thenCompose(rights -> {
-            CompletionStage<Optional<BucketInfo>> bucket = rights.bucket().isPresent()
-                    ? CompletableFuture.completedFuture(rights.bucket())
+        return authorized.thenCompose(permissions -> {
+            CompletionStage<Optional<BucketInfo>> bucket = permissions.bucket().isPresent()
+                    ? CompletableFuture.completedFuture(permissions.bucket())
                     : buckets.find(write.bucket());
             return bucket.thenApply(found -> {
                 found.ifPresent(BlockedEncryption::requireCustomerKeysAllowed);
-                return rights;
+                return permissions;
             });
         });
     }

@@ -29,7 +29,7 @@ class SignatureErrorsTest {
         "BAD_DECODED_LENGTH, 400, InvalidArgument",
         "MALFORMED_TRAILER, 400, MalformedTrailerError",
         "MALFORMED_CHUNK, 400, InvalidRequest",
-        "SEVERAL_CARRIERS, 400, InvalidArgument",
+        "MULTIPLE_SIGNATURES, 400, InvalidArgument",
         "QUERY_MALFORMED, 400, AuthorizationQueryParametersError",
         "EXPIRED, 403, AccessDenied",
         "NOT_YET_VALID, 403, AccessDenied",
