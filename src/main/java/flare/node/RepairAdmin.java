@@ -14,9 +14,9 @@ import flare.housekeeping.LifecycleReport;
 import flare.metadata.Command.WorkerAction;
 import flare.model.NodeId;
 import flare.repair.Repair;
+import flare.repair.RepairControl;
 import flare.repair.heal.RebalanceReport;
 import flare.worker.Progress;
-import flare.worker.RepairOrders;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Iterator;
@@ -102,7 +102,7 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
         return repair.orders().resume(true).thenApply(this::shown);
     }
 
-    private RepairStatus shown(RepairOrders.Report report) {
+    private RepairStatus shown(RepairControl.Report report) {
         return new RepairStatus(
                 report.paused() ? "paused" : "running",
                 report.lacking(),

@@ -15,6 +15,7 @@ import flare.housekeeping.SpaceWorker;
 import flare.housekeeping.UpgradeWorker;
 import flare.housekeeping.UploadExpiry;
 import flare.metadata.Metadata;
+import flare.metadata.WorkerCursor;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
@@ -44,9 +45,10 @@ import flare.repair.nodes.NodeSync;
 import flare.repair.nodes.NodeWatch;
 import flare.worker.BlockingMetadata;
 import flare.worker.Coordinator;
+import flare.worker.PausableWorker;
+import flare.worker.PausableWorker.Flag;
 import flare.worker.Progress;
 import flare.worker.ProgressBoard;
-import flare.worker.RepairOrders;
 import flare.worker.Worker;
 import flare.worker.WorkerActor;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -175,8 +177,8 @@ public final class Repair {
                 reach.dataNodes(),
                 anyVerifier(),
                 repairs
-                        ? Optional.of(new DiskRepair(
-                                ask, new BadCopyHandler(ask, anyVerifier()), settings, ReclaimNow::sleep))
+                        ? Optional.of(
+                                new DiskRepair(new BadCopyHandler(ask, anyVerifier()), settings, ReclaimNow::sleep))
                         : Optional.empty(),
                 reach.metadata()::referents,
                 settings.batch());
@@ -191,8 +193,8 @@ public final class Repair {
         return board.reports();
     }
 
-    public RepairOrders orders() {
-        return new RepairOrders(reach.metadata());
+    public RepairControl orders() {
+        return new RepairControl(reach.metadata());
     }
 
     /**
@@ -223,7 +225,9 @@ public final class Repair {
                         new WorkerActor.Pace(settings.rate().bytes(), RECLAIM_PAUSE)));
         CompletionStage<ReclaimReport> started = CompletableFuture.supplyAsync(
                 () -> {
-                    RepairOrders.requireDeleting(ask);
+                    if (ask.isPaused(WorkerCursor.RECLAIM)) {
+                        throw new FlareException(Fault.CONFLICT, WorkerCursor.RESTORED);
+                    }
                     return now.run(limit);
                 },
                 blocking);
@@ -232,6 +236,7 @@ public final class Repair {
     }
 
     private List<Worker> workers(long term) {
+        Worker expiry = lifecycle.worker(ask, settings.batch(), term);
         Copier copier = copier(term);
         HealWorker heal = new HealWorker(ask, copier, sight(), settings, nanoTime);
         RebalanceWorker.Conditions balance = new RebalanceWorker.Conditions(this::isUsable, heal::takenFromLeavers);
@@ -249,12 +254,13 @@ public final class Repair {
                 upgrade(settings.finishUpgradeAfter()),
                 new UploadExpiry(ask, settings, term),
                 // A restore brings back old lifecycle rules, which may have been changed since the backup.
-                deleting(
-                        RepairOrders.pausable(lifecycle.worker(ask, settings.batch(), term), ask, settings.interval())),
+                deleting(pausable(expiry, Flag.resumedBy(expiry.name(), "lifecycle"))),
                 deleting(new ReclaimWorker(ask, reach.dataNodes(), settings, nanoTime, term)),
                 deleting(sweep(term)),
-                obeying(turn.first(heal)),
-                obeying(turn.second(new RebalanceWorker(ask, copier, balance, settings, nanoTime, term))),
+                pausable(turn.first(heal), RepairControl.REPAIR_PAUSE),
+                pausable(
+                        turn.second(new RebalanceWorker(ask, copier, balance, settings, nanoTime, term)),
+                        RepairControl.REPAIR_PAUSE),
                 new PolicyWorker(ask, settings.interval(), settings.batch(), term),
                 new SpaceWorker(ask, settings.batch(), term),
                 scrub.worker(ask, term),
@@ -282,12 +288,12 @@ public final class Repair {
                 ask, sources.named(), sources.spoken(), sources.identify(), distrust(), settings.interval());
     }
 
-    private Worker obeying(Worker worker) {
-        return RepairOrders.obeying(worker, ask, settings.interval());
+    private Worker pausable(Worker worker, Flag flag) {
+        return new PausableWorker(worker, flag, ask, settings.interval());
     }
 
     private Worker deleting(Worker worker) {
-        return RepairOrders.deleting(worker, ask, settings.interval());
+        return pausable(worker, RepairControl.DELETION_PAUSE);
     }
 
     private Copier copier(long term) {

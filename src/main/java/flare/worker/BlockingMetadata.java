@@ -6,16 +6,11 @@ import flare.metadata.Query;
 import flare.model.Durations;
 import flare.model.Fault;
 import flare.model.FlareException;
-import flare.model.NodeId;
-import flare.model.NodeInfo;
-import flare.model.NodeState;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 
 /** Blocking metadata client for workers. Every call waits in the caller's thread and has a timeout. */
 public final class BlockingMetadata {
@@ -41,13 +36,9 @@ public final class BlockingMetadata {
         return await(metadata.read(query), limit);
     }
 
-    /** Returns the LOST nodes, whose copies are treated as gone. */
-    public Set<NodeId> lostNodes() {
-        return read(new Query.ListNodes()).stream()
-                .map(Query.NodeUsage::node)
-                .filter(node -> node.state() == NodeState.LOST)
-                .map(NodeInfo::id)
-                .collect(Collectors.toSet());
+    /** Returns true if the pause flag with this name is set. */
+    public boolean isPaused(String flag) {
+        return read(new Query.GetWorker(flag)).paused();
     }
 
     /** Returns the log index of the last command applied by this process. */

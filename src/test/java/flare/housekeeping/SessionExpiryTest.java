@@ -7,7 +7,6 @@ import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.model.ByteSize;
 import flare.repair.World;
-import flare.worker.RepairOrders;
 import flare.worker.Worker;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -96,7 +95,7 @@ class SessionExpiryTest {
 
     /** Advances the log with an unrelated command. */
     private void logMoves() {
-        world.ask.submit(new Command.ControlWorker(RepairOrders.ORPHAN_SWEEP, Command.WorkerAction.START));
+        world.ask.submit(new Command.ControlWorker("unrelated", Command.WorkerAction.START));
     }
 
     private void pass(int seconds, boolean renewing) {

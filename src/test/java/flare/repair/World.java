@@ -33,7 +33,6 @@ import flare.repair.heal.HealWorker;
 import flare.repair.heal.RebalanceWorker;
 import flare.repair.nodes.NodeWatch;
 import flare.worker.BlockingMetadata;
-import flare.worker.RepairOrders;
 import flare.worker.Worker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -180,7 +179,7 @@ public final class World {
     }
 
     public DiskFsck repairingCheck(int batch) {
-        return diskCheck(Optional.of(new DiskRepair(ask, judge(), SETTINGS, pause -> {})), batch);
+        return diskCheck(Optional.of(new DiskRepair(judge(), SETTINGS, pause -> {})), batch);
     }
 
     private DiskFsck diskCheck(Optional<DiskRepair> repair, int batch) {
@@ -189,7 +188,7 @@ public final class World {
 
     /** Confirms, as an operator would, that a stopped sweep may delete the orphans that it found. */
     public void resumeSweep() {
-        ask.submit(new Command.ControlWorker(RepairOrders.ORPHAN_SWEEP, Command.WorkerAction.START));
+        ask.submit(new Command.ControlWorker(OrphanSweep.NAME, Command.WorkerAction.START));
     }
 
     public HealWorker heal(Metadata through, Placement placement) {

@@ -5,7 +5,6 @@ import flare.model.ChunkId;
 import flare.model.ChunkRecord;
 import flare.model.NodeId;
 import flare.repair.copies.BadCopyHandler;
-import flare.worker.BlockingMetadata;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -22,13 +21,11 @@ public final class DiskRepair {
     /** Number of chunks that are verified concurrently. */
     static final int AT_ONCE = 8;
 
-    private final BlockingMetadata ask;
     private final BadCopyHandler judge;
     private final long bytesPerSecond;
     private final Consumer<Duration> pause;
 
-    public DiskRepair(BlockingMetadata ask, BadCopyHandler judge, RepairSettings settings, Consumer<Duration> pause) {
-        this.ask = ask;
+    public DiskRepair(BadCopyHandler judge, RepairSettings settings, Consumer<Duration> pause) {
         this.judge = judge;
         this.bytesPerSecond = settings.rate().bytes();
         this.pause = pause;
@@ -48,7 +45,7 @@ public final class DiskRepair {
     Outcome repair(Map<ChunkRecord, List<NodeId>> missing) {
         long bytes = 0;
         Set<ChunkId> damaged = new HashSet<>();
-        for (BadCopyHandler.Judged judged : judge.judge(List.copyOf(missing.keySet()), ask.lostNodes())) {
+        for (BadCopyHandler.Judged judged : judge.judge(List.copyOf(missing.keySet()), judge.lostNodes())) {
             bytes += judged.found().bytes();
             if (judged.found().damaged() > 0) {
                 damaged.add(judged.chunk());

@@ -14,7 +14,6 @@ import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.telemetry.CrashPoint;
 import flare.worker.BlockingMetadata;
-import flare.worker.RepairOrders;
 import flare.worker.Worker;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -42,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * sweep then stops until an operator resumes it.
  */
 public final class OrphanSweep implements Worker {
+
+    public static final String NAME = "orphan-sweep";
 
     /** The results of one pass over all nodes. */
     record Findings(long checked, long orphans, long inFlight, List<String> skippedNodes) {
@@ -122,7 +123,7 @@ public final class OrphanSweep implements Worker {
 
     @Override
     public String name() {
-        return RepairOrders.ORPHAN_SWEEP;
+        return NAME;
     }
 
     @Override
@@ -156,7 +157,7 @@ public final class OrphanSweep implements Worker {
 
     /** Waits for an operator to restart the stopped sweep, then starts a pass without a limit on orphans. */
     private Step awaitOrder() {
-        long order = ask.read(new Query.GetWorker(RepairOrders.ORPHAN_SWEEP)).started();
+        long order = ask.read(new Query.GetWorker(NAME)).started();
         if (orderBefore.isEmpty()) {
             orderBefore = OptionalLong.of(order);
         }

@@ -172,7 +172,7 @@ final class StartWalk {
         List<ChunkRecord> some = visit.unseen.stream().limit(AT_ONCE).toList();
         // The inventory may be stale, in which case most of these copies are new and do exist.
         List<ChunkRecord> lacking = judge.lacking(id, some);
-        Set<NodeId> lost = ask.lostNodes();
+        Set<NodeId> lost = judge.lostNodes();
         long bytes = 0;
         for (BadCopyHandler.Judged judged : judge.judge(lacking, lost)) {
             ScrubPass found = judged.found();

@@ -5,12 +5,15 @@ import flare.metadata.Query;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
 import flare.model.NodeId;
+import flare.model.NodeInfo;
+import flare.model.NodeState;
 import flare.repair.copies.CopyVerifier.Verdict;
 import flare.worker.BlockingMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +37,15 @@ public final class BadCopyHandler {
 
     /** The verification result for one chunk. */
     public record Judged(ChunkId chunk, ScrubPass found) {}
+
+    /** Returns the LOST nodes, whose copies are treated as gone. */
+    public Set<NodeId> lostNodes() {
+        return ask.read(new Query.ListNodes()).stream()
+                .map(Query.NodeUsage::node)
+                .filter(node -> node.state() == NodeState.LOST)
+                .map(NodeInfo::id)
+                .collect(Collectors.toSet());
+    }
 
     /** Verifies the chunks' copies and drops bad ones. Skips {@code lost} nodes, whose copies healing replaces. */
     public List<Judged> judge(List<ChunkRecord> chunks, Set<NodeId> lost) {

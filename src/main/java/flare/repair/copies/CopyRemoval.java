@@ -2,13 +2,13 @@ package flare.repair.copies;
 
 import flare.metadata.Command;
 import flare.metadata.Query;
+import flare.metadata.WorkerCursor;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.worker.BlockingMetadata;
-import flare.worker.RepairOrders;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,7 +84,7 @@ public final class CopyRemoval {
 
     private boolean isKept(Command.FreedCopy freed) {
         return freed.index() >= ask.read(new Query.ListSessions()).lowestReadMark()
-                || RepairOrders.isDeletingPaused(ask);
+                || ask.isPaused(WorkerCursor.RECLAIM);
     }
 
     private boolean isDropped(CompletionStage<Command.Done> started) {

@@ -11,7 +11,6 @@ import flare.model.NodeInfo;
 import flare.model.NodeState;
 import flare.placement.RebalancePlan;
 import flare.worker.BlockingMetadata;
-import flare.worker.RepairOrders;
 import flare.worker.Worker;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * therefore a leftover, from a dead coordinator, a late commit or an unreachable target, and is resolved first.
  */
 public final class HealWorker implements Worker {
+
+    public static final String NAME = "heal";
 
     /** Maximum poll interval. It is short because fast healing reduces the risk of data loss and polls are cheap. */
     private static final Duration LOOK_EVERY = Duration.ofMillis(300);
@@ -81,7 +82,7 @@ public final class HealWorker implements Worker {
 
     @Override
     public String name() {
-        return RepairOrders.HEAL;
+        return NAME;
     }
 
     @Override

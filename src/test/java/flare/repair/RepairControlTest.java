@@ -1,4 +1,4 @@
-package flare.worker;
+package flare.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,34 +7,35 @@ import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.ChunkId;
 import flare.model.NodeId;
-import flare.repair.World;
+import flare.repair.check.OrphanSweep;
+import flare.worker.PausableWorker;
+import flare.worker.Worker;
 import java.util.Objects;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RepairOrdersTest {
+class RepairControlTest {
 
     private final World world = new World(3, 2);
-    private final RepairOrders orders = new RepairOrders(world.metadata);
-    private final Worker heal =
-            RepairOrders.obeying(world.heal(world.metadata, world.placement()), world.ask, World.SETTINGS.interval());
+    private final RepairControl control = new RepairControl(world.metadata);
+    private final Worker heal = pausable(world.heal(world.metadata, world.placement()));
 
     @Test
     void makesNoCopiesWhilePausedAndAllOnceResumed() {
         world.put("short", 4, 2, 1);
-        RepairOrders.Report paused = world.ask.await(orders.pause());
-        assertThat(paused).isEqualTo(new RepairOrders.Report(true, 4, 0, 0));
+        RepairControl.Report paused = world.ask.await(control.pause());
+        assertThat(paused).isEqualTo(new RepairControl.Report(true, 4, 0, 0));
 
         World.untilIdle(heal);
         assertThat(heal.tally().note()).contains("flare repair resume");
         assertThat(world.node(2).copies).isEmpty();
 
-        assertThat(world.ask.await(orders.resume(false)).paused()).isFalse();
+        assertThat(world.ask.await(control.resume(false)).paused()).isFalse();
         World.untilIdle(heal);
         assertThat(heal.tally().note()).isEmpty();
-        assertThat(world.ask.await(orders.report())).isEqualTo(new RepairOrders.Report(false, 0, 0, 0));
+        assertThat(world.ask.await(control.report())).isEqualTo(new RepairControl.Report(false, 0, 0, 0));
         assertThat(world.records())
                 .hasSize(4)
                 .allSatisfy(chunk -> assertThat(chunk.nodes()).containsExactlyInAnyOrder(new NodeId(1), new NodeId(2)));
@@ -43,10 +44,9 @@ class RepairOrdersTest {
     @Test
     void staysPausedAfterALeaderChange() {
         world.put("short", 1, 2, 1);
-        world.ask.await(orders.pause());
+        world.ask.await(control.pause());
         world.metadata.elect();
-        Worker next = RepairOrders.obeying(
-                world.heal(world.metadata, world.placement()), world.ask, World.SETTINGS.interval());
+        Worker next = pausable(world.heal(world.metadata, world.placement()));
 
         World.untilIdle(next);
 
@@ -55,19 +55,19 @@ class RepairOrdersTest {
 
     @Test
     void pausesRebalancingTogetherWithHealing() {
-        Worker rebalance = RepairOrders.obeying(world.rebalance(world.metadata), world.ask, World.SETTINGS.interval());
-        world.ask.await(orders.pause());
+        Worker rebalance = pausable(world.rebalance(world.metadata));
+        world.ask.await(control.pause());
         assertThat(rebalance.step()).isInstanceOf(Worker.Step.Idle.class);
         assertThat(rebalance.tally().note()).contains("paused");
     }
 
     @Test
     void restartsTheOrphanSweepOnlyWhenAskedTo() {
-        long before = sweepOrder();
-        world.ask.await(orders.resume(false));
-        assertThat(sweepOrder()).isEqualTo(before);
-        world.ask.await(orders.resume(true));
-        assertThat(sweepOrder()).isGreaterThan(before);
+        long before = lastSweepStart();
+        world.ask.await(control.resume(false));
+        assertThat(lastSweepStart()).isEqualTo(before);
+        world.ask.await(control.resume(true));
+        assertThat(lastSweepStart()).isGreaterThan(before);
     }
 
     /** After a restore, reclaim is paused and does not clear the FREED row that blocks the new copy. */
@@ -115,7 +115,11 @@ class RepairOrdersTest {
         return chunk;
     }
 
-    private long sweepOrder() {
-        return world.ask.read(new Query.GetWorker(RepairOrders.ORPHAN_SWEEP)).started();
+    private Worker pausable(Worker worker) {
+        return new PausableWorker(worker, RepairControl.REPAIR_PAUSE, world.ask, World.SETTINGS.interval());
+    }
+
+    private long lastSweepStart() {
+        return world.ask.read(new Query.GetWorker(OrphanSweep.NAME)).started();
     }
 }

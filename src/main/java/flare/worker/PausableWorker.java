@@ -1,0 +1,51 @@
+package flare.worker;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** Wraps a worker so that it idles while a pause flag in the metadata is set. The flag survives leader changes. */
+public final class PausableWorker implements Worker {
+
+    /**
+     * A pause flag, which several workers may share, and the status that they report while it is set.
+     *
+     * @param alarm if present, replaces the worker's own alarm
+     */
+    public record Flag(String name, String note, Optional<String> alarm) {
+
+        /** Returns a flag that an operator clears with {@code flare COMMAND resume}. */
+        public static Flag resumedBy(String name, String command) {
+            return new Flag(name, "paused; run 'flare " + command + " resume' to continue", Optional.empty());
+        }
+    }
+
+    private final Worker worker;
+    private final Flag flag;
+    private final BlockingMetadata metadata;
+    private final Duration pollInterval;
+    private boolean paused;
+
+    public PausableWorker(Worker worker, Flag flag, BlockingMetadata metadata, Duration pollInterval) {
+        this.worker = worker;
+        this.flag = flag;
+        this.metadata = metadata;
+        this.pollInterval = pollInterval;
+    }
+
+    @Override
+    public String name() {
+        return worker.name();
+    }
+
+    @Override
+    public Step step() {
+        paused = metadata.isPaused(flag.name);
+        return paused ? new Step.Idle(pollInterval) : worker.step();
+    }
+
+    @Override
+    public Tally tally() {
+        Tally stats = worker.tally();
+        return paused ? new Tally(stats.done(), stats.left(), flag.note, flag.alarm.or(stats::alarm)) : stats;
+    }
+}
