@@ -53,7 +53,7 @@ public interface DataNode {
     CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex);
 
     /** Makes the node fetch a copy from another node, verify it and store it with the requested generation. */
-    CompletionStage<CopyReceipt> pull(ChunkId chunk, PullOrder order);
+    CompletionStage<CopyReceipt> pull(ChunkId chunk, PullRequest order);
 
     /** Lists the stored chunk ids after {@code after}, in id order. A page shorter than {@code limit} is the last. */
     CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit);
@@ -100,7 +100,7 @@ public interface DataNode {
     }
 
     /** A request to fetch a copy from another node. The generation is the log index of the copy's PENDING row. */
-    record PullOrder(UUID sourceUuid, URI sourceUrl, long length, int crc32c, long generation) {}
+    record PullRequest(UUID sourceUuid, URI sourceUrl, long length, int crc32c, long generation) {}
 
     /**
      * The health report of a data node.

@@ -45,7 +45,7 @@ public final class Conditions {
      *
      * @param prefix the prefix of the header names, for error messages
      */
-    public static Conditions exact(Headers headers, String prefix) {
+    public static Conditions strict(Headers headers, String prefix) {
         for (String name : List.of("if-modified-since", "if-unmodified-since")) {
             Optional<String> date = headers.first(name);
             if (date.isPresent() && HttpDate.parse(date.get()).isEmpty()) {

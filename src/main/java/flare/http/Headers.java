@@ -52,16 +52,16 @@ public final class Headers {
 
     /** Returns a copy in which the given header is set. */
     public Headers with(String name, String value) {
-        Map<String, List<String>> more = new LinkedHashMap<>(values);
-        more.put(name, List.of(value));
-        return new Headers(more);
+        Map<String, List<String>> copy = new LinkedHashMap<>(values);
+        copy.put(name, List.of(value));
+        return new Headers(copy);
     }
 
     /** Returns a copy with only the headers whose names match. */
     public Headers only(Predicate<String> names) {
-        Map<String, List<String>> some = new LinkedHashMap<>(values);
-        some.keySet().removeIf(names.negate());
-        return new Headers(some);
+        Map<String, List<String>> copy = new LinkedHashMap<>(values);
+        copy.keySet().removeIf(names.negate());
+        return new Headers(copy);
     }
 
     public boolean has(String name) {

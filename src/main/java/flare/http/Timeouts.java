@@ -14,18 +14,18 @@ public final class Timeouts {
 
     /** Returns the result of the work, or the fallback value after the timeout. The work itself is not canceled. */
     public static <T> CompletionStage<T> within(
-            Duration time, CompletionStage<T> work, Supplier<T> instead, ActorSystem system) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+            Duration timeout, CompletionStage<T> work, Supplier<T> fallback, ActorSystem system) {
+        CompletableFuture<T> outcome = new CompletableFuture<>();
         Cancellable timer =
-                system.scheduler().scheduleOnce(time, () -> answer.complete(instead.get()), system.dispatcher());
+                system.scheduler().scheduleOnce(timeout, () -> outcome.complete(fallback.get()), system.dispatcher());
         work.whenComplete((result, failure) -> {
             timer.cancel();
             if (failure == null) {
-                answer.complete(result);
+                outcome.complete(result);
             } else {
-                answer.completeExceptionally(failure);
+                outcome.completeExceptionally(failure);
             }
         });
-        return answer;
+        return outcome;
     }
 }

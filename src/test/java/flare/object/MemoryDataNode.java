@@ -248,7 +248,7 @@ public final class MemoryDataNode implements DataNode {
     }
 
     @Override
-    public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullOrder order) {
+    public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullRequest order) {
         throw new UnsupportedOperationException();
     }
 

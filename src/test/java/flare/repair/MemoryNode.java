@@ -90,7 +90,7 @@ public final class MemoryNode implements DataNode {
     }
 
     @Override
-    public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullOrder order) {
+    public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullRequest order) {
         if (hangs) {
             hooks.before("pull");
             return new CompletableFuture<>();

@@ -18,13 +18,13 @@ final class DirectIo {
     private static final Logger LOG = LoggerFactory.getLogger(DirectIo.class);
     private static final Optional<OpenOption> DIRECT = direct();
 
-    private volatile Known known = Known.NOTHING;
+    private volatile Support support = Support.UNKNOWN;
 
     /** Support is unknown until the first write, because some file systems allow the open but reject the writes. */
-    private enum Known {
-        NOTHING,
-        IT_WORKS,
-        IT_FAILS
+    private enum Support {
+        UNKNOWN,
+        SUPPORTED,
+        UNSUPPORTED
     }
 
     /** Looks up the option by reflection, because it causes a compiler warning and some runtimes lack it. */
@@ -43,34 +43,35 @@ final class DirectIo {
 
     /** Returns empty if direct I/O is unavailable. This is not a disk error; the caller uses buffered I/O instead. */
     Optional<FileChannel> open(Path file) {
-        if (DIRECT.isEmpty() || known == Known.IT_FAILS) {
+        if (DIRECT.isEmpty() || support == Support.UNSUPPORTED) {
             return Optional.empty();
         }
         try {
-            if (!isProven() && Disk.BLOCK_BYTES % Files.getFileStore(file).getBlockSize() != 0) {
+            if (!isSupported() && Disk.BLOCK_BYTES % Files.getFileStore(file).getBlockSize() != 0) {
                 throw new IOException("the block size does not divide " + Disk.BLOCK_BYTES);
             }
             return Optional.of(
                     FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS, DIRECT.get()));
         } catch (IOException | UnsupportedOperationException e) {
-            refused(e);
+            markUnsupported(e);
             return Optional.empty();
         }
     }
 
     /** Returns true if a direct write has succeeded, so that later failures are real disk errors. */
-    boolean isProven() {
-        return known == Known.IT_WORKS;
+    boolean isSupported() {
+        return support == Support.SUPPORTED;
     }
 
-    void worked() {
-        known = Known.IT_WORKS;
+    void markSupported() {
+        support = Support.SUPPORTED;
     }
 
-    void refused(Exception why) {
-        if (known == Known.NOTHING) {
-            known = Known.IT_FAILS;
-            LOG.info("Direct I/O is not supported; writing large chunks through the page cache: {}", why.getMessage());
+    void markUnsupported(Exception cause) {
+        if (support == Support.UNKNOWN) {
+            support = Support.UNSUPPORTED;
+            LOG.info(
+                    "Direct I/O is not supported; writing large chunks through the page cache: {}", cause.getMessage());
         }
     }
 }

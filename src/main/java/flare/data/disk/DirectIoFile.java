@@ -17,19 +17,19 @@ final class DirectIoFile implements Disk.DiskFile {
 
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     /** The number of consecutive slow writes that ends direct I/O. A single one may be a scheduling delay. */
-    private static final int TOO_SLOW = 3;
+    private static final int MAX_SLOW_WRITES = 3;
 
-    private final Disk.DiskFile plain;
+    private final Disk.DiskFile buffered;
     private final FileChannel direct;
-    private final DirectIo pastCache;
+    private final DirectIo directIo;
     private final LongSupplier nanoTime;
     private long length;
     private int slowWrites;
 
-    DirectIoFile(Disk.DiskFile plain, FileChannel direct, DirectIo pastCache, LongSupplier nanoTime) {
-        this.pastCache = pastCache;
+    DirectIoFile(Disk.DiskFile buffered, FileChannel direct, DirectIo directIo, LongSupplier nanoTime) {
+        this.directIo = directIo;
         this.nanoTime = nanoTime;
-        this.plain = plain;
+        this.buffered = buffered;
         this.direct = direct;
     }
 
@@ -37,10 +37,10 @@ final class DirectIoFile implements Disk.DiskFile {
     public int write(ByteBuffer bytes) throws IOException {
         int from = bytes.position();
         int whole = bytes.remaining() - bytes.remaining() % Disk.BLOCK_BYTES;
-        if (whole > 0 && length % Disk.BLOCK_BYTES == 0 && beginsAtBlock(bytes) && slowWrites < TOO_SLOW) {
+        if (whole > 0 && length % Disk.BLOCK_BYTES == 0 && beginsAtBlock(bytes) && slowWrites < MAX_SLOW_WRITES) {
             writeDirect(bytes, whole);
         } else {
-            plain.writeOver(bytes, length);
+            buffered.overwrite(bytes, length);
         }
         length += bytes.position() - from;
         return bytes.position() - from;
@@ -50,16 +50,16 @@ final class DirectIoFile implements Disk.DiskFile {
         long beganNanos = nanoTime.getAsLong();
         try {
             bytes.position(bytes.position() + direct.write(bytes.slice(bytes.position(), count), length));
-            pastCache.worked();
+            directIo.markSupported();
             slowWrites = nanoTime.getAsLong() - beganNanos > SLOW_NANOS ? slowWrites + 1 : 0;
         } catch (IOException e) {
-            if (pastCache.isProven()) {
+            if (directIo.isSupported()) {
                 throw e;
             }
             // If the disk itself is failing, this write or the fsync will report it.
-            plain.writeOver(bytes, length);
-            pastCache.refused(e);
-            slowWrites = TOO_SLOW;
+            buffered.overwrite(bytes, length);
+            directIo.markUnsupported(e);
+            slowWrites = MAX_SLOW_WRITES;
         }
     }
 
@@ -68,28 +68,28 @@ final class DirectIoFile implements Disk.DiskFile {
     }
 
     @Override
-    public void writeOver(ByteBuffer bytes, long position) throws IOException {
-        plain.writeOver(bytes, position);
+    public void overwrite(ByteBuffer bytes, long position) throws IOException {
+        buffered.overwrite(bytes, position);
     }
 
     @Override
     public int read(ByteBuffer into, long position) throws IOException {
-        return plain.read(into, position);
+        return buffered.read(into, position);
     }
 
     @Override
     public long size() throws IOException {
-        return plain.size();
+        return buffered.size();
     }
 
     @Override
     public void sync() throws IOException {
-        plain.sync();
+        buffered.sync();
     }
 
     @Override
     public void close() throws IOException {
-        try (plain) {
+        try (buffered) {
             direct.close();
         }
     }

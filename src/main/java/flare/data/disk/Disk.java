@@ -71,7 +71,7 @@ public interface Disk {
         int write(ByteBuffer bytes) throws IOException;
 
         /** Overwrites existing bytes with the whole buffer. The change is durable after the next sync. */
-        void writeOver(ByteBuffer bytes, long position) throws IOException;
+        void overwrite(ByteBuffer bytes, long position) throws IOException;
 
         /** Reads bytes at the given position and returns their number, or -1 at the end of the file. */
         int read(ByteBuffer into, long position) throws IOException;

@@ -22,11 +22,11 @@ public final class DiskThreads implements Executor, AutoCloseable {
     private static final long CLOSE_SECONDS = 30;
 
     /** The disk is considered hung if all threads are busy and no task starts or finishes for this long. */
-    private static final long STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long HUNG_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Pool pool;
-    private final Pool beside;
-    private final SerialExecutor lane;
+    private final Pool priorityPool;
+    private final SerialExecutor serial;
 
     public DiskThreads(String name, int threads) {
         this(name, threads, System::nanoTime);
@@ -34,19 +34,19 @@ public final class DiskThreads implements Executor, AutoCloseable {
 
     public DiskThreads(String name, int threads, LongSupplier nanoTime) {
         pool = new Pool(name, threads, nanoTime);
-        beside = new Pool(name + "-beside", 1, nanoTime);
-        lane = new SerialExecutor(pool);
+        priorityPool = new Pool(name + "-beside", 1, nanoTime);
+        serial = new SerialExecutor(pool);
     }
 
     private static final class Pool extends ThreadPoolExecutor {
 
         private final LongSupplier nanoTime;
-        private volatile long movedNanos;
+        private volatile long lastProgressNanos;
 
         Pool(String name, int threads, LongSupplier nanoTime) {
             super(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named(name));
             this.nanoTime = nanoTime;
-            this.movedNanos = nanoTime.getAsLong();
+            this.lastProgressNanos = nanoTime.getAsLong();
             allowCoreThreadTimeOut(true);
         }
 
@@ -61,16 +61,16 @@ public final class DiskThreads implements Executor, AutoCloseable {
 
         @Override
         protected void beforeExecute(Thread thread, Runnable work) {
-            movedNanos = nanoTime.getAsLong();
+            lastProgressNanos = nanoTime.getAsLong();
         }
 
         @Override
         protected void afterExecute(Runnable work, Throwable failure) {
-            movedNanos = nanoTime.getAsLong();
+            lastProgressNanos = nanoTime.getAsLong();
         }
 
-        boolean hangs() {
-            return getActiveCount() == getMaximumPoolSize() && nanoTime.getAsLong() - movedNanos > STANDSTILL_NANOS;
+        boolean isHung() {
+            return getActiveCount() == getMaximumPoolSize() && nanoTime.getAsLong() - lastProgressNanos > HUNG_NANOS;
         }
     }
 
@@ -84,21 +84,21 @@ public final class DiskThreads implements Executor, AutoCloseable {
     }
 
     /** Runs the work on the serial executor. Used for pack writes, which are serialized anyway. */
-    public <T> CompletionStage<T> callInLane(Supplier<T> work) {
-        return call(work, lane);
+    public <T> CompletionStage<T> callSerially(Supplier<T> work) {
+        return call(work, serial);
     }
 
-    /** See {@link SerialExecutor#behindOrNow}. */
-    public void behindLaneOrNow(Runnable work) {
-        lane.behindOrNow(work);
+    /** See {@link SerialExecutor#deferOrRun}. */
+    public void deferOrRun(Runnable work) {
+        serial.deferOrRun(work);
     }
 
     /**
      * Runs the work ahead of the queue, so that a busy disk does not look dead. If the disk is hung, the work is queued
      * normally, so that the node does not look healthy.
      */
-    public <T> CompletionStage<T> callBeside(Supplier<T> work) {
-        return call(work, pool.hangs() ? pool : beside);
+    public <T> CompletionStage<T> callWithPriority(Supplier<T> work) {
+        return call(work, pool.isHung() ? pool : priorityPool);
     }
 
     private static <T> CompletionStage<T> call(Supplier<T> work, Executor on) {
@@ -113,7 +113,7 @@ public final class DiskThreads implements Executor, AutoCloseable {
     /** Waits for the queued tasks to finish. */
     @Override
     public void close() {
-        beside.shutdown();
+        priorityPool.shutdown();
         pool.shutdown();
         try {
             if (!pool.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {

@@ -55,7 +55,7 @@ public final class FailStopDisk implements Disk {
         return Optional.ofNullable(failure.get());
     }
 
-    public void refuseIfFailed() {
+    public void checkNotFailed() {
         String cause = failure.get();
         if (cause != null) {
             throw new DataNodeException(Kind.REFUSED, "The disk of " + directory + " has failed: " + cause);
@@ -83,19 +83,19 @@ public final class FailStopDisk implements Disk {
     public DiskFile create(Path file) {
         DiskFile[] created = new DiskFile[1];
         change("create", file, () -> created[0] = disk.create(file));
-        return new LatchedFile(created[0], file);
+        return new FailStopFile(created[0], file);
     }
 
     @Override
     public DiskFile createLarge(Path file) {
         DiskFile[] created = new DiskFile[1];
         change("create", file, () -> created[0] = disk.createLarge(file));
-        return new LatchedFile(created[0], file);
+        return new FailStopFile(created[0], file);
     }
 
     @Override
     public DiskFile open(Path file) throws IOException {
-        return new LatchedFile(reading(file, () -> disk.open(file)), file);
+        return new FailStopFile(reading(file, () -> disk.open(file)), file);
     }
 
     /** Opens a file that holds many chunks. Unlike {@link #open}, an I/O error here fails the whole disk. */
@@ -105,7 +105,7 @@ public final class FailStopDisk implements Disk {
         } catch (NoSuchFileException e) {
             throw e;
         } catch (IOException e) {
-            if (!isOfTheProcess(e)) {
+            if (!isProcessError(e)) {
                 fail("open " + file + ": " + e.getMessage());
             }
             throw e;
@@ -116,7 +116,7 @@ public final class FailStopDisk implements Disk {
     public DiskFile reopen(Path file) {
         DiskFile[] opened = new DiskFile[1];
         change("open", file, () -> opened[0] = disk.reopen(file));
-        return new LatchedFile(opened[0], file);
+        return new FailStopFile(opened[0], file);
     }
 
     @Override
@@ -182,12 +182,12 @@ public final class FailStopDisk implements Disk {
         return disk.lock(file);
     }
 
-    private void change(String what, Path path, Change change) {
-        refuseIfFailed();
+    private void change(String operation, Path path, Change change) {
+        checkNotFailed();
         try {
             change.run();
         } catch (IOException e) {
-            throw judge(what + " " + path + ": " + e.getMessage(), e);
+            throw classify(operation + " " + path + ": " + e.getMessage(), e);
         }
     }
 
@@ -199,7 +199,7 @@ public final class FailStopDisk implements Disk {
         try {
             return reading.run();
         } catch (IOException e) {
-            if (isOfTheDisk(e) && readFaults.add(path.resolve(Long.toString(position / FAULT_BYTES)))) {
+            if (isDiskError(e) && readFaults.add(path.resolve(Long.toString(position / FAULT_BYTES)))) {
                 fail(readFaults + ", most recently " + path + ": " + e.getMessage());
             }
             throw e;
@@ -207,23 +207,23 @@ public final class FailStopDisk implements Disk {
     }
 
     /** Returns true if the error indicates a disk problem, as opposed to a problem with one path or this process. */
-    private boolean isOfTheDisk(IOException e) {
+    private boolean isDiskError(IOException e) {
         return !(e instanceof NoSuchFileException
                 || e instanceof AccessDeniedException
                 || e instanceof IrregularFileException
-                || isOfTheProcess(e));
+                || isProcessError(e));
     }
 
     /** Returns true if the process is out of file descriptors or the store is closing. */
-    private boolean isOfTheProcess(IOException e) {
+    private boolean isProcessError(IOException e) {
         return e instanceof ClosedChannelException || errors.isOutOfFiles(e);
     }
 
-    private DataNodeException judge(String message, IOException e) {
+    private DataNodeException classify(String message, IOException e) {
         if (isNoSpace(e)) {
             return new DataNodeException(Kind.FULL, message, e);
         }
-        if (!isOfTheProcess(e)) {
+        if (!isProcessError(e)) {
             fail(message);
         }
         return new DataNodeException(Kind.REFUSED, message, e);
@@ -249,12 +249,12 @@ public final class FailStopDisk implements Disk {
         T run() throws IOException;
     }
 
-    private final class LatchedFile implements DiskFile {
+    private final class FailStopFile implements DiskFile {
 
         private final DiskFile file;
         private final Path path;
 
-        LatchedFile(DiskFile file, Path path) {
+        FailStopFile(DiskFile file, Path path) {
             this.file = file;
             this.path = path;
         }
@@ -267,8 +267,8 @@ public final class FailStopDisk implements Disk {
         }
 
         @Override
-        public void writeOver(ByteBuffer bytes, long position) {
-            change("overwrite", path, () -> file.writeOver(bytes, position));
+        public void overwrite(ByteBuffer bytes, long position) {
+            change("overwrite", path, () -> file.overwrite(bytes, position));
         }
 
         @Override

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 /** A {@link Disk} backed by the local file system. */
 public final class LocalDisk implements Disk {
 
-    private final DirectIo pastCache = new DirectIo();
+    private final DirectIo directIo = new DirectIo();
 
     @Override
     public void createDirectory(Path directory) throws IOException {
@@ -48,11 +48,10 @@ public final class LocalDisk implements Disk {
 
     @Override
     public DiskFile createLarge(Path file) throws IOException {
-        DiskFile plain = create(file);
-        return pastCache
-                .open(file)
-                .<DiskFile>map(direct -> new DirectIoFile(plain, direct, pastCache, System::nanoTime))
-                .orElse(plain);
+        DiskFile buffered = create(file);
+        return directIo.open(file)
+                .<DiskFile>map(direct -> new DirectIoFile(buffered, direct, directIo, System::nanoTime))
+                .orElse(buffered);
     }
 
     @Override
@@ -125,7 +124,7 @@ public final class LocalDisk implements Disk {
         }
 
         @Override
-        public void writeOver(ByteBuffer bytes, long position) throws IOException {
+        public void overwrite(ByteBuffer bytes, long position) throws IOException {
             long at = position;
             while (bytes.hasRemaining()) {
                 at += channel.write(bytes, at);

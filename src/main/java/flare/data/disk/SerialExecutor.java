@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class SerialExecutor implements Executor {
 
     /** The number of tasks after which the thread is yielded, so that other work in the pool is not starved. */
-    static final int AT_A_STRETCH = 256;
+    static final int TASKS_PER_BATCH = 256;
 
     private final Executor threads;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
@@ -35,7 +35,7 @@ public final class SerialExecutor implements Executor {
     }
 
     /** Queues the task if called from a task of this executor, and otherwise runs it on the calling thread. */
-    public void behindOrNow(Runnable work) {
+    public void deferOrRun(Runnable work) {
         if (Thread.currentThread().equals(borrowed)) {
             execute(work);
         } else {
@@ -47,7 +47,7 @@ public final class SerialExecutor implements Executor {
         int done = 0;
         for (Runnable work = next(); work != null; work = next()) {
             run(work);
-            if (++done % AT_A_STRETCH == 0 && gaveWay()) {
+            if (++done % TASKS_PER_BATCH == 0 && tryYield()) {
                 return;
             }
         }
@@ -63,7 +63,7 @@ public final class SerialExecutor implements Executor {
     }
 
     /** Yields the thread. Returns false if the pool is shutting down, so that this thread must finish the queue. */
-    private boolean gaveWay() {
+    private boolean tryYield() {
         borrowed = null;
         try {
             threads.execute(this::runAll);

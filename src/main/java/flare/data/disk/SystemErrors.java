@@ -72,11 +72,11 @@ public final class SystemErrors {
     }
 
     private static final class OfThisProcess {
-        static final SystemErrors ERRORS = of(provoked(), TRANSLATIONS);
+        static final SystemErrors ERRORS = of(provokeError(), TRANSLATIONS);
     }
 
     /** Returns the system's error text for opening a directory for writing, or the English text if there is none. */
-    private static String provoked() {
+    private static String provokeError() {
         try {
             Files.newByteChannel(Path.of("/"), StandardOpenOption.WRITE).close();
         } catch (FileSystemException e) {
@@ -92,19 +92,19 @@ public final class SystemErrors {
         if (directory.equals(DIRECTORY)) {
             return ENGLISH;
         }
-        List<Map<String, String>> spoken = catalogs.stream()
+        List<Map<String, String>> matching = catalogs.stream()
                 .flatMap(SystemErrors::languages)
                 .map(SystemErrors::translations)
                 .filter(one -> directory.equals(one.get(DIRECTORY)))
                 .toList();
-        if (spoken.isEmpty()) {
+        if (matching.isEmpty()) {
             LOG.warn(
                     "System error messages are in an unrecognized language ('{}'). Running out of file "
                             + "descriptors or exceeding a quota would be mistaken for a disk failure. Start the JVM "
                             + "with LC_MESSAGES=C.",
                     directory);
         }
-        return new SystemErrors(spoken);
+        return new SystemErrors(matching);
     }
 
     private static Stream<Path> languages(Path catalogs) {
@@ -156,12 +156,12 @@ public final class SystemErrors {
 
     /** Returns true if the process or the system has run out of file descriptors. */
     boolean isOutOfFiles(IOException error) {
-        return says(error, outOfFiles);
+        return matches(error, outOfFiles);
     }
 
     /** Returns true if the disk is full or the user's quota is exceeded. */
     boolean isOutOfSpace(IOException error) {
-        return says(error, outOfSpace);
+        return matches(error, outOfSpace);
     }
 
     /** Returns true if the file system reports that the file is damaged. */
@@ -169,7 +169,7 @@ public final class SystemErrors {
         return damage.contains(String.valueOf(error.getReason()));
     }
 
-    private static boolean says(IOException error, Set<String> texts) {
+    private static boolean matches(IOException error, Set<String> texts) {
         String message = error.getMessage();
         return message != null && texts.stream().anyMatch(message::contains);
     }

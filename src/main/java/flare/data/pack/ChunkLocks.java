@@ -23,36 +23,36 @@ public final class ChunkLocks {
      *
      * @param threads runs the work if it had to wait for the lock; otherwise the work runs on the calling thread
      */
-    public <T> CompletionStage<T> during(ChunkId chunk, Executor threads, Supplier<CompletionStage<T>> work) {
-        CompletableFuture<Void> mine = new CompletableFuture<>();
-        CompletableFuture<Void> before;
+    public <T> CompletionStage<T> withLock(ChunkId chunk, Executor threads, Supplier<CompletionStage<T>> work) {
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        CompletableFuture<Void> previous;
         synchronized (last) {
-            before = last.put(chunk, mine);
+            previous = last.put(chunk, released);
         }
         CompletionStage<T> result =
-                before == null ? begin(work) : before.thenComposeAsync(through -> begin(work), threads);
-        return result.whenComplete((done, failure) -> release(chunk, mine));
+                previous == null ? runSafely(work) : previous.thenComposeAsync(ignored -> runSafely(work), threads);
+        return result.whenComplete((done, failure) -> release(chunk, released));
     }
 
     /** Acquires the chunk's lock if it is free, and returns an action that releases it. */
-    Optional<Runnable> take(ChunkId chunk) {
-        CompletableFuture<Void> mine = new CompletableFuture<>();
+    Optional<Runnable> tryLock(ChunkId chunk) {
+        CompletableFuture<Void> released = new CompletableFuture<>();
         synchronized (last) {
-            if (last.putIfAbsent(chunk, mine) != null) {
+            if (last.putIfAbsent(chunk, released) != null) {
                 return Optional.empty();
             }
         }
-        return Optional.of(() -> release(chunk, mine));
+        return Optional.of(() -> release(chunk, released));
     }
 
-    private void release(ChunkId chunk, CompletableFuture<Void> mine) {
+    private void release(ChunkId chunk, CompletableFuture<Void> released) {
         synchronized (last) {
-            last.remove(chunk, mine);
+            last.remove(chunk, released);
         }
-        mine.complete(null);
+        released.complete(null);
     }
 
-    private static <T> CompletionStage<T> begin(Supplier<CompletionStage<T>> work) {
+    private static <T> CompletionStage<T> runSafely(Supplier<CompletionStage<T>> work) {
         try {
             return work.get();
         } catch (RuntimeException e) {

@@ -27,27 +27,27 @@ final class OpenPack {
     private final PackFile format;
     private final Disk.DiskFile file;
     private final PackFolder folder;
-    private final ReserveFile spare;
+    private final ReserveFile reserve;
     private final ByteArrayOutputStream contents = new ByteArrayOutputStream();
     private int end = PackFile.HEADER_BYTES;
     private int synced;
 
-    private OpenPack(FailStopDisk disk, PackFolder folder, ReserveFile spare, PackFile format, Disk.DiskFile file) {
+    private OpenPack(FailStopDisk disk, PackFolder folder, ReserveFile reserve, PackFile format, Disk.DiskFile file) {
         this.disk = disk;
         this.folder = folder;
-        this.spare = spare;
+        this.reserve = reserve;
         this.format = format;
         this.file = file;
     }
 
     /** Creates a pack. The file becomes durable together with its first group of records. */
-    static OpenPack create(FailStopDisk disk, PackFolder folder, ReserveFile spare) throws IOException {
+    static OpenPack create(FailStopDisk disk, PackFolder folder, ReserveFile reserve) throws IOException {
         long number = folder.next();
         PackFile format = folder.format(number);
         Disk.DiskFile file = disk.create(folder.path(number));
         try {
             write(file, format.header());
-            return new OpenPack(disk, folder, spare, format, file);
+            return new OpenPack(disk, folder, reserve, format, file);
         } catch (IOException | RuntimeException e) {
             file.close();
             if (disk.failure().isEmpty()) {
@@ -76,19 +76,19 @@ final class OpenPack {
      */
     List<Located> append(List<PackWriter.PendingAppend> group, ByteBuffer buffer) throws IOException {
         List<Located> written = new ArrayList<>(group.size());
-        ByteArrayOutputStream listed = new ByteArrayOutputStream();
+        ByteArrayOutputStream entries = new ByteArrayOutputStream();
         int from = end;
         try {
             int at = end;
             buffer.clear();
-            for (PackWriter.PendingAppend order : group) {
-                PackRecord record = order.record().after(synced);
+            for (PackWriter.PendingAppend pending : group) {
+                PackRecord record = pending.record().withSynced(synced);
                 if (buffer.remaining() < PackFile.RECORD_HEADER_BYTES) {
                     drain(buffer);
                 }
                 format.encode(record, at, buffer);
-                PackFile.list(at, buffer, listed);
-                gather(order.body(), buffer);
+                PackFile.addContentsEntry(at, buffer, entries);
+                stage(pending.body(), buffer);
                 written.add(new Located(new PackLocation(number(), at), record));
                 at += record.bytes();
             }
@@ -101,15 +101,15 @@ final class OpenPack {
             }
             end = at;
             synced = at;
-            contents.writeBytes(listed.toByteArray());
+            contents.writeBytes(entries.toByteArray());
             return written;
         } catch (IOException | RuntimeException e) {
-            wipe(from, written);
+            rollBack(from, written);
             throw e;
         }
     }
 
-    private void gather(ByteBuffer body, ByteBuffer buffer) throws IOException {
+    private void stage(ByteBuffer body, ByteBuffer buffer) throws IOException {
         while (body.hasRemaining()) {
             if (!buffer.hasRemaining()) {
                 drain(buffer);
@@ -136,7 +136,7 @@ final class OpenPack {
      * after their chunks may have been rewritten or deleted. This is unnecessary on a failed disk, because it accepts
      * no further changes before a restart.
      */
-    private void wipe(int from, List<Located> written) {
+    private void rollBack(int from, List<Located> written) {
         if (disk.failure().isPresent()) {
             return;
         }
@@ -145,7 +145,7 @@ final class OpenPack {
                 eraseHeaders(written);
             } catch (DataNodeException e) {
                 // On a copy-on-write file system, such as btrfs or ZFS, overwriting needs free space.
-                if (e.kind() != DataNodeException.Kind.FULL || !spare.give()) {
+                if (e.kind() != DataNodeException.Kind.FULL || !reserve.release()) {
                     throw e;
                 }
                 eraseHeaders(written);
@@ -161,9 +161,9 @@ final class OpenPack {
         long size = file.size();
         boolean erased = false;
         for (Located located : written) {
-            long at = located.place().offset();
+            long at = located.location().offset();
             if (at + located.record().bytes() <= size) {
-                file.writeOver(ByteBuffer.allocate(PackFile.RECORD_HEADER_BYTES), at);
+                file.overwrite(ByteBuffer.allocate(PackFile.RECORD_HEADER_BYTES), at);
                 erased = true;
             }
         }
@@ -175,7 +175,7 @@ final class OpenPack {
     /** Appends the table of contents and closes the pack. Returns false on failure, which leaves the pack valid. */
     boolean finish() {
         try (file) {
-            write(file, format.ending(contents, end));
+            write(file, format.encodeContents(contents, end));
             file.sync();
             return true;
         } catch (IOException | DataNodeException e) {

@@ -20,20 +20,20 @@ final class OpenPacks implements Closeable {
     private final FailStopDisk disk;
     private final PackFolder folder;
     /** The open packs, least recently used first. */
-    private final Map<Long, Held> held = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Long, CachedFile> cache = new LinkedHashMap<>(16, 0.75f, true);
 
     OpenPacks(FailStopDisk disk, PackFolder folder) {
         this.disk = disk;
         this.folder = folder;
     }
 
-    private static final class Held {
+    private static final class CachedFile {
         final Disk.DiskFile file;
         int readers;
         /** True if the pack has left the cache, so that its last reader must close it. */
         boolean dropped;
 
-        Held(Disk.DiskFile file) {
+        CachedFile(Disk.DiskFile file) {
             this.file = file;
         }
     }
@@ -43,47 +43,47 @@ final class OpenPacks implements Closeable {
     }
 
     /** Reads from a pack. Throws {@link java.nio.file.NoSuchFileException} if the pack no longer exists. */
-    <T> T reading(long pack, Reading<T> reading) throws IOException {
+    <T> T read(long pack, Reading<T> reading) throws IOException {
         try {
-            return once(pack, reading);
+            return readOnce(pack, reading);
         } catch (ClosedChannelException e) {
             // Interrupting one reader closes the channel for all readers.
             drop(pack);
-            return once(pack, reading);
+            return readOnce(pack, reading);
         }
     }
 
-    private <T> T once(long pack, Reading<T> reading) throws IOException {
-        Held mine = take(pack);
+    private <T> T readOnce(long pack, Reading<T> reading) throws IOException {
+        CachedFile entry = acquire(pack);
         try {
-            return reading.read(mine.file);
+            return reading.read(entry.file);
         } finally {
-            giveBack(mine);
+            release(entry);
         }
     }
 
-    private synchronized Held take(long pack) throws IOException {
-        Held known = held.get(pack);
-        if (known == null) {
-            known = new Held(disk.openLarge(folder.path(pack)));
-            held.put(pack, known);
+    private synchronized CachedFile acquire(long pack) throws IOException {
+        CachedFile entry = cache.get(pack);
+        if (entry == null) {
+            entry = new CachedFile(disk.openLarge(folder.path(pack)));
+            cache.put(pack, entry);
             closeIdle();
         }
-        known.readers++;
-        return known;
+        entry.readers++;
+        return entry;
     }
 
-    private synchronized void giveBack(Held mine) {
-        mine.readers--;
-        if (mine.dropped && mine.readers == 0) {
-            close(mine);
+    private synchronized void release(CachedFile entry) {
+        entry.readers--;
+        if (entry.dropped && entry.readers == 0) {
+            close(entry);
         }
     }
 
     private void closeIdle() {
-        Iterator<Held> all = held.values().iterator();
-        while (held.size() > MAX_IDLE && all.hasNext()) {
-            Held next = all.next();
+        Iterator<CachedFile> all = cache.values().iterator();
+        while (cache.size() > MAX_IDLE && all.hasNext()) {
+            CachedFile next = all.next();
             if (next.readers == 0) {
                 all.remove();
                 close(next);
@@ -93,23 +93,23 @@ final class OpenPacks implements Closeable {
 
     /** Evicts a pack that was deleted or whose channel was closed. Reads in progress can still finish. */
     synchronized void drop(long pack) {
-        Held gone = held.remove(pack);
-        if (gone != null) {
-            gone.dropped = true;
-            if (gone.readers == 0) {
-                close(gone);
+        CachedFile evicted = cache.remove(pack);
+        if (evicted != null) {
+            evicted.dropped = true;
+            if (evicted.readers == 0) {
+                close(evicted);
             }
         }
     }
 
     @Override
     public synchronized void close() {
-        while (!held.isEmpty()) {
-            drop(held.keySet().iterator().next());
+        while (!cache.isEmpty()) {
+            drop(cache.keySet().iterator().next());
         }
     }
 
-    private static void close(Held file) {
+    private static void close(CachedFile file) {
         try {
             file.file.close();
         } catch (IOException e) {

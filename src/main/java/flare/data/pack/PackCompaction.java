@@ -1,8 +1,8 @@
 package flare.data.pack;
 
 import flare.data.pack.PackIndex.Copy;
+import flare.data.pack.PackIndex.PackStats;
 import flare.data.pack.PackIndex.State;
-import flare.data.pack.PackIndex.Tally;
 import flare.data.pack.PackRecord.Located;
 import flare.model.ChunkId;
 import java.io.IOException;
@@ -35,48 +35,48 @@ final class PackCompaction {
     /** The number of bytes to move between two checks of whether to continue. */
     private static final long STEP_BYTES = 1024 * 1024;
     /** A pack is compacted when less than this fraction of it is live. */
-    private static final double LIVE_SHARE = 0.5;
+    private static final double LIVE_FRACTION = 0.5;
 
-    private static final double LIVE_SHARE_WHEN_SHORT = 0.75;
+    private static final double LIVE_FRACTION_WHEN_LOW_ON_SPACE = 0.75;
     /** Small packs, which restarts leave behind, are merged when there are at least this many. */
     private static final int SMALL_PACKS = 8;
 
-    private static final double SMALL_SHARE = 0.25;
+    private static final double SMALL_FRACTION = 0.25;
 
     private final PackSet packs;
     private final PackFolder folder;
     private final PackLimits limits;
-    private final ChunkLocks claims;
+    private final ChunkLocks locks;
     private final Executor threads;
     private final Packs.Store store;
     /** The packs that this run may free. */
     private final Set<Long> candidates;
     /** Packs that could not be freed, mostly for lack of space. They are tried again once another pack has been freed. */
-    private final Set<Long> notYet = new HashSet<>();
+    private final Set<Long> deferred = new HashSet<>();
 
     PackCompaction(
             PackSet packs,
             PackFolder folder,
             PackLimits limits,
-            ChunkLocks claims,
+            ChunkLocks locks,
             Executor threads,
             Packs.Store store) {
         this.packs = packs;
         this.folder = folder;
         this.limits = limits;
-        this.claims = claims;
+        this.locks = locks;
         this.threads = threads;
         this.store = store;
         this.candidates = Set.copyOf(packs.index.packs().keySet());
     }
 
     /** Frees packs until no candidate is left or the throttle stops the run. Stopping early is safe. */
-    void run(Pace pace) throws IOException {
+    void run(Throttle throttle) throws IOException {
         boolean freed;
         do {
             freed = false;
             try {
-                while (freeOne(pace)) {
+                while (freeOne(throttle)) {
                     freed = true;
                 }
             } finally {
@@ -88,9 +88,9 @@ final class PackCompaction {
         } while (freed);
     }
 
-    private boolean freeOne(Pace pace) throws IOException {
-        while (!pace.isOver()) {
-            Optional<Long> chosen = choose(pace.isShortOfSpace());
+    private boolean freeOne(Throttle throttle) throws IOException {
+        while (!throttle.shouldStop()) {
+            Optional<Long> chosen = choose(throttle.isShortOfSpace());
             if (chosen.isEmpty()) {
                 return false;
             }
@@ -98,52 +98,52 @@ final class PackCompaction {
             if (!packs.neededTombstones.containsKey(number)) {
                 // The index does not count tombstones. Once they are included, the pack may no longer qualify.
                 packs.neededTombstones.put(number, countNeededTombstones(records(number)));
-            } else if (free(number, pace)) {
-                notYet.clear();
+            } else if (free(number, throttle)) {
+                deferred.clear();
                 return true;
             } else {
-                notYet.add(number);
+                deferred.add(number);
             }
         }
         return false;
     }
 
-    interface Pace {
+    interface Throttle {
 
         /** Reports progress, and may block to limit the rate. */
-        void moved(long bytes);
+        void onMoved(long bytes);
 
-        boolean isOver();
+        boolean shouldStop();
 
         /** Returns true if packs with a larger share of live data should be freed too. */
         boolean isShortOfSpace();
 
         /** Returns true if moving this many bytes leaves enough free space for other writers. */
-        boolean hasRoom(long bytes);
+        boolean hasSpaceFor(long bytes);
     }
 
     /** A pack that is no longer written, with the amount that would have to be moved out of it. */
-    private record Candidate(long number, Tally tally, long tombstones) {
+    private record Candidate(long number, PackStats stats, long tombstones) {
 
         long neededBytes() {
-            return tally.liveBytes() + tombstones * PackFile.RECORD_HEADER_BYTES;
+            return stats.liveBytes() + tombstones * PackFile.RECORD_HEADER_BYTES;
         }
 
         boolean isWorthFreeing(double liveShare) {
-            return tally.state() == State.UNFINISHED
+            return stats.state() == State.UNFINISHED
                     || neededBytes() == 0
-                    || neededBytes() < (tally.mark() - PackFile.HEADER_BYTES) * liveShare;
+                    || neededBytes() < (stats.mark() - PackFile.HEADER_BYTES) * liveShare;
         }
 
         boolean isSmall(PackLimits limits) {
-            return neededBytes() < limits.bytes() * SMALL_SHARE
-                    && tally.liveCopies() + tombstones < limits.records() * SMALL_SHARE;
+            return neededBytes() < limits.bytes() * SMALL_FRACTION
+                    && stats.liveCopies() + tombstones < limits.records() * SMALL_FRACTION;
         }
     }
 
     private Optional<Long> choose(boolean isShort) {
         List<Candidate> settled = packs.index.packs().entrySet().stream()
-                .filter(pack -> candidates.contains(pack.getKey()) && !notYet.contains(pack.getKey()))
+                .filter(pack -> candidates.contains(pack.getKey()) && !deferred.contains(pack.getKey()))
                 .filter(pack -> pack.getValue().state() != State.OPEN)
                 .map(pack -> new Candidate(
                         pack.getKey(), pack.getValue(), packs.neededTombstones.getOrDefault(pack.getKey(), 0L)))
@@ -152,69 +152,70 @@ final class PackCompaction {
         List<Candidate> small =
                 settled.stream().filter(pack -> pack.isSmall(limits)).toList();
         return settled.stream()
-                .filter(pack -> pack.isWorthFreeing(isShort ? LIVE_SHARE_WHEN_SHORT : LIVE_SHARE))
+                .filter(pack -> pack.isWorthFreeing(isShort ? LIVE_FRACTION_WHEN_LOW_ON_SPACE : LIVE_FRACTION))
                 .findFirst()
                 .or(() -> small.size() >= SMALL_PACKS ? Optional.of(small.get(0)) : Optional.empty())
                 .map(Candidate::number);
     }
 
     private Deque<Located> records(long number) throws IOException {
-        int mark = tally(number).mark();
-        PackContents contents = packs.open.reading(
-                number, file -> PackContents.read(folder.format(number), file, PackFile.HEADER_BYTES));
+        int mark = stats(number).mark();
+        PackContents contents =
+                packs.open.read(number, file -> PackContents.read(folder.format(number), file, PackFile.HEADER_BYTES));
         Deque<Located> records = new ArrayDeque<>(contents.records());
-        records.removeIf(record -> record.place().offset() >= mark);
+        records.removeIf(record -> record.location().offset() >= mark);
         return records;
     }
 
     private long countNeededTombstones(Deque<Located> records) {
         return records.stream()
-                .filter(record -> endOfAnother(record).isPresent())
+                .filter(record -> tombstoneTarget(record).isPresent())
                 .count();
     }
 
     /** Moves the pack's live records and removes the pack. Returns false if the pack cannot be removed yet. */
-    private boolean free(long number, Pace pace) throws IOException {
-        Tally tally = tally(number);
-        Deque<Located> left = records(number);
-        long ends = countNeededTombstones(left);
-        if (tally.liveCopies() + ends > 0 && !pace.hasRoom(tally.liveBytes() + ends * PackFile.RECORD_HEADER_BYTES)) {
+    private boolean free(long number, Throttle throttle) throws IOException {
+        PackStats stats = stats(number);
+        Deque<Located> remaining = records(number);
+        long tombstones = countNeededTombstones(remaining);
+        if (stats.liveCopies() + tombstones > 0
+                && !throttle.hasSpaceFor(stats.liveBytes() + tombstones * PackFile.RECORD_HEADER_BYTES)) {
             return false;
         }
-        while (!left.isEmpty()) {
-            if (pace.isOver()) {
+        while (!remaining.isEmpty()) {
+            if (throttle.shouldStop()) {
                 return false;
             }
-            pace.moved(move(left));
+            throttle.onMoved(move(remaining));
         }
         return isEmptied(number) && remove(number);
     }
 
     /** Moves the next batch of records and returns the number of bytes processed. */
-    private long move(Deque<Located> left) {
+    private long move(Deque<Located> remaining) {
         List<CompletableFuture<Boolean>> moving = new ArrayList<>();
-        List<Located> taken = new ArrayList<>();
-        List<Located> claimed = new ArrayList<>();
+        List<Located> locked = new ArrayList<>();
+        List<Located> contended = new ArrayList<>();
         long bytes = 0;
-        while (!left.isEmpty() && bytes < STEP_BYTES) {
-            Located record = left.remove();
-            Optional<Runnable> claim = claims.take(record.chunk());
-            if (claim.isPresent()) {
-                taken.add(record);
+        while (!remaining.isEmpty() && bytes < STEP_BYTES) {
+            Located record = remaining.remove();
+            Optional<Runnable> unlock = locks.tryLock(record.chunk());
+            if (unlock.isPresent()) {
+                locked.add(record);
                 moving.add(move(record)
-                        .whenComplete((whole, failure) -> claim.get().run())
+                        .whenComplete((whole, failure) -> unlock.get().run())
                         .toCompletableFuture());
                 bytes += record.record().bytes();
             } else {
-                claimed.add(record);
+                contended.add(record);
             }
         }
-        for (int i = 0; i < taken.size(); i++) {
-            finish(taken.get(i), moving.get(i));
+        for (int i = 0; i < locked.size(); i++) {
+            finish(locked.get(i), moving.get(i));
         }
         // This thread holds no locks now, so it can wait for locks without risking a deadlock.
-        for (Located record : claimed) {
-            finish(record, claims.during(record.chunk(), threads, () -> move(record)));
+        for (Located record : contended) {
+            finish(record, locks.withLock(record.chunk(), threads, () -> move(record)));
             bytes += record.record().bytes();
         }
         return bytes;
@@ -222,7 +223,7 @@ final class PackCompaction {
 
     private void finish(Located record, CompletionStage<Boolean> moved) {
         if (!moved.toCompletableFuture().join()) {
-            store.setAside(record.chunk()).toCompletableFuture().join();
+            store.quarantine(record.chunk()).toCompletableFuture().join();
         }
     }
 
@@ -230,41 +231,41 @@ final class PackCompaction {
     private CompletionStage<Boolean> move(Located located) {
         try {
             PackRecord record = located.record();
-            Optional<Copy> standing = packs.index.find(record.chunk());
-            CompletionStage<?> ended = endOfAnother(located)
-                    .filter(place ->
-                            standing.isEmpty() || !standing.get().place().equals(place))
-                    .<CompletionStage<?>>map(place -> packs.mover.append(
-                            PackRecord.end(record.chunk(), record.generation(), place), ByteBuffer.allocate(0)))
+            Optional<Copy> live = packs.index.find(record.chunk());
+            CompletionStage<?> tombstone = tombstoneTarget(located)
+                    .filter(location -> live.isEmpty() || !live.get().location().equals(location))
+                    .<CompletionStage<?>>map(location -> packs.mover.append(
+                            PackRecord.tombstone(record.chunk(), record.generation(), location),
+                            ByteBuffer.allocate(0)))
                     .orElse(CompletableFuture.completedFuture(null));
-            if (!record.isCopy() || isReplaced(located, standing)) {
-                return ended.thenApply(done -> true);
+            if (!record.isCopy() || isReplaced(located, live)) {
+                return tombstone.thenApply(done -> true);
             }
-            PackReader.Found found = packs.open.reading(
-                    located.place().pack(),
+            PackReader.ReadResult found = packs.open.read(
+                    located.location().pack(),
                     file -> PackReader.read(
-                            folder.format(located.place().pack()), file, located.place(), record.length()));
+                            folder.format(located.location().pack()), file, located.location(), record.length()));
             PackedCopy copy = found.copy();
             if (copy == null) {
-                if (standing.isEmpty()) {
+                if (live.isEmpty()) {
                     // The index does not list this copy, but it may be the chunk's last one, so keep the pack.
-                    packs.index.noteDamage(located.place().pack());
+                    packs.index.markDamaged(located.location().pack());
                 }
-                return ended.thenApply(done -> standing.isEmpty());
+                return tombstone.thenApply(done -> live.isEmpty());
             }
-            PackedChunk again = copy.again();
+            PackedChunk chunk = copy.toChunk();
             return packs.mover
-                    .append(again.record(Optional.of(located.place())), again.body())
-                    .thenCombine(ended, (place, done) -> true);
+                    .append(chunk.record(Optional.of(located.location())), chunk.body())
+                    .thenCombine(tombstone, (location, done) -> true);
         } catch (IOException e) {
             return CompletableFuture.failedStage(e);
         }
     }
 
     /** Returns true if the copy is dead because it has a tombstone or another copy has replaced it. */
-    private boolean isReplaced(Located located, Optional<Copy> standing) throws IOException {
-        return packs.index.isEnded(located.place())
-                || standing.filter(copy -> !copy.place().equals(located.place())
+    private boolean isReplaced(Located located, Optional<Copy> live) throws IOException {
+        return packs.index.isDead(located.location())
+                || live.filter(copy -> !copy.location().equals(located.location())
                                 && copy.generation() >= located.record().generation())
                         .isPresent();
     }
@@ -273,11 +274,11 @@ final class PackCompaction {
      * Returns the location that the record deletes, if that location is in another pack that still exists. Such a
      * tombstone must be kept for as long as the other pack exists.
      */
-    private Optional<PackLocation> endOfAnother(Located located) {
+    private Optional<PackLocation> tombstoneTarget(Located located) {
         return located.record()
-                .ends()
-                .filter(place -> place.pack() != located.place().pack()
-                        && packs.index.packs().containsKey(place.pack()));
+                .deletes()
+                .filter(location -> location.pack() != located.location().pack()
+                        && packs.index.packs().containsKey(location.pack()));
     }
 
     /**
@@ -286,7 +287,7 @@ final class PackCompaction {
     private boolean isEmptied(long number) throws IOException {
         if (liveCopies(number) > 0) {
             for (ChunkId chunk : packs.index.chunksIn(number)) {
-                store.setAside(chunk).toCompletableFuture().join();
+                store.quarantine(chunk).toCompletableFuture().join();
             }
         }
         // The live count may be too high if the index has lost rows.
@@ -294,24 +295,24 @@ final class PackCompaction {
     }
 
     private int liveCopies(long number) {
-        return tally(number).liveCopies();
+        return stats(number).liveCopies();
     }
 
-    private Tally tally(long number) {
-        return packs.index.packs().getOrDefault(number, Tally.NEW);
+    private PackStats stats(long number) {
+        return packs.index.packs().getOrDefault(number, PackStats.NEW);
     }
 
     /** Removes the file durably before its index rows, because its tombstones are needed while the file exists. */
     private boolean remove(long number) throws IOException {
         packs.index.flush();
-        if (tally(number).isDamaged()) {
-            folder.setAside(number);
+        if (stats(number).isDamaged()) {
+            folder.quarantine(number);
         } else {
             store.discard(folder.path(number));
         }
         folder.sync();
         packs.open.drop(number);
-        packs.index.forget(number);
+        packs.index.removePack(number);
         return true;
     }
 }

@@ -29,11 +29,11 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
 
     /** Reads the records from offset {@code from} on. A pack with a table of contents is always read completely. */
     static PackContents read(PackFile format, Disk.DiskFile file, int from) throws IOException {
-        Optional<PackContents> listed = listed(format, file);
-        return listed.isPresent() ? listed.get() : new Search(format, file).run(from);
+        Optional<PackContents> listed = fromTableOfContents(format, file);
+        return listed.isPresent() ? listed.get() : new Scan(format, file).run(from);
     }
 
-    private static Optional<PackContents> listed(PackFile format, Disk.DiskFile file) throws IOException {
+    private static Optional<PackContents> fromTableOfContents(PackFile format, Disk.DiskFile file) throws IOException {
         long size = file.size();
         if (size < PackFile.HEADER_BYTES + PackFile.TRAILER_BYTES) {
             return Optional.empty();
@@ -56,7 +56,7 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
     }
 
     /** A sequential scan that follows the records and skips invalid bytes between them. */
-    private static final class Search {
+    private static final class Scan {
 
         private final PackFile format;
         private final Disk.DiskFile file;
@@ -66,7 +66,7 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
         private long windowAt;
         private boolean damaged;
 
-        Search(PackFile format, Disk.DiskFile file) throws IOException {
+        Scan(PackFile format, Disk.DiskFile file) throws IOException {
             this.format = format;
             this.file = file;
             this.size = file.size();
@@ -77,7 +77,7 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
             int tail = from;
             long at = from;
             while (at + PackFile.RECORD_HEADER_BYTES <= size) {
-                if (!isInWindow(at) && !look(at, at == end ? SECTOR_BYTES : WINDOW_BYTES)) {
+                if (!isInWindow(at) && !fillWindow(at, at == end ? SECTOR_BYTES : WINDOW_BYTES)) {
                     damaged = true;
                     at = (at / SECTOR_BYTES + 1) * SECTOR_BYTES;
                     continue;
@@ -91,23 +91,23 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
                 }
                 at += record.map(PackRecord::bytes).orElse(PackFile.ALIGNMENT);
             }
-            List<Located> counting = new ArrayList<>();
+            List<Located> valid = new ArrayList<>();
             for (Located located : found) {
-                if (located.place().offset() < tail
+                if (located.location().offset() < tail
                         || !located.record().isCopy()
-                        || PackReader.isWhole(format, file, located)) {
-                    counting.add(located);
+                        || PackReader.isIntact(format, file, located)) {
+                    valid.add(located);
                 } else {
                     // Probably a torn write. If it is a read error instead, an operator may want to recover the data.
                     damaged |= at(located) + located.record().bytes() <= size
                             && read(file, at(located), located.record().bytes()).isEmpty();
                 }
             }
-            return new PackContents(counting, end, Math.min(tail, end), false, damaged);
+            return new PackContents(valid, end, Math.min(tail, end), false, damaged);
         }
 
         private static long at(Located located) {
-            return located.place().offset();
+            return located.location().offset();
         }
 
         private boolean isInWindow(long at) {
@@ -115,7 +115,7 @@ record PackContents(List<Located> records, int end, int tail, boolean isClosed, 
         }
 
         /** Fills the window from the given offset. After a read error, retries with only one header. */
-        private boolean look(long at, int wanted) throws IOException {
+        private boolean fillWindow(long at, int wanted) throws IOException {
             for (int length : new int[] {wanted, PackFile.RECORD_HEADER_BYTES}) {
                 Optional<ByteBuffer> bytes = read(file, at, (int) Math.min(length, size - at));
                 if (bytes.isPresent()) {

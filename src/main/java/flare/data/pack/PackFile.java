@@ -50,7 +50,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
     private static final int END_MAGIC = 0x50454E44;
     private static final int VERSION = 1;
     private static final byte COPY = 1;
-    private static final byte END = 2;
+    private static final byte TOMBSTONE = 2;
     private static final int CRC_BYTES = Integer.BYTES;
     /** The part of a record header that the table of contents repeats: from the kind through {@code synced}. */
     private static final int LISTED_BYTES = ENTRY_BYTES - Integer.BYTES;
@@ -74,13 +74,13 @@ record PackFile(UUID cluster, UUID salt, long number) {
 
     void encode(PackRecord record, int offset, ByteBuffer into) {
         int from = into.position();
-        into.putInt(RECORD_MAGIC).putInt((record.isCopy() ? COPY : END) << 24);
+        into.putInt(RECORD_MAGIC).putInt((record.isCopy() ? COPY : TOMBSTONE) << 24);
         into.putLong(record.chunk().blob().session())
                 .putLong(record.chunk().blob().counter())
                 .putInt(record.chunk().ordinal());
         into.putInt(record.length()).putLong(record.generation());
-        into.putLong(record.ends().map(PackLocation::pack).orElse(0L))
-                .putInt(record.ends().map(PackLocation::offset).orElse(0));
+        into.putLong(record.deletes().map(PackLocation::pack).orElse(0L))
+                .putInt(record.deletes().map(PackLocation::offset).orElse(0));
         into.putInt(record.synced()).putInt(record.crc32c());
         into.putInt(crcAt(offset, into.duplicate().flip().position(from)));
     }
@@ -112,7 +112,7 @@ record PackFile(UUID cluster, UUID salt, long number) {
                     kind == COPY,
                     length,
                     generation,
-                    Optional.of(ends).filter(place -> place.pack() != 0),
+                    Optional.of(ends).filter(location -> location.pack() != 0),
                     synced,
                     crc32c));
         } catch (IllegalArgumentException e) {
@@ -122,24 +122,24 @@ record PackFile(UUID cluster, UUID salt, long number) {
     }
 
     private int crcAt(int offset, ByteBuffer header) {
-        ByteBuffer place = ByteBuffer.allocate(2 * Long.BYTES + Long.BYTES + Integer.BYTES);
-        put(salt, place);
-        place.putLong(number).putInt(offset);
+        ByteBuffer location = ByteBuffer.allocate(2 * Long.BYTES + Long.BYTES + Integer.BYTES);
+        put(salt, location);
+        location.putLong(number).putInt(offset);
         CRC32C crc = new CRC32C();
-        crc.update(place.flip());
+        crc.update(location.flip());
         crc.update(header);
         return (int) crc.getValue();
     }
 
     /** Adds a table of contents entry for the header that {@link #encode} has just written to the buffer. */
-    static void list(int offset, ByteBuffer encoded, ByteArrayOutputStream contents) {
+    static void addContentsEntry(int offset, ByteBuffer encoded, ByteArrayOutputStream contents) {
         ByteBuffer entry = ByteBuffer.allocate(ENTRY_BYTES).putInt(offset);
         entry.put(encoded.slice(encoded.position() - RECORD_HEADER_BYTES + Integer.BYTES, LISTED_BYTES));
         contents.write(entry.array(), 0, ENTRY_BYTES);
     }
 
     /** Returns the table of contents and the trailer for a pack whose records end at {@code end}. */
-    ByteBuffer ending(ByteArrayOutputStream contents, int end) {
+    ByteBuffer encodeContents(ByteArrayOutputStream contents, int end) {
         ByteBuffer bytes = ByteBuffer.allocate(contents.size() + TRAILER_BYTES).put(contents.toByteArray());
         int contentsCrc = crc32c(bytes.duplicate().flip());
         int trailerAt = bytes.position();

@@ -20,7 +20,7 @@ final class PackFolder {
     private static final Logger LOG = LoggerFactory.getLogger(PackFolder.class);
     private static final int DIGITS = 16;
     private static final String SUFFIX = ".pack";
-    private static final String SET_ASIDE = ".corrupt";
+    private static final String QUARANTINE_SUFFIX = ".corrupt";
 
     private final Disk disk;
     private final Path directory;
@@ -28,14 +28,14 @@ final class PackFolder {
     private final UUID salt;
     private final AtomicLong last;
 
-    /** @param above an upper bound for the numbers of all packs that have been removed from the directory */
-    PackFolder(Disk disk, Path directory, UUID cluster, UUID salt, long above) throws IOException {
+    /** @param lastUsed an upper bound for the numbers of all packs that have been removed from the directory */
+    PackFolder(Disk disk, Path directory, UUID cluster, UUID salt, long lastUsed) throws IOException {
         this.disk = disk;
         this.directory = directory;
         this.cluster = cluster;
         this.salt = salt;
         this.last = new AtomicLong(Math.max(
-                above, numbers().stream().mapToLong(number -> number).max().orElse(0)));
+                lastUsed, numbers().stream().mapToLong(number -> number).max().orElse(0)));
     }
 
     Path path(long number) {
@@ -43,10 +43,10 @@ final class PackFolder {
     }
 
     /** Renames a pack with unreadable copies so that an operator can inspect it. The caller syncs the directory. */
-    void setAside(long number) throws IOException {
-        Path aside = directory.resolve(path(number).getFileName() + SET_ASIDE);
-        LOG.warn("Pack {} contains unreadable copies; quarantining it as {}", path(number), aside);
-        disk.rename(path(number), aside);
+    void quarantine(long number) throws IOException {
+        Path target = directory.resolve(path(number).getFileName() + QUARANTINE_SUFFIX);
+        LOG.warn("Pack {} contains unreadable copies; quarantining it as {}", path(number), target);
+        disk.rename(path(number), target);
     }
 
     /** Parses the pack number from a file name, or returns empty if the file is not a pack. */

@@ -29,30 +29,30 @@ import org.jspecify.annotations.Nullable;
 final class PackIndex implements AutoCloseable {
 
     private static final byte COPY = 'c';
-    private static final byte ENDED = 'e';
+    private static final byte DEAD = 'e';
     private static final byte PACK = 'p';
     private static final int CHUNK_KEY_BYTES = 1 + 2 * Long.BYTES + Integer.BYTES;
-    private static final int PLACE_KEY_BYTES = 1 + Long.BYTES + Integer.BYTES;
-    private static final int ROWS_OF_A_BATCH = 4_096;
+    private static final int LOCATION_KEY_BYTES = 1 + Long.BYTES + Integer.BYTES;
+    private static final int ROWS_PER_BATCH = 4_096;
 
     private final IndexRows rows;
-    private final Map<Long, Tally> packs = new ConcurrentHashMap<>();
+    private final Map<Long, PackStats> packs = new ConcurrentHashMap<>();
 
     PackIndex(IndexRows rows) throws IOException {
         this.rows = rows;
         rows.scan(new byte[] {PACK}, new byte[] {PACK + 1}, (key, value) -> {
-            packs.put(ByteBuffer.wrap(key).getLong(1), Tally.decode(value));
+            packs.put(ByteBuffer.wrap(key).getLong(1), PackStats.decode(value));
             return true;
         });
     }
 
     /** The live copy of a chunk. */
-    record Copy(long generation, PackLocation place, int length) {
+    record Copy(long generation, PackLocation location, int length) {
 
         static Copy of(Located located) {
             return new Copy(
                     located.record().generation(),
-                    located.place(),
+                    located.location(),
                     located.record().length());
         }
 
@@ -64,15 +64,17 @@ final class PackIndex implements AutoCloseable {
         private byte[] encode() {
             return ByteBuffer.allocate(2 * Long.BYTES + 2 * Integer.BYTES)
                     .putLong(generation)
-                    .putLong(place.pack())
-                    .putInt(place.offset())
+                    .putLong(location.pack())
+                    .putInt(location.offset())
                     .putInt(length)
                     .array();
         }
 
         /** Returns true if this copy takes precedence over another one when neither has a tombstone. */
         private boolean isGreaterThan(Copy other) {
-            return generation == other.generation ? place.compareTo(other.place) > 0 : generation > other.generation;
+            return generation == other.generation
+                    ? location.compareTo(other.location) > 0
+                    : generation > other.generation;
         }
     }
 
@@ -98,16 +100,16 @@ final class PackIndex implements AutoCloseable {
      *
      * @param mark the offset up to which records are indexed; later bytes are ignored unless the pack is open
      * @param liveBytes the size of the live copies
-     * @param endedBytes the size of the deleted and replaced copies
+     * @param deadBytes the size of the deleted and replaced copies
      * @param isDamaged true if a copy was unreadable, so that the pack must be kept for an operator
      */
-    record Tally(int mark, State state, int liveCopies, long liveBytes, long endedBytes, boolean isDamaged) {
+    record PackStats(int mark, State state, int liveCopies, long liveBytes, long deadBytes, boolean isDamaged) {
 
-        static final Tally NEW = new Tally(PackFile.HEADER_BYTES, State.OPEN, 0, 0, 0, false);
+        static final PackStats NEW = new PackStats(PackFile.HEADER_BYTES, State.OPEN, 0, 0, 0, false);
 
-        private static Tally decode(byte[] value) {
+        private static PackStats decode(byte[] value) {
             ByteBuffer bytes = ByteBuffer.wrap(value);
-            return new Tally(
+            return new PackStats(
                     bytes.getInt(),
                     State.of(bytes.get()),
                     bytes.getInt(),
@@ -122,27 +124,27 @@ final class PackIndex implements AutoCloseable {
                     .put(state.code)
                     .putInt(liveCopies)
                     .putLong(liveBytes)
-                    .putLong(endedBytes)
+                    .putLong(deadBytes)
                     .put((byte) (isDamaged ? 1 : 0))
                     .array();
         }
 
-        private Tally plus(Copy copy) {
-            return new Tally(
-                    mark, state, liveCopies + 1, liveBytes + PackFile.copyBytes(copy.length), endedBytes, isDamaged);
+        private PackStats plus(Copy copy) {
+            return new PackStats(
+                    mark, state, liveCopies + 1, liveBytes + PackFile.copyBytes(copy.length), deadBytes, isDamaged);
         }
 
-        private Tally minus(Copy copy) {
+        private PackStats minus(Copy copy) {
             int bytes = PackFile.copyBytes(copy.length);
-            return new Tally(mark, state, liveCopies - 1, liveBytes - bytes, endedBytes + bytes, isDamaged);
+            return new PackStats(mark, state, liveCopies - 1, liveBytes - bytes, deadBytes + bytes, isDamaged);
         }
 
-        private Tally at(int newMark, State newState) {
-            return new Tally(newMark, newState, liveCopies, liveBytes, endedBytes, isDamaged);
+        private PackStats at(int newMark, State newState) {
+            return new PackStats(newMark, newState, liveCopies, liveBytes, deadBytes, isDamaged);
         }
 
-        private Tally damaged() {
-            return new Tally(mark, state, liveCopies, liveBytes, endedBytes, true);
+        private PackStats damaged() {
+            return new PackStats(mark, state, liveCopies, liveBytes, deadBytes, true);
         }
     }
 
@@ -151,12 +153,12 @@ final class PackIndex implements AutoCloseable {
         return value == null ? Optional.empty() : Optional.of(Copy.decode(value));
     }
 
-    boolean isEnded(PackLocation place) throws IOException {
-        return rows.get(key(place)) != null;
+    boolean isDead(PackLocation location) throws IOException {
+        return rows.get(key(location)) != null;
     }
 
     /** Returns the statistics of all packs, by pack number. */
-    Map<Long, Tally> packs() {
+    Map<Long, PackStats> packs() {
         return packs;
     }
 
@@ -164,20 +166,20 @@ final class PackIndex implements AutoCloseable {
     synchronized void apply(long pack, List<Located> records, int mark) throws IOException {
         Batch batch = new Batch();
         for (Located located : records) {
-            batch.end(located);
+            batch.applyTombstone(located);
         }
         for (Located located : records) {
-            batch.place(located);
+            batch.applyCopy(located);
         }
-        batch.tallies.put(pack, batch.tally(pack).at(mark, State.OPEN));
+        batch.changedStats.put(pack, batch.stats(pack).at(mark, State.OPEN));
         batch.write();
     }
 
     /** Applies the tombstones of the records. This is the first pass of recovery; both passes are idempotent. */
-    synchronized void applyEnds(Collection<Located> records) throws IOException {
+    synchronized void applyTombstones(Collection<Located> records) throws IOException {
         Batch batch = new Batch();
         for (Located located : records) {
-            batch.end(located);
+            batch.applyTombstone(located);
             batch.writeIfLarge();
         }
         batch.write();
@@ -187,35 +189,35 @@ final class PackIndex implements AutoCloseable {
     synchronized void applyCopies(Collection<Located> records) throws IOException {
         Batch batch = new Batch();
         for (Located located : records) {
-            batch.place(located);
+            batch.applyCopy(located);
             batch.writeIfLarge();
         }
         batch.write();
     }
 
     /** Records that nothing more will be written to the pack. */
-    synchronized void settle(long pack, int mark, State state) throws IOException {
+    synchronized void markComplete(long pack, int mark, State state) throws IOException {
         Batch batch = new Batch();
-        batch.tallies.put(pack, batch.tally(pack).at(mark, state));
+        batch.changedStats.put(pack, batch.stats(pack).at(mark, state));
         batch.write();
     }
 
     /** Records that a copy in the pack is unreadable, so that compaction quarantines the pack. */
-    synchronized void noteDamage(long pack) throws IOException {
+    synchronized void markDamaged(long pack) throws IOException {
         Batch batch = new Batch();
-        batch.tallies.put(pack, batch.tally(pack).damaged());
+        batch.changedStats.put(pack, batch.stats(pack).damaged());
         batch.write();
         rows.flush();
     }
 
     /** Removes the rows of a deleted pack and of its tombstones. Needs no lock, because nothing refers to the pack. */
-    void forget(long pack) throws IOException {
-        List<byte[]> ended = new ArrayList<>();
-        rows.scan(key(new PackLocation(pack, 0)), key(new PackLocation(pack + 1, 0)), (key, value) -> ended.add(key));
+    void removePack(long pack) throws IOException {
+        List<byte[]> dead = new ArrayList<>();
+        rows.scan(key(new PackLocation(pack, 0)), key(new PackLocation(pack + 1, 0)), (key, value) -> dead.add(key));
         SortedMap<byte[], byte @Nullable []> gone = new TreeMap<>(IndexRows.ORDER);
-        for (byte[] key : ended) {
+        for (byte[] key : dead) {
             gone.put(key, null);
-            if (gone.size() == ROWS_OF_A_BATCH) {
+            if (gone.size() == ROWS_PER_BATCH) {
                 rows.write(gone);
                 gone.clear();
             }
@@ -245,7 +247,7 @@ final class PackIndex implements AutoCloseable {
     List<ChunkId> chunksIn(long pack) throws IOException {
         List<ChunkId> chunks = new ArrayList<>();
         rows.scan(new byte[] {COPY}, new byte[] {COPY + 1}, (key, value) -> {
-            if (Copy.decode(value).place.pack() == pack) {
+            if (Copy.decode(value).location.pack() == pack) {
                 chunks.add(chunk(key));
             }
             return true;
@@ -254,7 +256,7 @@ final class PackIndex implements AutoCloseable {
     }
 
     long count() {
-        return packs.values().stream().mapToLong(Tally::liveCopies).sum();
+        return packs.values().stream().mapToLong(PackStats::liveCopies).sum();
     }
 
     void flush() throws IOException {
@@ -280,11 +282,11 @@ final class PackIndex implements AutoCloseable {
         return new ChunkId(new BlobId(bytes.getLong(), bytes.getLong()), bytes.getInt());
     }
 
-    private static byte[] key(PackLocation place) {
-        return ByteBuffer.allocate(PLACE_KEY_BYTES)
-                .put(ENDED)
-                .putLong(place.pack())
-                .putInt(place.offset())
+    private static byte[] key(PackLocation location) {
+        return ByteBuffer.allocate(LOCATION_KEY_BYTES)
+                .put(DEAD)
+                .putLong(location.pack())
+                .putInt(location.offset())
                 .array();
     }
 
@@ -296,69 +298,69 @@ final class PackIndex implements AutoCloseable {
     private final class Batch {
 
         private final SortedMap<byte[], byte @Nullable []> changes = new TreeMap<>(IndexRows.ORDER);
-        private final Map<Long, Tally> tallies = new HashMap<>();
+        private final Map<Long, PackStats> changedStats = new HashMap<>();
 
-        void end(Located located) throws IOException {
-            if (located.record().ends().isEmpty()) {
+        void applyTombstone(Located located) throws IOException {
+            if (located.record().deletes().isEmpty()) {
                 return;
             }
-            PackLocation ended = located.record().ends().get();
-            changes.put(key(ended), new byte[0]);
+            PackLocation dead = located.record().deletes().get();
+            changes.put(key(dead), new byte[0]);
             byte[] key = key(located.chunk());
-            byte[] standing = get(key);
-            if (standing != null && Copy.decode(standing).place.equals(ended)) {
+            byte[] live = get(key);
+            if (live != null && Copy.decode(live).location.equals(dead)) {
                 changes.put(key, null);
-                noLonger(Copy.decode(standing));
+                markDead(Copy.decode(live));
             }
         }
 
-        void place(Located located) throws IOException {
-            if (!located.record().isCopy() || get(key(located.place())) != null) {
+        void applyCopy(Located located) throws IOException {
+            if (!located.record().isCopy() || get(key(located.location())) != null) {
                 return;
             }
             Copy copy = Copy.of(located);
             byte[] key = key(located.chunk());
             byte[] value = get(key);
-            Copy standing = value == null ? null : Copy.decode(value);
-            if (standing != null && standing.place.equals(copy.place)) {
+            Copy live = value == null ? null : Copy.decode(value);
+            if (live != null && live.location.equals(copy.location)) {
                 return;
             }
-            if (standing != null && standing.isGreaterThan(copy)) {
-                changes.put(key(copy.place), new byte[0]);
+            if (live != null && live.isGreaterThan(copy)) {
+                changes.put(key(copy.location), new byte[0]);
                 return;
             }
-            if (standing != null) {
-                changes.put(key(standing.place), new byte[0]);
-                noLonger(standing);
+            if (live != null) {
+                changes.put(key(live.location), new byte[0]);
+                markDead(live);
             }
             changes.put(key, copy.encode());
-            tallies.put(copy.place.pack(), tally(copy.place.pack()).plus(copy));
+            changedStats.put(copy.location.pack(), stats(copy.location.pack()).plus(copy));
         }
 
         private byte @Nullable [] get(byte[] key) throws IOException {
             return changes.containsKey(key) ? changes.get(key) : rows.get(key);
         }
 
-        Tally tally(long pack) {
-            return tallies.getOrDefault(pack, packs.getOrDefault(pack, Tally.NEW));
+        PackStats stats(long pack) {
+            return changedStats.getOrDefault(pack, packs.getOrDefault(pack, PackStats.NEW));
         }
 
-        private void noLonger(Copy copy) {
-            tallies.put(copy.place.pack(), tally(copy.place.pack()).minus(copy));
+        private void markDead(Copy copy) {
+            changedStats.put(copy.location.pack(), stats(copy.location.pack()).minus(copy));
         }
 
         void writeIfLarge() throws IOException {
-            if (changes.size() >= ROWS_OF_A_BATCH) {
+            if (changes.size() >= ROWS_PER_BATCH) {
                 write();
             }
         }
 
         void write() throws IOException {
-            tallies.forEach((pack, tally) -> changes.put(key(pack), tally.encode()));
+            changedStats.forEach((pack, stats) -> changes.put(key(pack), stats.encode()));
             rows.write(changes);
-            packs.putAll(tallies);
+            packs.putAll(changedStats);
             changes.clear();
-            tallies.clear();
+            changedStats.clear();
         }
     }
 }

@@ -20,7 +20,7 @@ final class PackLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(PackLifecycle.class);
 
     private final FailStopDisk disk;
-    private final Packs.Home home;
+    private final Packs.Config config;
     private final Opener opener;
     private final Executor background;
 
@@ -41,9 +41,9 @@ final class PackLifecycle {
     private record Failure(PackSet set, boolean isCorrupt) {}
 
     /** @param background a single thread, which also makes all calls to {@link #start} */
-    PackLifecycle(FailStopDisk disk, Packs.Home home, Opener opener, Executor background) {
+    PackLifecycle(FailStopDisk disk, Packs.Config config, Opener opener, Executor background) {
         this.disk = disk;
-        this.home = home;
+        this.config = config;
         this.opener = opener;
         this.background = background;
     }
@@ -75,7 +75,7 @@ final class PackLifecycle {
             return true;
         } catch (IOException | DataNodeException e) {
             notReady = "Cannot read the packs: " + e.getMessage();
-            LOG.warn("Cannot read the packs in {}: {}", home.directory(), e.getMessage());
+            LOG.warn("Cannot read the packs in {}: {}", config.directory(), e.getMessage());
             return false;
         }
     }
@@ -86,11 +86,11 @@ final class PackLifecycle {
      */
     private void discardIndexIfBad(Failure last) throws IOException {
         boolean discard = last.isCorrupt
-                || (failedBefore && disk.usableBytes() >= home.limits().bytes());
+                || (failedBefore && disk.usableBytes() >= config.limits().bytes());
         failedBefore = !discard;
         if (discard) {
-            LOG.warn("Rebuilding the index from the packs in {}", home.directory());
-            home.rows().discard();
+            LOG.warn("Rebuilding the index from the packs in {}", config.directory());
+            config.rows().discard();
         }
     }
 
@@ -104,7 +104,7 @@ final class PackLifecycle {
             notReady = "The packs are being reloaded: " + cause.getMessage();
             current = null;
         }
-        LOG.warn("Reopening the packs in {}: {}", home.directory(), cause.getMessage());
+        LOG.warn("Reopening the packs in {}: {}", config.directory(), cause.getMessage());
         try {
             background.execute(this::start);
         } catch (RejectedExecutionException e) {
@@ -143,8 +143,8 @@ final class PackLifecycle {
 
     private void close(PackSet set) {
         try {
-            set.writer.end(busy()).toCompletableFuture().join();
-            set.mover.end(busy()).toCompletableFuture().join();
+            set.writer.stop(busy()).toCompletableFuture().join();
+            set.mover.stop(busy()).toCompletableFuture().join();
             set.writer.finish();
             set.mover.finish();
         } finally {

@@ -4,11 +4,11 @@ package flare.data.pack;
  * The maximum size of a pack, and the rate limit of compaction.
  *
  * @param records the maximum number of records, which bounds the memory for the table of contents
- * @param movedBytesASecond the compaction rate, which is exceeded to keep up with deletes or when the disk is full
+ * @param compactionBytesPerSecond the compaction rate, which is exceeded to keep up with deletes or when the disk is full
  */
-public record PackLimits(int bytes, int records, long movedBytesASecond) {
+public record PackLimits(int bytes, int records, long compactionBytesPerSecond) {
 
-    private static final long MOVED_BYTES_A_SECOND = 16L * 1024 * 1024;
+    private static final long COMPACTION_BYTES_PER_SECOND = 16L * 1024 * 1024;
 
     private static final int MIN_BYTES = 8 * 1024 * 1024;
     private static final int MAX_BYTES = 256 * 1024 * 1024;
@@ -17,7 +17,7 @@ public record PackLimits(int bytes, int records, long movedBytesASecond) {
     private static final int PACKS_IN_RESERVE = 4;
 
     public PackLimits {
-        if (bytes < 1 || bytes > MAX_BYTES || records < 1 || records > RECORDS || movedBytesASecond < 1) {
+        if (bytes < 1 || bytes > MAX_BYTES || records < 1 || records > RECORDS || compactionBytesPerSecond < 1) {
             throw new IllegalArgumentException("Invalid pack limits: " + bytes + " bytes, " + records + " records");
         }
     }
@@ -27,6 +27,6 @@ public record PackLimits(int bytes, int records, long movedBytesASecond) {
         return new PackLimits(
                 (int) Math.max(MIN_BYTES, Math.min(MAX_BYTES, reserveBytes / PACKS_IN_RESERVE)),
                 RECORDS,
-                MOVED_BYTES_A_SECOND);
+                COMPACTION_BYTES_PER_SECOND);
     }
 }

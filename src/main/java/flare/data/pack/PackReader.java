@@ -35,18 +35,18 @@ final class PackReader {
     }
 
     /** Reads and verifies the copy at the given location. */
-    static Found read(PackFile format, Disk.DiskFile file, PackLocation place, int length) throws IOException {
+    static ReadResult read(PackFile format, Disk.DiskFile file, PackLocation location, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(PackFile.copyBytes(length));
-        if (!fill(file, place.offset(), bytes)) {
-            return Found.damaged("the record is unreadable");
+        if (!fill(file, location.offset(), bytes)) {
+            return ReadResult.damaged("the record is unreadable");
         }
-        Optional<PackRecord> header = format.decode(bytes.flip(), place.offset());
+        Optional<PackRecord> header = format.decode(bytes.flip(), location.offset());
         if (header.isEmpty()) {
-            return Found.damaged("header checksum mismatch");
+            return ReadResult.damaged("header checksum mismatch");
         }
         PackRecord record = header.get();
         if (record.length() != length || !record.isCopy()) {
-            return new Found(record, null, "expected " + length + " bytes, found " + record.length());
+            return new ReadResult(record, null, "expected " + length + " bytes, found " + record.length());
         }
         byte[] content = bytes.array();
         int[] crcs = new int[BlockCrcs.blocks(length)];
@@ -57,7 +57,7 @@ final class PackReader {
         }
         BlockCrcs table = new BlockCrcs(crcs);
         if (table.fold(length) != record.crc32c()) {
-            return new Found(record, null, "the block checksums do not match the chunk checksum");
+            return new ReadResult(record, null, "the block checksums do not match the chunk checksum");
         }
         CRC32C crc = new CRC32C();
         for (int block = 0; block < crcs.length; block++) {
@@ -65,24 +65,24 @@ final class PackReader {
             crc.reset();
             crc.update(content, PackFile.RECORD_HEADER_BYTES + from, Math.min(BlockCrcs.BLOCK_BYTES, length - from));
             if ((int) crc.getValue() != crcs[block]) {
-                return new Found(record, null, "checksum mismatch in block " + block);
+                return new ReadResult(record, null, "checksum mismatch in block " + block);
             }
         }
         if (!PackFile.isPadding(content, bytes.position())) {
-            return new Found(record, null, "invalid padding");
+            return new ReadResult(record, null, "invalid padding");
         }
-        return new Found(record, new PackedCopy(place, record, table, content), "");
+        return new ReadResult(record, new PackedCopy(location, record, table, content), "");
     }
 
-    static boolean isWhole(PackFile format, Disk.DiskFile file, Located located) throws IOException {
-        return read(format, file, located.place(), located.record().length()).copy() != null;
+    static boolean isIntact(PackFile format, Disk.DiskFile file, Located located) throws IOException {
+        return read(format, file, located.location(), located.record().length()).copy() != null;
     }
 
     /** The result of a read: the header if it is valid, and either the copy or the reason why it is corrupt. */
-    record Found(@Nullable PackRecord record, @Nullable PackedCopy copy, String fault) {
+    record ReadResult(@Nullable PackRecord record, @Nullable PackedCopy copy, String fault) {
 
-        private static Found damaged(String fault) {
-            return new Found(null, null, fault);
+        private static ReadResult damaged(String fault) {
+            return new ReadResult(null, null, fault);
         }
     }
 }

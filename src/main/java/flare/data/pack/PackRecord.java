@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param isCopy true if data follows, false if the record is a tombstone
  * @param length the length of the data, or 0 for a tombstone
  * @param generation the copy's generation; for a tombstone, the log index at which the chunk was freed
- * @param ends the location of an earlier copy of the same chunk that this record deletes or replaces
+ * @param deletes the location of an earlier copy of the same chunk that this record deletes or replaces
  * @param synced the number of bytes of the pack that were durable when this record was written
  * @param crc32c the checksum of the data
  */
@@ -18,23 +18,23 @@ record PackRecord(
         boolean isCopy,
         int length,
         long generation,
-        Optional<PackLocation> ends,
+        Optional<PackLocation> deletes,
         int synced,
         int crc32c) {
 
     PackRecord {
-        if (length < 0 || length > PackFile.MAX_LENGTH || (!isCopy && (length > 0 || ends.isEmpty()))) {
+        if (length < 0 || length > PackFile.MAX_LENGTH || (!isCopy && (length > 0 || deletes.isEmpty()))) {
             throw new IllegalArgumentException(
-                    "Invalid record for chunk " + chunk + ": length " + length + ", deletes " + ends);
+                    "Invalid record for chunk " + chunk + ": length " + length + ", deletes " + deletes);
         }
     }
 
-    static PackRecord end(ChunkId chunk, long freedIndex, PackLocation place) {
-        return new PackRecord(chunk, false, 0, freedIndex, Optional.of(place), 0, 0);
+    static PackRecord tombstone(ChunkId chunk, long freedIndex, PackLocation location) {
+        return new PackRecord(chunk, false, 0, freedIndex, Optional.of(location), 0, 0);
     }
 
-    PackRecord after(int nowSynced) {
-        return new PackRecord(chunk, isCopy, length, generation, ends, nowSynced, crc32c);
+    PackRecord withSynced(int nowSynced) {
+        return new PackRecord(chunk, isCopy, length, generation, deletes, nowSynced, crc32c);
     }
 
     /** Returns the size of the record in the pack. */
@@ -43,7 +43,7 @@ record PackRecord(
     }
 
     /** A record together with its location. */
-    record Located(PackLocation place, PackRecord record) {
+    record Located(PackLocation location, PackRecord record) {
 
         ChunkId chunk() {
             return record.chunk;

@@ -2,8 +2,8 @@ package flare.data.pack;
 
 import flare.data.disk.Disk;
 import flare.data.disk.FailStopDisk;
+import flare.data.pack.PackIndex.PackStats;
 import flare.data.pack.PackIndex.State;
-import flare.data.pack.PackIndex.Tally;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -27,43 +27,43 @@ final class PackRecovery {
     private static final int PIECE_BYTES = 64 * 1024;
     private static final int SECTOR_BYTES = 4096;
     /** The number of records cached between the two passes. This covers the packs that a crash leaves open. */
-    private static final int KEPT_RECORDS = 200_000;
+    private static final int MAX_CACHED_RECORDS = 200_000;
 
     private final FailStopDisk disk;
     private final PackFolder folder;
     private final PackIndex index;
 
-    private final BooleanSupplier isOver;
+    private final BooleanSupplier isClosing;
 
-    private PackRecovery(FailStopDisk disk, PackFolder folder, PackIndex index, BooleanSupplier isOver) {
+    private PackRecovery(FailStopDisk disk, PackFolder folder, PackIndex index, BooleanSupplier isClosing) {
         this.disk = disk;
         this.folder = folder;
         this.index = index;
-        this.isOver = isOver;
+        this.isClosing = isClosing;
     }
 
-    /** @param isOver returns true if the store is closing; an aborted recovery is repeated at the next start */
-    static PackIndex open(FailStopDisk disk, PackFolder folder, IndexRows.Source rows, BooleanSupplier isOver)
+    /** @param isClosing returns true if the store is closing; an aborted recovery is repeated at the next start */
+    static PackIndex open(FailStopDisk disk, PackFolder folder, IndexRows.Source rows, BooleanSupplier isClosing)
             throws IOException {
         try {
-            return once(disk, folder, rows, isOver);
+            return recover(disk, folder, rows, isClosing);
         } catch (IOException e) {
-            disk.refuseIfFailed();
-            if (isOver.getAsBoolean()) {
+            disk.checkNotFailed();
+            if (isClosing.getAsBoolean()) {
                 throw e;
             }
             LOG.warn("Rebuilding the pack index: {}", e.getMessage());
             rows.discard();
-            return once(disk, folder, rows, isOver);
+            return recover(disk, folder, rows, isClosing);
         }
     }
 
-    private static PackIndex once(FailStopDisk disk, PackFolder folder, IndexRows.Source rows, BooleanSupplier isOver)
-            throws IOException {
+    private static PackIndex recover(
+            FailStopDisk disk, PackFolder folder, IndexRows.Source rows, BooleanSupplier isClosing) throws IOException {
         IndexRows opened = rows.open();
         try {
             PackIndex index = new PackIndex(opened);
-            new PackRecovery(disk, folder, index, isOver).run();
+            new PackRecovery(disk, folder, index, isClosing).run();
             return index;
         } catch (IOException | RuntimeException | Error e) {
             opened.close();
@@ -73,28 +73,28 @@ final class PackRecovery {
 
     private void run() throws IOException {
         List<Long> numbers = folder.numbers();
-        Set<Long> gone = new HashSet<>(index.packs().keySet());
-        numbers.forEach(gone::remove);
-        refuseIfBehind(numbers, gone);
-        for (long number : gone) {
-            index.forget(number);
+        Set<Long> missing = new HashSet<>(index.packs().keySet());
+        numbers.forEach(missing::remove);
+        checkPacksMatchIndex(numbers, missing);
+        for (long number : missing) {
+            index.removePack(number);
         }
         List<Long> unread = new ArrayList<>(numbers);
-        unread.removeIf(number -> tally(number).state() != State.OPEN);
-        Map<Long, PackContents> kept = new HashMap<>();
+        unread.removeIf(number -> stats(number).state() != State.OPEN);
+        Map<Long, PackContents> cached = new HashMap<>();
         int records = 0;
         for (long number : unread) {
             PackContents contents = read(number);
-            renewTail(number, contents);
-            index.applyEnds(contents.records());
+            rewriteTail(number, contents);
+            index.applyTombstones(contents.records());
             records += contents.records().size();
-            if (records < KEPT_RECORDS) {
-                kept.put(number, contents);
+            if (records < MAX_CACHED_RECORDS) {
+                cached.put(number, contents);
             }
         }
         List<Applied> all = new ArrayList<>();
         for (long number : unread) {
-            PackContents known = kept.remove(number);
+            PackContents known = cached.remove(number);
             PackContents contents = known == null ? read(number) : known;
             index.applyCopies(contents.records());
             all.add(new Applied(
@@ -104,9 +104,9 @@ final class PackRecovery {
                     contents.isDamaged()));
         }
         for (Applied pack : all) {
-            index.settle(pack.number, pack.end, pack.state);
+            index.markComplete(pack.number, pack.end, pack.state);
             if (pack.isDamaged) {
-                index.noteDamage(pack.number);
+                index.markDamaged(pack.number);
             }
         }
     }
@@ -114,31 +114,31 @@ final class PackRecovery {
     /** A pack whose records have all been indexed. */
     private record Applied(long number, int end, State state, boolean isDamaged) {}
 
-    private Tally tally(long number) {
-        return index.packs().getOrDefault(number, Tally.NEW);
+    private PackStats stats(long number) {
+        return index.packs().getOrDefault(number, PackStats.NEW);
     }
 
     /** Fails if the index lists missing data, for example because the packs were restored from an older backup. */
-    private void refuseIfBehind(List<Long> numbers, Set<Long> gone) throws IOException {
-        for (long number : gone) {
-            if (tally(number).liveCopies() > 0) {
+    private void checkPacksMatchIndex(List<Long> numbers, Set<Long> missing) throws IOException {
+        for (long number : missing) {
+            if (stats(number).liveCopies() > 0) {
                 throw new IOException("Pack " + folder.path(number) + " is missing");
             }
         }
         for (long number : numbers) {
-            if (disk.size(folder.path(number)) < tally(number).mark()
-                    && tally(number).liveCopies() > 0) {
+            if (disk.size(folder.path(number)) < stats(number).mark()
+                    && stats(number).liveCopies() > 0) {
                 throw new IOException("Pack " + folder.path(number) + " is shorter than its indexed length");
             }
         }
     }
 
     private PackContents read(long number) throws IOException {
-        if (isOver.getAsBoolean()) {
+        if (isClosing.getAsBoolean()) {
             throw new IOException("The store is closing");
         }
         try (Disk.DiskFile file = disk.open(folder.path(number))) {
-            return PackContents.read(folder.format(number), file, tally(number).mark());
+            return PackContents.read(folder.format(number), file, stats(number).mark());
         }
     }
 
@@ -146,35 +146,35 @@ final class PackRecovery {
      * Rewrites the pack's tail in place. After a failed fsync, data may exist only in the page cache and be marked
      * clean, so that another fsync alone would not write it. Unreadable sectors are skipped.
      */
-    private void renewTail(long number, PackContents contents) throws IOException {
+    private void rewriteTail(long number, PackContents contents) throws IOException {
         if (contents.isClosed()) {
             return;
         }
         try (Disk.DiskFile file = disk.reopen(folder.path(number))) {
             long size = file.size();
             long at = contents.tail();
-            boolean renewed = at < size;
+            boolean rewritten = at < size;
             while (at < size) {
                 int length = (int) Math.min(PIECE_BYTES, size - at);
-                if (!renew(file, at, length)) {
+                if (!rewrite(file, at, length)) {
                     length = (int) Math.min(SECTOR_BYTES - at % SECTOR_BYTES, size - at);
-                    renew(file, at, length);
+                    rewrite(file, at, length);
                 }
                 at += length;
             }
-            if (renewed) {
+            if (rewritten) {
                 file.sync();
                 folder.sync();
             }
         }
     }
 
-    private static boolean renew(Disk.DiskFile file, long at, int length) throws IOException {
+    private static boolean rewrite(Disk.DiskFile file, long at, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         if (!PackReader.fill(file, at, bytes)) {
             return false;
         }
-        file.writeOver(bytes.flip(), at);
+        file.overwrite(bytes.flip(), at);
         return true;
     }
 }

@@ -37,17 +37,17 @@ final class PackWriter {
 
     private final FailStopDisk disk;
     private final PackFolder folder;
-    private final ReserveFile spare;
+    private final ReserveFile reserve;
     private final PackIndex index;
     private final PackLimits limits;
     private final Threads threads;
     private final Consumer<IOException> indexFailed;
 
     private final Deque<PendingAppend> queue = new ArrayDeque<>();
-    private final List<CompletableFuture<Void>> closings = new ArrayList<>();
+    private final List<CompletableFuture<Void>> closeRequests = new ArrayList<>();
     private boolean writing;
     /** The error for new appends once the writer has stopped. */
-    private @Nullable DataNodeException ended;
+    private @Nullable DataNodeException stopReason;
 
     private boolean indexHasFailed;
 
@@ -71,14 +71,14 @@ final class PackWriter {
     PackWriter(
             FailStopDisk disk,
             PackFolder folder,
-            ReserveFile spare,
+            ReserveFile reserve,
             PackIndex index,
             PackLimits limits,
             Threads threads,
             Consumer<IOException> indexFailed) {
         this.disk = disk;
         this.folder = folder;
-        this.spare = spare;
+        this.reserve = reserve;
         this.index = index;
         this.limits = limits;
         this.threads = threads;
@@ -90,29 +90,29 @@ final class PackWriter {
 
     /** Appends a record, and completes once the record is durable and indexed. An append cannot be canceled. */
     CompletionStage<PackLocation> append(PackRecord record, ByteBuffer body) {
-        PendingAppend order = new PendingAppend(record, body, new CompletableFuture<>());
+        PendingAppend pending = new PendingAppend(record, body, new CompletableFuture<>());
         synchronized (queue) {
-            if (ended != null) {
-                return CompletableFuture.failedStage(ended);
+            if (stopReason != null) {
+                return CompletableFuture.failedStage(stopReason);
             }
-            queue.add(order);
+            queue.add(pending);
             if (writing) {
-                return order.written;
+                return pending.written;
             }
             writing = true;
         }
         writeGroupOn(threads.first);
-        return order.written;
+        return pending.written;
     }
 
     /** Closes the current pack, so that later records go to a new one. */
     CompletionStage<Void> closePack() {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         synchronized (queue) {
-            if (ended != null) {
+            if (stopReason != null) {
                 return CompletableFuture.completedStage(null);
             }
-            closings.add(closed);
+            closeRequests.add(closed);
             if (writing) {
                 return closed;
             }
@@ -127,11 +127,11 @@ final class PackWriter {
         if (!group.isEmpty()) {
             write(group);
         }
-        closeIfAsked();
+        closeIfRequested();
         synchronized (queue) {
-            if (queue.isEmpty() && closings.isEmpty()) {
+            if (queue.isEmpty() && closeRequests.isEmpty()) {
                 writing = false;
-                if (ended != null) {
+                if (stopReason != null) {
                     idle.complete(null);
                 }
                 return;
@@ -140,18 +140,18 @@ final class PackWriter {
         writeGroupOn(threads.disk);
     }
 
-    private void closeIfAsked() {
-        List<CompletableFuture<Void>> asked;
+    private void closeIfRequested() {
+        List<CompletableFuture<Void>> requests;
         synchronized (queue) {
-            asked = List.copyOf(closings);
-            closings.clear();
+            requests = List.copyOf(closeRequests);
+            closeRequests.clear();
         }
         OpenPack open = pack;
-        if (!asked.isEmpty() && open != null && disk.failure().isEmpty()) {
+        if (!requests.isEmpty() && open != null && disk.failure().isEmpty()) {
             pack = null;
             close(open);
         }
-        asked.forEach(closed -> closed.complete(null));
+        requests.forEach(closed -> closed.complete(null));
     }
 
     private void writeGroupOn(Executor thread) {
@@ -167,9 +167,9 @@ final class PackWriter {
         long bytes = 0;
         synchronized (queue) {
             while (!queue.isEmpty() && group.size() < GROUP_RECORDS && bytes < GROUP_BYTES) {
-                PendingAppend order = queue.remove();
-                group.add(order);
-                bytes += order.record.bytes();
+                PendingAppend pending = queue.remove();
+                group.add(pending);
+                bytes += pending.record.bytes();
             }
         }
         return group;
@@ -179,12 +179,12 @@ final class PackWriter {
         List<Located> written;
         OpenPack target;
         try {
-            refuseIfEnded();
-            disk.refuseIfFailed();
+            checkIndexUsable();
+            disk.checkNotFailed();
             target = open();
             written = append(target, group);
         } catch (IOException | RuntimeException e) {
-            fail(group, asRefusal(e));
+            fail(group, asDataNodeException(e));
             return;
         }
         try {
@@ -194,7 +194,7 @@ final class PackWriter {
             return;
         }
         for (int i = 0; i < group.size(); i++) {
-            group.get(i).written.complete(written.get(i).place());
+            group.get(i).written.complete(written.get(i).location());
         }
         if (target.isFull(limits)) {
             pack = null;
@@ -203,17 +203,17 @@ final class PackWriter {
     }
 
     /** Fails the group if the index failed while the group was queued. */
-    private void refuseIfEnded() {
+    private void checkIndexUsable() {
         synchronized (queue) {
-            if (ended != null && indexHasFailed) {
-                throw ended;
+            if (stopReason != null && indexHasFailed) {
+                throw stopReason;
             }
         }
     }
 
     private OpenPack open() throws IOException {
         if (pack == null) {
-            pack = OpenPack.create(disk, folder, spare);
+            pack = OpenPack.create(disk, folder, reserve);
         }
         return pack;
     }
@@ -228,7 +228,7 @@ final class PackWriter {
         } catch (IOException | RuntimeException e) {
             pack = null;
             if (target.abandon() && disk.failure().isEmpty()) {
-                settle(target, State.UNFINISHED);
+                markComplete(target, State.UNFINISHED);
             }
             throw e;
         }
@@ -237,13 +237,13 @@ final class PackWriter {
     private void close(OpenPack full) {
         State state = full.finish() ? State.CLOSED : State.UNFINISHED;
         if (disk.failure().isEmpty()) {
-            settle(full, state);
+            markComplete(full, state);
         }
     }
 
-    private void settle(OpenPack full, State state) {
+    private void markComplete(OpenPack full, State state) {
         try {
-            index.settle(full.number(), full.end(), state);
+            index.markComplete(full.number(), full.end(), state);
         } catch (IOException e) {
             indexFailed(e);
         }
@@ -253,27 +253,27 @@ final class PackWriter {
         DataNodeException busy = new DataNodeException(Kind.BUSY, String.valueOf(e.getMessage()), e);
         synchronized (queue) {
             indexHasFailed = true;
-            ended = busy;
+            stopReason = busy;
         }
         indexFailed.accept(e);
         return busy;
     }
 
     private static void fail(List<PendingAppend> group, DataNodeException cause) {
-        group.forEach(order -> order.written.completeExceptionally(cause));
+        group.forEach(pending -> pending.written.completeExceptionally(cause));
     }
 
-    private static DataNodeException asRefusal(Exception e) {
+    private static DataNodeException asDataNodeException(Exception e) {
         return e instanceof DataNodeException known
                 ? known
                 : new DataNodeException(Kind.REFUSED, "Cannot write to a pack: " + e.getMessage(), e);
     }
 
     /** Rejects further appends, and completes once all queued appends have finished. */
-    CompletionStage<Void> end(DataNodeException why) {
+    CompletionStage<Void> stop(DataNodeException reason) {
         synchronized (queue) {
-            if (ended == null) {
-                ended = why;
+            if (stopReason == null) {
+                stopReason = reason;
             }
             if (!writing) {
                 idle.complete(null);
@@ -282,7 +282,7 @@ final class PackWriter {
         return idle;
     }
 
-    /** Closes the current pack so that the next start does not have to scan it. Call this after {@link #end}. */
+    /** Closes the current pack so that the next start does not have to scan it. Call this after {@link #stop}. */
     void finish() {
         if (pack != null && disk.failure().isEmpty() && !indexHasFailed) {
             close(pack);

@@ -66,8 +66,8 @@ public final class PackedChunk {
         return crcs;
     }
 
-    PackRecord record(Optional<PackLocation> ends) {
-        return new PackRecord(chunk, true, length, generation, ends, 0, crc32c);
+    PackRecord record(Optional<PackLocation> replaces) {
+        return new PackRecord(chunk, true, length, generation, replaces, 0, crc32c);
     }
 
     /** Returns the bytes that follow the record header. */

@@ -7,14 +7,14 @@ import org.apache.pekko.util.ByteString;
 /** A copy that has been read from its pack and fully verified. */
 public final class PackedCopy {
 
-    private final PackLocation place;
+    private final PackLocation location;
     private final PackRecord record;
     private final BlockCrcs crcs;
     private final byte[] bytes;
 
     /** @param bytes the whole record, header included */
-    PackedCopy(PackLocation place, PackRecord record, BlockCrcs crcs, byte[] bytes) {
-        this.place = place;
+    PackedCopy(PackLocation location, PackRecord record, BlockCrcs crcs, byte[] bytes) {
+        this.location = location;
         this.record = record;
         this.crcs = crcs;
         this.bytes = bytes;
@@ -47,12 +47,12 @@ public final class PackedCopy {
         return ByteString.fromArrayUnsafe(bytes, PackFile.RECORD_HEADER_BYTES + from, to - from);
     }
 
-    PackLocation place() {
-        return place;
+    PackLocation location() {
+        return location;
     }
 
     /** Returns the same data as a chunk that can be appended to another pack. */
-    PackedChunk again() {
+    PackedChunk toChunk() {
         return new PackedChunk(record.chunk(), record.generation(), record.length(), record.crc32c(), crcs, bytes);
     }
 }

@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The packed chunks of one data directory. Callers must hold the chunk's lock to {@link #write} or {@link #end} a copy.
+ * The packed chunks of one data directory. Callers must hold the chunk's lock to {@link #write} or {@link #delete} a copy.
  *
  * <p>While the packs are being loaded, at startup or after an index failure, all operations fail with BUSY. They never
  * report a copy as missing at that time, because repair would then discard good copies.
@@ -41,44 +41,44 @@ public final class Packs implements AutoCloseable {
     /** The time that startup waits for the packs to load. Recovery after a crash normally finishes well within it. */
     private static final long START_SECONDS = 20;
 
-    private static final int PACKS_OF_A_SPARE = 16;
+    private static final int RESERVE_DIVISOR = 16;
     /** Compaction leaves the pack size divided by this value free, so that deletes can still write tombstones. */
-    private static final int LEFT_FREE = 4;
+    private static final int HEADROOM_DIVISOR = 4;
 
     private final FailStopDisk disk;
     private final PackFolder folder;
     private final IndexRows.Source rows;
     private final PackLimits limits;
-    private final ChunkLocks claims;
+    private final ChunkLocks locks;
     private final DiskThreads threads;
     private final Store store;
     private final OpenPacks open;
     /** The thread for long-running work: recovery and compaction. */
-    private final DiskThreads own;
+    private final DiskThreads background;
 
     private final CountDownLatch closing = new CountDownLatch(1);
-    private final ReserveFile spare;
+    private final ReserveFile reserve;
     /** The compaction run in progress, if any. */
     private final AtomicReference<@Nullable Run> compaction = new AtomicReference<>();
 
     /** The bytes deleted since compaction last checked. The rate limit is raised by this amount to keep up. */
-    private final AtomicLong justEnded = new AtomicLong();
+    private final AtomicLong recentlyDeletedBytes = new AtomicLong();
 
     private final PackLifecycle lifecycle;
 
-    private Packs(Home home, FailStopDisk disk, ChunkLocks claims, DiskThreads threads, Store store)
+    private Packs(Config config, FailStopDisk disk, ChunkLocks locks, DiskThreads threads, Store store)
             throws IOException {
         this.disk = disk;
-        this.claims = claims;
+        this.locks = locks;
         this.threads = threads;
         this.store = store;
-        this.rows = home.rows;
-        this.limits = home.limits;
-        this.folder = new PackFolder(disk, home.directory, home.cluster, home.salt, home.numbersAbove);
+        this.rows = config.rows;
+        this.limits = config.limits;
+        this.folder = new PackFolder(disk, config.directory, config.cluster, config.salt, config.numbersAbove);
         this.open = new OpenPacks(disk, folder);
-        this.own = new DiskThreads("packs", 1);
-        this.spare = new ReserveFile(disk, home.directory, home.limits.bytes() / PACKS_OF_A_SPARE);
-        this.lifecycle = new PackLifecycle(disk, home, this::openSet, own);
+        this.background = new DiskThreads("packs", 1);
+        this.reserve = new ReserveFile(disk, config.directory, config.limits.bytes() / RESERVE_DIVISOR);
+        this.lifecycle = new PackLifecycle(disk, config, this::openSet, background);
     }
 
     /**
@@ -87,7 +87,7 @@ public final class Packs implements AutoCloseable {
      * @param directory an existing directory
      * @param numbersAbove a number greater than that of any pack that this directory has ever held
      */
-    public record Home(
+    public record Config(
             Path directory, UUID cluster, UUID salt, long numbersAbove, PackLimits limits, IndexRows.Source rows) {}
 
     /** Callbacks into the chunk store that owns the packs. */
@@ -97,27 +97,27 @@ public final class Packs implements AutoCloseable {
         void discard(Path pack);
 
         /** Verifies the copy again and, if it is corrupt, quarantines it and writes a tombstone. */
-        CompletionStage<Void> setAside(ChunkId chunk);
+        CompletionStage<Void> quarantine(ChunkId chunk);
 
         /** Throws if the data directory has disappeared, for example because the disk was unmounted. */
-        void refuseIfGone();
+        void checkDirectoryExists();
 
         /** Returns true if free space is low, so that compaction should also free packs with more live data. */
-        boolean isTight();
+        boolean isLowOnSpace();
 
         /** Returns true if the store rejects writes because it is full. Compaction is then not throttled. */
         boolean isFull();
     }
 
     /** Opens the packs. If loading them takes too long, returns early and continues in the background. */
-    public static Packs open(Home home, FailStopDisk disk, ChunkLocks claims, DiskThreads threads, Store store)
+    public static Packs open(Config config, FailStopDisk disk, ChunkLocks locks, DiskThreads threads, Store store)
             throws IOException {
-        Packs packs = new Packs(home, disk, claims, threads, store);
-        CompletableFuture<Void> started = packs.own
+        Packs packs = new Packs(config, disk, locks, threads, store);
+        CompletableFuture<Void> started = packs.background
                 .call(() -> {
                     packs.start();
                     // Create the reserve file now, because the disk may fill up before the first compaction.
-                    packs.spare.keep();
+                    packs.reserve.ensureCreated();
                     return (Void) null;
                 })
                 .toCompletableFuture();
@@ -126,9 +126,9 @@ public final class Packs implements AutoCloseable {
         } catch (TimeoutException e) {
             LOG.info(
                     "Still loading the packs in {}; their chunks are unavailable until loading finishes",
-                    home.directory);
+                    config.directory);
         } catch (ExecutionException e) {
-            LOG.warn("Cannot load the packs in {}; will retry", home.directory, e.getCause());
+            LOG.warn("Cannot load the packs in {}; will retry", config.directory, e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -141,7 +141,7 @@ public final class Packs implements AutoCloseable {
     }
 
     /** The index entry of a live copy. */
-    public record LiveRecord(ChunkId chunk, long generation, int length, PackLocation place) {}
+    public record LiveRecord(ChunkId chunk, long generation, int length, PackLocation location) {}
 
     /** Returns true if the packs accept writes. Until they do, the store writes small chunks as separate files. */
     public boolean isReady() {
@@ -149,51 +149,50 @@ public final class Packs implements AutoCloseable {
     }
 
     public Optional<LiveRecord> find(ChunkId chunk) {
-        return asking(index -> index.find(chunk))
-                .map(copy -> new LiveRecord(chunk, copy.generation(), copy.length(), copy.place()));
+        return queryIndex(index -> index.find(chunk))
+                .map(copy -> new LiveRecord(chunk, copy.generation(), copy.length(), copy.location()));
     }
 
     /** Reads and verifies the chunk's copy, or returns empty if there is none. */
     public Optional<PackedCopy> read(ChunkId chunk) throws CorruptChunkException {
         Optional<PackLocation> tried = Optional.empty();
         while (true) {
-            Optional<LiveRecord> standing = find(chunk);
-            if (standing.isEmpty()) {
+            Optional<LiveRecord> live = find(chunk);
+            if (live.isEmpty()) {
                 return Optional.empty();
             }
-            if (standing.map(LiveRecord::place).equals(tried)) {
-                store.refuseIfGone();
-                throw isWrong(standing.get(), "the pack does not exist");
+            if (live.map(LiveRecord::location).equals(tried)) {
+                store.checkDirectoryExists();
+                throw rebuildIndex(live.get(), "the pack does not exist");
             }
             try {
-                return Optional.of(read(standing.get()));
+                return Optional.of(read(live.get()));
             } catch (NoSuchFileException e) {
                 // Compaction moved the copy and removed its pack after the index lookup.
-                tried = standing.map(LiveRecord::place);
+                tried = live.map(LiveRecord::location);
             }
         }
     }
 
     /** Reads a copy. Throws {@link NoSuchFileException} if it has moved, which the chunk's lock prevents. */
-    public PackedCopy read(LiveRecord standing) throws NoSuchFileException, CorruptChunkException {
-        PackReader.Found found;
+    public PackedCopy read(LiveRecord live) throws NoSuchFileException, CorruptChunkException {
+        PackReader.ReadResult found;
         try {
-            found = open.reading(
-                    standing.place.pack(),
-                    file -> PackReader.read(
-                            folder.format(standing.place.pack()), file, standing.place, standing.length));
+            found = open.read(
+                    live.location.pack(),
+                    file -> PackReader.read(folder.format(live.location.pack()), file, live.location, live.length));
         } catch (NoSuchFileException e) {
             throw e;
         } catch (IOException e) {
-            throw new DataNodeException(Kind.REFUSED, standing.chunk + ": " + e.getMessage(), e);
+            throw new DataNodeException(Kind.REFUSED, live.chunk + ": " + e.getMessage(), e);
         }
         PackRecord record = found.record();
-        if (record != null && !record.chunk().equals(standing.chunk)) {
-            throw isWrong(standing, "that location holds chunk " + record.chunk());
+        if (record != null && !record.chunk().equals(live.chunk)) {
+            throw rebuildIndex(live, "that location holds chunk " + record.chunk());
         }
         PackedCopy copy = found.copy();
         if (copy == null) {
-            throw new CorruptChunkException(standing.place + ": " + found.fault());
+            throw new CorruptChunkException(live.location + ": " + found.fault());
         }
         return copy;
     }
@@ -202,14 +201,14 @@ public final class Packs implements AutoCloseable {
      * Returns the data and block checksums of a corrupt copy, with zeros in place of unreadable bytes. If any bytes are
      * unreadable, compaction later quarantines the pack, because the read error may be temporary, such as a bad cable.
      */
-    public ByteBuffer salvage(LiveRecord standing) {
-        ByteBuffer record = ByteBuffer.allocate(PackFile.copyBytes(standing.length));
+    public ByteBuffer salvage(LiveRecord live) {
+        ByteBuffer record = ByteBuffer.allocate(PackFile.copyBytes(live.length));
         try {
-            boolean whole = open.reading(standing.place.pack(), file -> {
+            boolean whole = open.read(live.location.pack(), file -> {
                 boolean all = true;
                 for (int at = 0; at < record.capacity(); at += PackFile.ALIGNMENT) {
                     ByteBuffer piece = ByteBuffer.allocate(PackFile.ALIGNMENT);
-                    if (PackReader.fill(file, (long) standing.place.offset() + at, piece)) {
+                    if (PackReader.fill(file, (long) live.location.offset() + at, piece)) {
                         record.put(at, piece.array());
                     } else {
                         all = false;
@@ -218,89 +217,88 @@ public final class Packs implements AutoCloseable {
                 return all;
             });
             if (!whole) {
-                asking(index -> {
-                    index.noteDamage(standing.place.pack());
+                queryIndex(index -> {
+                    index.markDamaged(live.location.pack());
                     return true;
                 });
             }
         } catch (IOException e) {
-            throw new DataNodeException(Kind.REFUSED, standing.chunk + ": " + e.getMessage(), e);
+            throw new DataNodeException(Kind.REFUSED, live.chunk + ": " + e.getMessage(), e);
         }
         return record.slice(PackFile.RECORD_HEADER_BYTES, record.capacity() - PackFile.RECORD_HEADER_BYTES);
     }
 
     /** Writes a chunk. Completes once the chunk is durable and the replaced copy is dead. */
     public CompletionStage<Void> write(PackedChunk chunk, Optional<LiveRecord> replaced) {
-        return append(chunk.record(replaced.map(LiveRecord::place)), chunk.body(), replaced);
+        return append(chunk.record(replaced.map(LiveRecord::location)), chunk.body(), replaced);
     }
 
     /** Deletes a copy. Completes once its tombstone is durable. */
-    public CompletionStage<Void> end(LiveRecord standing, long freedIndex) {
+    public CompletionStage<Void> delete(LiveRecord live, long freedIndex) {
         return append(
-                PackRecord.end(standing.chunk, freedIndex, standing.place),
-                ByteBuffer.allocate(0),
-                Optional.of(standing));
+                PackRecord.tombstone(live.chunk, freedIndex, live.location), ByteBuffer.allocate(0), Optional.of(live));
     }
 
-    private CompletionStage<Void> append(PackRecord record, ByteBuffer body, Optional<LiveRecord> ended) {
-        PackSet now = lifecycle.current();
-        if (now == null) {
+    private CompletionStage<Void> append(PackRecord record, ByteBuffer body, Optional<LiveRecord> deleted) {
+        PackSet set = lifecycle.current();
+        if (set == null) {
             return CompletableFuture.failedStage(lifecycle.busy());
         }
-        return now.writer
+        return set.writer
                 .append(record, body)
-                .thenAccept(place -> ended.ifPresent(gone -> justEnded.addAndGet(PackFile.copyBytes(gone.length))));
+                .thenAccept(location ->
+                        deleted.ifPresent(gone -> recentlyDeletedBytes.addAndGet(PackFile.copyBytes(gone.length))));
     }
 
     /** Returns up to {@code limit} chunks after {@code after}, in id order. */
     public List<ChunkId> page(Optional<ChunkId> after, int limit) {
-        return asking(index -> index.page(after, limit));
+        return queryIndex(index -> index.page(after, limit));
     }
 
     public long count() {
-        return asking(PackIndex::count);
+        return queryIndex(PackIndex::count);
     }
 
     /** Returns the space used by dead copies that compaction has not yet freed. */
-    public long endedBytes() {
-        PackSet now = lifecycle.current();
-        return now == null
+    public long deadBytes() {
+        PackSet set = lifecycle.current();
+        return set == null
                 ? 0
-                : now.index.packs().values().stream()
-                        .mapToLong(PackIndex.Tally::endedBytes)
+                : set.index.packs().values().stream()
+                        .mapToLong(PackIndex.PackStats::deadBytes)
                         .sum();
     }
 
     /** Deletes the reserve file, so that deletes can proceed on a full disk. */
-    public void giveSpare() {
-        spare.give();
+    public void releaseReserve() {
+        reserve.release();
     }
 
-    private interface Question<T> {
-        T ask(PackIndex index) throws IOException;
+    private interface IndexQuery<T> {
+        T run(PackIndex index) throws IOException;
     }
 
-    private <T> T asking(Question<T> question) {
-        PackSet now = lifecycle.current();
-        if (now == null) {
+    private <T> T queryIndex(IndexQuery<T> query) {
+        PackSet set = lifecycle.current();
+        if (set == null) {
             throw lifecycle.busy();
         }
         try {
-            return question.ask(now.index);
+            return query.run(set.index);
         } catch (IOException e) {
-            lifecycle.failed(now, e);
+            lifecycle.failed(set, e);
             throw lifecycle.busy();
         }
     }
 
     /** Starts a rebuild of an index that contradicts the packs, and returns the BUSY error for the caller to throw. */
-    private DataNodeException isWrong(LiveRecord standing, String why) {
-        PackSet now = lifecycle.current();
-        if (now != null) {
+    private DataNodeException rebuildIndex(LiveRecord live, String reason) {
+        PackSet set = lifecycle.current();
+        if (set != null) {
             lifecycle.failed(
-                    now,
+                    set,
                     IndexRows.FailedException.corrupt(
-                            "The index lists chunk " + standing.chunk + " in pack " + standing.place + ", but " + why));
+                            "The index lists chunk " + live.chunk + " in pack " + live.location + ", but " + reason));
         }
         return lifecycle.busy();
     }
@@ -308,7 +306,7 @@ public final class Packs implements AutoCloseable {
     /** Opens the packs on the background thread. A failure is retried before the next compaction. */
     private void start() {
         // The cause may be a full disk, so release the reserve and retry.
-        if (!lifecycle.start() && spare.give()) {
+        if (!lifecycle.start() && reserve.release()) {
             lifecycle.start();
         }
     }
@@ -321,13 +319,13 @@ public final class Packs implements AutoCloseable {
                 new PackWriter(
                         disk,
                         folder,
-                        spare,
+                        reserve,
                         index,
                         limits,
-                        new PackWriter.Threads(threads, threads::behindLaneOrNow),
+                        new PackWriter.Threads(threads, threads::deferOrRun),
                         indexFailed),
                 new PackWriter(
-                        disk, folder, spare, index, limits, new PackWriter.Threads(threads, threads), indexFailed));
+                        disk, folder, reserve, index, limits, new PackWriter.Threads(threads, threads), indexFailed));
     }
 
     /** One run of compaction. The unthrottled mode belongs to the run, so it cannot outlast the run. */
@@ -342,9 +340,9 @@ public final class Packs implements AutoCloseable {
     }
 
     private CompletionStage<Void> compact(boolean unthrottled) {
-        Run mine = new Run();
-        mine.unthrottled = unthrottled;
-        Run running = compaction.compareAndExchange(null, mine);
+        Run run = new Run();
+        run.unthrottled = unthrottled;
+        Run running = compaction.compareAndExchange(null, run);
         if (running != null) {
             if (unthrottled) {
                 running.unthrottled = true;
@@ -352,73 +350,74 @@ public final class Packs implements AutoCloseable {
             return running.done;
         }
         try {
-            own.execute(() -> {
+            background.execute(() -> {
                 try {
                     start();
-                    spare.keep();
-                    free(mine);
+                    reserve.ensureCreated();
+                    free(run);
                 } finally {
                     compaction.set(null);
-                    mine.done.complete(null);
+                    run.done.complete(null);
                 }
             });
         } catch (RejectedExecutionException closed) {
             compaction.set(null);
-            mine.done.complete(null);
+            run.done.complete(null);
         }
-        return mine.done;
+        return run.done;
     }
 
     /** Compacts without throttling. The packs that are being written are closed first, so that they are included. */
     public CompletionStage<Void> compactAll() {
-        PackSet now = lifecycle.current();
-        CompletionStage<Void> closed = now == null || endedBytes() == 0
+        PackSet set = lifecycle.current();
+        CompletionStage<Void> closed = set == null || deadBytes() == 0
                 ? CompletableFuture.completedStage(null)
-                : now.writer.closePack().thenCompose(done -> now.mover.closePack());
+                : set.writer.closePack().thenCompose(done -> set.mover.closePack());
         // The first call may join a run that began before the latest packs existed.
         return closed.thenCompose(done -> compact(true)).thenCompose(done -> compact(true));
     }
 
     private void free(Run run) {
-        PackSet now = lifecycle.current();
-        if (now == null || disk.failure().isPresent()) {
+        PackSet set = lifecycle.current();
+        if (set == null || disk.failure().isPresent()) {
             return;
         }
         try {
-            new PackCompaction(now, folder, limits, claims, threads, store).run(new Steady(now, run));
+            new PackCompaction(set, folder, limits, locks, threads, store).run(new RateLimit(set, run));
         } catch (IOException | DataNodeException | CompletionException e) {
             LOG.info("Compaction of {} stopped early: {}", folder, e.getMessage());
             if (FlareException.unwrap(e) instanceof IndexRows.FailedException failure) {
-                lifecycle.failed(now, failure);
+                lifecycle.failed(set, failure);
             }
         }
     }
 
     /** Limits the rate of compaction in favor of client I/O, unless the disk is full. */
-    private final class Steady implements PackCompaction.Pace {
+    private final class RateLimit implements PackCompaction.Throttle {
 
-        private final PackSet of;
+        private final PackSet set;
         private final Run run;
 
-        Steady(PackSet of, Run run) {
-            this.of = of;
+        RateLimit(PackSet set, Run run) {
+            this.set = set;
             this.run = run;
         }
 
         @Override
         public boolean isShortOfSpace() {
-            return run.unthrottled || store.isTight();
+            return run.unthrottled || store.isLowOnSpace();
         }
 
         @Override
-        public void moved(long bytes) {
-            long ahead = bytes - justEnded.getAndSet(0);
+        public void onMoved(long bytes) {
+            long ahead = bytes - recentlyDeletedBytes.getAndSet(0);
             if (ahead <= 0 || run.unthrottled || store.isFull()) {
                 return;
             }
             try {
                 boolean closed = closing.await(
-                        ahead * TimeUnit.SECONDS.toMicros(1) / limits.movedBytesASecond(), TimeUnit.MICROSECONDS);
+                        ahead * TimeUnit.SECONDS.toMicros(1) / limits.compactionBytesPerSecond(),
+                        TimeUnit.MICROSECONDS);
                 LOG.trace("Moved {} bytes, closed: {}", bytes, closed);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -426,15 +425,15 @@ public final class Packs implements AutoCloseable {
         }
 
         @Override
-        public boolean isOver() {
+        public boolean shouldStop() {
             return closing.getCount() == 0
-                    || lifecycle.current() != of
+                    || lifecycle.current() != set
                     || disk.failure().isPresent();
         }
 
         @Override
-        public boolean hasRoom(long bytes) {
-            return disk.usableBytes() >= bytes + limits.bytes() / LEFT_FREE;
+        public boolean hasSpaceFor(long bytes) {
+            return disk.usableBytes() >= bytes + limits.bytes() / HEADROOM_DIVISOR;
         }
     }
 
@@ -443,7 +442,7 @@ public final class Packs implements AutoCloseable {
     public void close() {
         lifecycle.beginClosing();
         closing.countDown();
-        own.close();
+        background.close();
         lifecycle.close();
         open.close();
     }

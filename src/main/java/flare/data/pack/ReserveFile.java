@@ -19,7 +19,7 @@ final class ReserveFile {
     private static final Logger LOG = LoggerFactory.getLogger(ReserveFile.class);
     private static final int PIECE_BYTES = 64 * 1024;
     /** The file is created only if the free space is at least this many times its size. */
-    private static final int TIMES_FREE = 8;
+    private static final int MIN_FREE_FACTOR = 8;
 
     private final FailStopDisk disk;
     private final Path directory;
@@ -34,11 +34,11 @@ final class ReserveFile {
     }
 
     /** Creates the reserve file if it is missing and there is enough free space. */
-    synchronized void keep() {
-        if (disk.failure().isPresent() || disk.exists(file) || disk.usableBytes() < (long) bytes * TIMES_FREE) {
+    synchronized void ensureCreated() {
+        if (disk.failure().isPresent() || disk.exists(file) || disk.usableBytes() < (long) bytes * MIN_FREE_FACTOR) {
             return;
         }
-        try (Disk.DiskFile spare = disk.create(file)) {
+        try (Disk.DiskFile reserve = disk.create(file)) {
             // Write random data, because a compressing file system would not allocate space for zeros.
             SplittableRandom random = new SplittableRandom();
             byte[] piece = new byte[PIECE_BYTES];
@@ -46,18 +46,18 @@ final class ReserveFile {
                 random.nextBytes(piece);
                 ByteBuffer next = ByteBuffer.wrap(piece, 0, Math.min(left, PIECE_BYTES));
                 while (next.hasRemaining()) {
-                    spare.write(next);
+                    reserve.write(next);
                 }
             }
-            spare.sync();
+            reserve.sync();
         } catch (IOException | DataNodeException e) {
             LOG.info("Cannot reserve space for deletes in {}: {}", directory, e.getMessage());
-            give();
+            release();
         }
     }
 
     /** Deletes the reserve file, and returns true if that freed any space. */
-    synchronized boolean give() {
+    synchronized boolean release() {
         if (disk.failure().isPresent() || !disk.exists(file)) {
             return false;
         }

@@ -55,7 +55,7 @@ public final class RocksRows implements IndexRows {
     private final WriteOptions unlogged = own(new WriteOptions().setDisableWAL(true));
     private final RocksDB db;
     /** Prevents calls into RocksDB during and after close, which would crash the JVM. */
-    private final ReadWriteLock using = new ReentrantReadWriteLock();
+    private final ReadWriteLock closeLock = new ReentrantReadWriteLock();
 
     private boolean closed;
 
@@ -130,26 +130,26 @@ public final class RocksRows implements IndexRows {
         };
     }
 
-    private static IOException failure(String what, RocksDBException e) {
+    private static IOException failure(String operation, RocksDBException e) {
         boolean corrupt = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
-        return new FailedException("Cannot " + what + " the pack index: " + e.getMessage(), corrupt, e);
+        return new FailedException("Cannot " + operation + " the pack index: " + e.getMessage(), corrupt, e);
     }
 
     private interface Use<T> {
         T with(RocksDB rows) throws RocksDBException;
     }
 
-    private <T extends @Nullable Object> T use(String what, Use<T> use) throws IOException {
-        using.readLock().lock();
+    private <T extends @Nullable Object> T use(String operation, Use<T> use) throws IOException {
+        closeLock.readLock().lock();
         try {
             if (closed) {
                 throw new IOException("The pack index is closed");
             }
             return use.with(db);
         } catch (RocksDBException e) {
-            throw failure(what, e);
+            throw failure(operation, e);
         } finally {
-            using.readLock().unlock();
+            closeLock.readLock().unlock();
         }
     }
 
@@ -205,7 +205,7 @@ public final class RocksRows implements IndexRows {
 
     @Override
     public void close() {
-        using.writeLock().lock();
+        closeLock.writeLock().lock();
         try {
             if (!closed) {
                 closed = true;
@@ -213,7 +213,7 @@ public final class RocksRows implements IndexRows {
                 owned.forEach(AbstractNativeReference::close);
             }
         } finally {
-            using.writeLock().unlock();
+            closeLock.writeLock().unlock();
         }
     }
 }

@@ -51,7 +51,7 @@ final class ChunkFiles {
      * Verifies the file again first, because the reader that found it corrupt held no lock and it may have been
      * replaced.
      */
-    void setAsideIfStillCorrupt(ChunkId chunk) {
+    void quarantineIfStillCorrupt(ChunkId chunk) {
         try (ChunkReader reader = open(chunk)) {
             reader.verify();
         } catch (CorruptChunkException e) {
@@ -71,9 +71,9 @@ final class ChunkFiles {
     }
 
     /** Durably renames the synced temporary file to its final name, unless the same copy already exists. */
-    void place(Path temporary, IncomingCopy arrival) {
-        ChunkId chunk = arrival.chunk();
-        if (exists(chunk) && standsAlready(arrival)) {
+    void install(Path temporary, IncomingCopy incoming) {
+        ChunkId chunk = incoming.chunk();
+        if (exists(chunk) && keepExisting(incoming)) {
             discard(temporary);
             return;
         }
@@ -87,17 +87,17 @@ final class ChunkFiles {
      * Returns true if the existing file is the same copy, and makes sure that it is durable. Returns false if the file
      * may be replaced or has been quarantined. Throws CONFLICT if it differs and is not older.
      */
-    boolean standsAlready(IncomingCopy arrival) {
-        ChunkId chunk = arrival.chunk();
-        try (ChunkReader standing = open(chunk)) {
-            standing.verify();
-            switch (arrival.judge(standing.generation(), standing.receipt(), standing.crcs())) {
-                case STANDS -> {
-                    standing.sync();
+    boolean keepExisting(IncomingCopy incoming) {
+        ChunkId chunk = incoming.chunk();
+        try (ChunkReader existing = open(chunk)) {
+            existing.verify();
+            switch (incoming.compareWith(existing.generation(), existing.receipt(), existing.crcs())) {
+                case KEPT -> {
+                    existing.sync();
                     disk.syncDirectory(fanOut(chunk));
                     return true;
                 }
-                case DIFFERS -> setAside(chunk, arrival.difference());
+                case DIFFERS -> setAside(chunk, incoming.difference());
                 case REPLACED -> {
                     // The caller replaces the file.
                 }
@@ -115,7 +115,7 @@ final class ChunkFiles {
     boolean delete(ChunkId chunk, long freedIndex, Trash trash) {
         Path file = layout.file(chunk);
         if (!disk.exists(file)) {
-            directory.refuseIfGone();
+            directory.checkExists();
             return true;
         }
         try {
@@ -135,14 +135,14 @@ final class ChunkFiles {
 
     /** Moves the chunk's file to the trash. */
     void discard(ChunkId chunk, Trash trash) {
-        trash.take(layout.file(chunk));
+        trash.add(layout.file(chunk));
         disk.syncDirectory(fanOut(chunk));
     }
 
     /** Quarantines the file instead of deleting it, because it may be all that remains of the chunk. */
     private void setAside(ChunkId chunk, Exception reason) {
-        Path aside = aside(chunk, reason);
-        disk.rename(layout.file(chunk), aside);
+        Path target = quarantinePath(chunk, reason);
+        disk.rename(layout.file(chunk), target);
         setAside.incrementAndGet();
         disk.syncDirectory(fanOut(chunk));
     }
@@ -152,7 +152,8 @@ final class ChunkFiles {
      *
      * @param content the data, followed by its block checksums
      */
-    void keepAside(ChunkFile.Header header, int length, ByteBuffer content, Exception reason) throws IOException {
+    void quarantineRemains(ChunkFile.Header header, int length, ByteBuffer content, Exception reason)
+            throws IOException {
         ChunkId chunk = header.chunk();
         Path temporary = layout.temporary().resolve(StoreLayout.name(chunk) + "-" + uniqueNames.get());
         ByteBuffer table = content.slice(length, ChunkFile.tableBytes(length));
@@ -166,15 +167,16 @@ final class ChunkFiles {
             }
             file.sync();
         }
-        disk.rename(temporary, aside(chunk, reason));
+        disk.rename(temporary, quarantinePath(chunk, reason));
         setAside.incrementAndGet();
         disk.syncDirectory(fanOut(chunk));
     }
 
-    private Path aside(ChunkId chunk, Exception reason) {
-        Path aside = layout.aside(chunk, uniqueNames.get());
-        LOG.warn("Quarantining the copy of chunk {} in {} as {}: {}", chunk, layout.root(), aside, reason.getMessage());
-        return aside;
+    private Path quarantinePath(ChunkId chunk, Exception reason) {
+        Path target = layout.quarantineFile(chunk, uniqueNames.get());
+        LOG.warn(
+                "Quarantining the copy of chunk {} in {} as {}: {}", chunk, layout.root(), target, reason.getMessage());
+        return target;
     }
 
     /** Returns the number of quarantined files: those found by the last directory scan plus those added since. */
@@ -182,7 +184,7 @@ final class ChunkFiles {
         return setAside.get();
     }
 
-    void sawSetAside(long files) {
+    void setQuarantinedCount(long files) {
         setAside.set(files);
     }
 

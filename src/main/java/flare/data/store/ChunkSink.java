@@ -64,8 +64,8 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
 
         private final CompletableFuture<CopyReceipt> result;
         private @Nullable ChunkWriter writer;
-        private List<ByteString> gathered = new ArrayList<>();
-        private int gatheredBytes;
+        private List<ByteString> buffered = new ArrayList<>();
+        private int bufferedBytes;
         private boolean diskBusy;
         private boolean upstreamFinished;
         private boolean ended;
@@ -77,8 +77,8 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
                 @Override
                 public void onPush() {
                     ByteString piece = grab(in);
-                    gathered.add(piece);
-                    gatheredBytes += piece.size();
+                    buffered.add(piece);
+                    bufferedBytes += piece.size();
                     proceed();
                 }
 
@@ -101,17 +101,17 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
             try {
                 writer = begin.get();
                 pull(in);
-            } catch (RuntimeException refusal) {
-                fail(refusal);
+            } catch (RuntimeException rejected) {
+                fail(rejected);
             }
         }
 
         private void proceed() {
             if (!diskBusy && upstreamFinished) {
-                List<ByteString> rest = take();
+                List<ByteString> rest = drainBuffer();
                 onDisk(target -> target.commit(rest), this::complete);
-            } else if (!diskBusy && gatheredBytes > ChunkWriter.WRITE_BYTES) {
-                List<ByteString> pieces = take();
+            } else if (!diskBusy && bufferedBytes > ChunkWriter.WRITE_BYTES) {
+                List<ByteString> pieces = drainBuffer();
                 onDisk(
                         target -> {
                             target.append(pieces);
@@ -119,15 +119,15 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
                         },
                         written -> proceed());
             }
-            if (!upstreamFinished && gatheredBytes <= ChunkWriter.WRITE_BYTES && !hasBeenPulled(in)) {
+            if (!upstreamFinished && bufferedBytes <= ChunkWriter.WRITE_BYTES && !hasBeenPulled(in)) {
                 pull(in);
             }
         }
 
-        private List<ByteString> take() {
-            List<ByteString> taken = gathered;
-            gathered = new ArrayList<>();
-            gatheredBytes = 0;
+        private List<ByteString> drainBuffer() {
+            List<ByteString> taken = buffered;
+            buffered = new ArrayList<>();
+            bufferedBytes = 0;
             return taken;
         }
 
@@ -165,17 +165,17 @@ final class ChunkSink extends GraphStageWithMaterializedValue<SinkShape<ByteStri
         }
 
         private void fail(Throwable cause) {
-            giveUp(cause);
+            abort(cause);
             failStage(cause);
         }
 
         @Override
         public void postStop() {
-            giveUp(new AbruptStageTerminationException(this));
+            abort(new AbruptStageTerminationException(this));
         }
 
         /** Aborts the write. The result fails only after the temporary file has been deleted. */
-        private void giveUp(Throwable cause) {
+        private void abort(Throwable cause) {
             if (ended) {
                 return;
             }

@@ -84,7 +84,7 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
             setHandler(out, new AbstractOutHandler() {
                 @Override
                 public void onPull() {
-                    pushWhatIsReady();
+                    pushIfReady();
                 }
             });
         }
@@ -94,13 +94,13 @@ final class ChunkSource extends GraphStage<SourceShape<ByteString>> {
             arrived = createAsyncCallback(pieces -> {
                 reading = false;
                 ready.addAll(pieces);
-                pushWhatIsReady();
+                pushIfReady();
             });
             failed = createAsyncCallback(this::failStage);
             readAhead();
         }
 
-        private void pushWhatIsReady() {
+        private void pushIfReady() {
             if (!ready.isEmpty() && isAvailable(out)) {
                 push(out, ready.remove());
                 if (ready.isEmpty()) {

@@ -42,10 +42,10 @@ public interface ChunkStore extends AutoCloseable {
     void packSmallChunks();
 
     /** Writes one copy. A failed or canceled stream leaves nothing behind. */
-    Sink<ByteString, CompletionStage<CopyReceipt>> write(ChunkId chunk, WriteOrder order);
+    Sink<ByteString, CompletionStage<CopyReceipt>> write(ChunkId chunk, WriteSpec spec);
 
     /** Writes one copy that is already in memory. */
-    CompletionStage<CopyReceipt> write(ChunkId chunk, WriteOrder order, ByteString whole);
+    CompletionStage<CopyReceipt> write(ChunkId chunk, WriteSpec spec, ByteString whole);
 
     /** See {@link DataNode#get}. */
     CompletionStage<CopyContent> read(ChunkId chunk, int firstBlock, int blocks);
@@ -68,7 +68,7 @@ public interface ChunkStore extends AutoCloseable {
      * Returns the number of quarantined copies. It is recounted after startup and during each inventory, so it
      * decreases when an operator removes the files.
      */
-    long setAside();
+    long quarantinedCount();
 
     /** Returns true while the pack index is being rebuilt or cannot be opened. Returns false if the disk has failed. */
     boolean isWaitingForPacks();
@@ -92,16 +92,16 @@ public interface ChunkStore extends AutoCloseable {
      * @param crc32c the checksum of the data, if it is known in advance
      * @param generation 0 for an uploaded copy, or the log index of the PENDING row for a pulled copy
      */
-    record WriteOrder(long length, OptionalInt crc32c, long generation) {
+    record WriteSpec(long length, OptionalInt crc32c, long generation) {
 
-        public WriteOrder {
+        public WriteSpec {
             if (length < -1 || generation < 0) {
                 throw new IllegalArgumentException("Invalid length " + length + " or generation " + generation);
             }
         }
 
-        public static WriteOrder upload(long length) {
-            return new WriteOrder(length, OptionalInt.empty(), 0);
+        public static WriteSpec upload(long length) {
+            return new WriteSpec(length, OptionalInt.empty(), 0);
         }
     }
 

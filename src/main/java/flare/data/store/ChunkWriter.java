@@ -13,7 +13,7 @@ import flare.data.disk.FailStopDisk;
 import flare.data.pack.PackedChunk;
 import flare.data.store.ChunkFile.Footer;
 import flare.data.store.ChunkFile.Header;
-import flare.data.store.ChunkStore.WriteOrder;
+import flare.data.store.ChunkStore.WriteSpec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -51,8 +51,8 @@ final class ChunkWriter {
     private final FailStopDisk disk;
     private final Supplier<Path> temporaries;
     private final Header header;
-    private final WriteOrder order;
-    private final Placing placing;
+    private final WriteSpec spec;
+    private final Installer installer;
 
     private final CRC32C crc = new CRC32C();
     private int[] crcs = new int[8];
@@ -67,40 +67,40 @@ final class ChunkWriter {
     private @Nullable Path temporary;
 
     /** True while the store is installing the copy, during which the write cannot be aborted. */
-    private boolean placed;
+    private boolean installing;
 
     private boolean ended;
 
     /** @param temporaries supplies a unique path for the temporary file */
-    ChunkWriter(FailStopDisk disk, Supplier<Path> temporaries, Header header, WriteOrder order, Placing placing) {
+    ChunkWriter(FailStopDisk disk, Supplier<Path> temporaries, Header header, WriteSpec spec, Installer installer) {
         this.disk = disk;
         this.temporaries = temporaries;
         this.header = header;
-        this.order = order;
-        this.placing = placing;
+        this.spec = spec;
+        this.installer = installer;
     }
 
     /** Callbacks through which the store installs a finished copy. */
-    interface Placing {
+    interface Installer {
 
         /** Returns the destination for small chunks, or empty if packs are unavailable. */
-        Optional<PackPlacing> packs();
+        Optional<PackInstaller> packs();
 
         /** Returns true if the file should be written with direct I/O. */
-        boolean isPastCache();
+        boolean useDirectIo();
 
         /** Durably renames the synced file to its final name, unless the same copy already exists. */
-        CompletionStage<Void> place(Path temporary, IncomingCopy arrival);
+        CompletionStage<Void> install(Path temporary, IncomingCopy incoming);
 
         /** Called when the write has ended, whether it succeeded or not. */
         void ended(long bytesWritten);
     }
 
     /** The destination for small chunks. */
-    interface PackPlacing {
+    interface PackInstaller {
 
         /** Durably appends the chunk to a pack, unless the same copy already exists. */
-        CompletionStage<Void> place(PackedChunk chunk, IncomingCopy arrival);
+        CompletionStage<Void> install(PackedChunk chunk, IncomingCopy incoming);
     }
 
     synchronized void append(List<ByteString> pieces) {
@@ -109,12 +109,12 @@ final class ChunkWriter {
         }
         ByteBuffer buffer = takeBuffer();
         try {
-            Disk.DiskFile out = opened(buffer);
+            Disk.DiskFile out = openFile(buffer);
             appendTo(out, buffer, pieces);
             drainWholeBlocks(out, buffer);
         } catch (IOException | RuntimeException e) {
             abort();
-            throw asRefusal(e);
+            throw asUnchecked(e);
         } finally {
             IDLE_BUFFERS.addFirst(buffer);
         }
@@ -126,13 +126,13 @@ final class ChunkWriter {
             throw new DataNodeException(Kind.REFUSED, "The write of chunk " + header.chunk() + " was aborted");
         }
         try {
-            Optional<PackPlacing> packs = isSmall(pieces) ? placing.packs() : Optional.empty();
+            Optional<PackInstaller> packs = isSmall(pieces) ? installer.packs() : Optional.empty();
             CompletionStage<CopyReceipt> receipt = packs.isPresent() ? pack(pieces, packs.get()) : write(pieces);
-            placed = true;
+            installing = true;
             return receipt.whenComplete((done, failure) -> ended(failure != null));
         } catch (IOException | RuntimeException e) {
             abort();
-            throw asRefusal(e);
+            throw asUnchecked(e);
         }
     }
 
@@ -140,25 +140,26 @@ final class ChunkWriter {
         return file == null && pieces.stream().mapToLong(ByteString::size).sum() <= PackedChunk.MAX_LENGTH;
     }
 
-    private CompletionStage<CopyReceipt> pack(List<ByteString> pieces, PackPlacing packs) {
+    private CompletionStage<CopyReceipt> pack(List<ByteString> pieces, PackInstaller packs) {
         PackedChunk chunk = PackedChunk.of(header.chunk(), header.generation(), pieces);
         length = chunk.length();
-        refuseIfLonger(order.length() < 0 ? PackedChunk.MAX_LENGTH : order.length());
+        checkLength(spec.length() < 0 ? PackedChunk.MAX_LENGTH : spec.length());
         CopyReceipt receipt = new CopyReceipt(length, chunk.crc32c());
-        refuseUnlessAsOrdered(receipt);
-        return packs.place(chunk, new IncomingCopy(header, receipt, chunk.crcs()))
+        checkMatchesSpec(receipt);
+        return packs.install(chunk, new IncomingCopy(header, receipt, chunk.crcs()))
                 .thenApply(durable -> receipt);
     }
 
     private CompletionStage<CopyReceipt> write(List<ByteString> pieces) throws IOException {
         ByteBuffer buffer = takeBuffer();
         try {
-            Disk.DiskFile out = opened(buffer);
+            Disk.DiskFile out = openFile(buffer);
             appendTo(out, buffer, pieces);
             CopyReceipt receipt = finish(out, buffer);
             file = null;
             out.close();
-            return placing.place(Objects.requireNonNull(temporary), new IncomingCopy(header, receipt, table()))
+            return installer
+                    .install(Objects.requireNonNull(temporary), new IncomingCopy(header, receipt, table()))
                     .thenApply(durable -> receipt);
         } finally {
             IDLE_BUFFERS.addFirst(buffer);
@@ -166,7 +167,7 @@ final class ChunkWriter {
     }
 
     private synchronized void ended(boolean failed) {
-        placed = false;
+        installing = false;
         if (failed) {
             abort();
         } else {
@@ -183,7 +184,7 @@ final class ChunkWriter {
 
     /** Deletes the temporary file. Does nothing if the copy has been committed. */
     synchronized void abort() {
-        if (ended || placed) {
+        if (ended || installing) {
             return;
         }
         try {
@@ -203,13 +204,13 @@ final class ChunkWriter {
 
     private void end() {
         ended = true;
-        placing.ended(length);
+        installer.ended(length);
     }
 
-    private Disk.DiskFile opened(ByteBuffer buffer) {
+    private Disk.DiskFile openFile(ByteBuffer buffer) {
         if (file == null) {
             temporary = temporaries.get();
-            file = placing.isPastCache() ? disk.createLarge(temporary) : disk.create(temporary);
+            file = installer.useDirectIo() ? disk.createLarge(temporary) : disk.create(temporary);
             CHUNK_TEMPORARY_CREATED.reached();
             buffer.put(header.encode());
         }
@@ -220,7 +221,7 @@ final class ChunkWriter {
     private void appendTo(Disk.DiskFile out, ByteBuffer buffer, List<ByteString> pieces) throws IOException {
         for (ByteString piece : pieces) {
             length += piece.size();
-            refuseIfLonger(order.length() < 0 ? ChunkFile.MAX_LENGTH : order.length());
+            checkLength(spec.length() < 0 ? ChunkFile.MAX_LENGTH : spec.length());
             for (ByteBuffer bytes : piece.getByteBuffers()) {
                 while (bytes.hasRemaining()) {
                     if (!buffer.hasRemaining()) {
@@ -263,7 +264,7 @@ final class ChunkWriter {
         }
         BlockCrcs table = table();
         CopyReceipt receipt = new CopyReceipt(length, table.fold(length));
-        refuseUnlessAsOrdered(receipt);
+        checkMatchesSpec(receipt);
         ByteBuffer encoded = ChunkFile.encodeTable(table);
         Footer footer = new Footer(length, receipt.crc32c(), ChunkFile.crc32c(encoded), header.crc());
         if (buffer.remaining() < encoded.remaining() + ChunkFile.FOOTER_BYTES) {
@@ -296,29 +297,29 @@ final class ChunkWriter {
         buffer.clear();
     }
 
-    private void refuseIfLonger(long bound) {
-        if (length > bound) {
+    private void checkLength(long limit) {
+        if (length > limit) {
             throw new DataNodeException(
-                    Kind.CHECKSUM_MISMATCH, header.chunk() + ": received more than the limit of " + bound + " bytes");
+                    Kind.CHECKSUM_MISMATCH, header.chunk() + ": received more than the limit of " + limit + " bytes");
         }
     }
 
-    private void refuseUnlessAsOrdered(CopyReceipt receipt) {
-        if (order.length() >= 0 && receipt.length() != order.length()) {
+    private void checkMatchesSpec(CopyReceipt receipt) {
+        if (spec.length() >= 0 && receipt.length() != spec.length()) {
             throw new DataNodeException(
                     Kind.CHECKSUM_MISMATCH,
-                    header.chunk() + ": expected " + order.length() + " bytes, found " + receipt.length());
+                    header.chunk() + ": expected " + spec.length() + " bytes, found " + receipt.length());
         }
-        if (order.crc32c().isPresent() && order.crc32c().getAsInt() != receipt.crc32c()) {
+        if (spec.crc32c().isPresent() && spec.crc32c().getAsInt() != receipt.crc32c()) {
             throw new DataNodeException(
                     Kind.CHECKSUM_MISMATCH,
                     String.format(
                             "%s: expected CRC32C %08x, found %08x",
-                            header.chunk(), order.crc32c().getAsInt(), receipt.crc32c()));
+                            header.chunk(), spec.crc32c().getAsInt(), receipt.crc32c()));
         }
     }
 
-    private RuntimeException asRefusal(Exception e) {
+    private RuntimeException asUnchecked(Exception e) {
         return e instanceof RuntimeException runtime
                 ? runtime
                 : new DataNodeException(Kind.REFUSED, header.chunk() + ": " + e.getMessage(), e);

@@ -9,7 +9,7 @@ import flare.data.disk.FailStopDisk;
 import flare.data.pack.PackedChunk;
 import flare.data.pack.Packs;
 import flare.data.store.ChunkFile.Header;
-import flare.data.store.ChunkStore.WriteOrder;
+import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.ChunkId;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.apache.pekko.util.ByteString;
 final class ChunkWrites {
 
     /** The minimum size for direct I/O. Smaller chunks gain little from it and are often read soon after a write. */
-    private static final long PAST_CACHE_BYTES = 4 * 1024 * 1024;
+    private static final long DIRECT_IO_MIN_BYTES = 4 * 1024 * 1024;
 
     private final FailStopDisk disk;
     private final StoreDirectory directory;
@@ -58,25 +58,24 @@ final class ChunkWrites {
         this.slots = new Semaphore(settings.maxWrites());
     }
 
-    Sink<ByteString, CompletionStage<CopyReceipt>> sink(ChunkId chunk, WriteOrder order) {
-        return Sink.fromGraph(new ChunkSink(() -> begin(chunk, order), threads));
+    Sink<ByteString, CompletionStage<CopyReceipt>> sink(ChunkId chunk, WriteSpec spec) {
+        return Sink.fromGraph(new ChunkSink(() -> begin(chunk, spec), threads));
     }
 
     /** Writes a copy that is already in memory. */
-    CompletionStage<CopyReceipt> write(ChunkId chunk, WriteOrder order, ByteString whole) {
+    CompletionStage<CopyReceipt> write(ChunkId chunk, WriteSpec spec, ByteString whole) {
         if (whole.size() > PackedChunk.MAX_LENGTH || packs().isEmpty()) {
-            return threads.call(() -> begin(chunk, order).commit(List.of(whole)))
-                    .thenCompose(Function.identity());
+            return threads.call(() -> begin(chunk, spec).commit(List.of(whole))).thenCompose(Function.identity());
         }
         ChunkWriter writer;
         try {
             // Admit the write before queueing it, so that the concurrency limit also covers queued writes.
-            writer = begin(chunk, order);
+            writer = begin(chunk, spec);
         } catch (RuntimeException e) {
             return CompletableFuture.failedStage(e);
         }
-        return threads.callInLane(() -> writer.commit(List.of(whole)))
-                .whenComplete((placing, failure) -> {
+        return threads.callSerially(() -> writer.commit(List.of(whole)))
+                .whenComplete((committed, failure) -> {
                     if (failure != null) {
                         writer.abort();
                     }
@@ -89,13 +88,13 @@ final class ChunkWrites {
         return copies.readyPacks().filter(ready -> settings.packs());
     }
 
-    private ChunkWriter begin(ChunkId chunk, WriteOrder order) {
-        Header header = new Header(directory.cluster(), chunk, order.generation());
-        disk.refuseIfFailed();
-        if (order.length() > ChunkFile.MAX_LENGTH) {
+    private ChunkWriter begin(ChunkId chunk, WriteSpec spec) {
+        Header header = new Header(directory.cluster(), chunk, spec.generation());
+        disk.checkNotFailed();
+        if (spec.length() > ChunkFile.MAX_LENGTH) {
             throw new DataNodeException(
                     Kind.REFUSED,
-                    "Chunk " + chunk + " has " + order.length() + " bytes; the maximum is " + ChunkFile.MAX_LENGTH);
+                    "Chunk " + chunk + " has " + spec.length() + " bytes; the maximum is " + ChunkFile.MAX_LENGTH);
         }
         if (space.isStale()) {
             threads.execute(space::measure);
@@ -105,7 +104,7 @@ final class ChunkWrites {
                     Kind.BUSY,
                     "Cannot write chunk " + chunk + ": " + settings.maxWrites() + " writes are already in flight");
         }
-        long promised = Math.max(0, order.length());
+        long promised = Math.max(0, spec.length());
         try {
             space.begin(promised);
         } catch (DataNodeException e) {
@@ -117,33 +116,33 @@ final class ChunkWrites {
             slots.release();
             throw new DataNodeException(Kind.CONFLICT, "Chunk " + chunk + " is already being written");
         }
-        return new ChunkWriter(disk, () -> temporaries.apply(chunk), header, order, new Placing(chunk, promised));
+        return new ChunkWriter(disk, () -> temporaries.apply(chunk), header, spec, new AdmittedWrite(chunk, promised));
     }
 
     /** Installs the result of one write, and releases its slot and its space reservation when it ends. */
-    private final class Placing implements ChunkWriter.Placing {
+    private final class AdmittedWrite implements ChunkWriter.Installer {
 
         private final ChunkId chunk;
         private final long promisedBytes;
 
-        Placing(ChunkId chunk, long promisedBytes) {
+        AdmittedWrite(ChunkId chunk, long promisedBytes) {
             this.chunk = chunk;
             this.promisedBytes = promisedBytes;
         }
 
         @Override
-        public Optional<ChunkWriter.PackPlacing> packs() {
-            return ChunkWrites.this.packs().map(packs -> (small, arrival) -> copies.place(packs, small, arrival));
+        public Optional<ChunkWriter.PackInstaller> packs() {
+            return ChunkWrites.this.packs().map(packs -> (small, incoming) -> copies.install(packs, small, incoming));
         }
 
         @Override
-        public boolean isPastCache() {
-            return settings.directWrites() && promisedBytes >= PAST_CACHE_BYTES;
+        public boolean useDirectIo() {
+            return settings.directWrites() && promisedBytes >= DIRECT_IO_MIN_BYTES;
         }
 
         @Override
-        public CompletionStage<Void> place(Path temporary, IncomingCopy arrival) {
-            return copies.place(temporary, arrival);
+        public CompletionStage<Void> install(Path temporary, IncomingCopy incoming) {
+            return copies.install(temporary, incoming);
         }
 
         @Override

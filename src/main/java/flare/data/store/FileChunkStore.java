@@ -52,7 +52,7 @@ public final class FileChunkStore implements ChunkStore {
     private static final int INVENTORY_WINDOW = 64 * 1024;
     private static final long HOUSEKEEPING_MILLIS = 10_000;
     /** Pack numbers have the incarnation in their high bits, so none is reused even if the newest pack is deleted. */
-    private static final int PACKS_OF_A_LIFE_BITS = 32;
+    private static final int PACK_SEQUENCE_BITS = 32;
 
     private final FailStopDisk disk;
     private final StoreLayout layout;
@@ -89,7 +89,7 @@ public final class FileChunkStore implements ChunkStore {
         this.trash = new Trash(disk, layout.trash(), clock, settings.trashTtl(), this::uniqueName);
         this.space = new SpaceGauge(disk, layout.root(), settings.reserve(), trash);
         this.volume = Volume.of(layout.root());
-        this.inventory = new Inventory(disk, layout, INVENTORY_WINDOW, files::sawSetAside);
+        this.inventory = new Inventory(disk, layout, INVENTORY_WINDOW, files::setQuarantinedCount);
         this.settings = settings;
         this.threads = new DiskThreads("disk-" + layout.root().getFileName(), settings.ioThreads());
         this.copies = new LiveCopies(directory, files, new LiveCopies.Space(trash, space), threads);
@@ -141,8 +141,8 @@ public final class FileChunkStore implements ChunkStore {
                 if (directory.identity().salt().isPresent()) {
                     store.openPacks();
                 }
-                store.threads.execute(store::countSetAside);
-                store.keepHouse();
+                store.threads.execute(store::countQuarantined);
+                store.scheduleHousekeeping();
                 return store;
             } catch (IOException | RuntimeException | Error e) {
                 directory.close();
@@ -189,17 +189,17 @@ public final class FileChunkStore implements ChunkStore {
         }
         UUID cluster = directory.cluster();
         try {
-            UUID salt = directory.allowPacks();
+            UUID salt = directory.enablePacks();
             copies.use(Packs.open(
-                    new Packs.Home(
+                    new Packs.Config(
                             layout.packs(),
                             cluster,
                             salt,
-                            Math.max(directory.identity().incarnation() << PACKS_OF_A_LIFE_BITS, trash.newestPack()),
+                            Math.max(directory.identity().incarnation() << PACK_SEQUENCE_BITS, trash.newestPack()),
                             packing.limits.apply(space.reserveBytes()),
                             packing.index.apply(layout)),
                     disk,
-                    copies.claims(),
+                    copies.locks(),
                     threads,
                     copies));
         } catch (IOException e) {
@@ -208,13 +208,13 @@ public final class FileChunkStore implements ChunkStore {
     }
 
     @Override
-    public Sink<ByteString, CompletionStage<CopyReceipt>> write(ChunkId chunk, WriteOrder order) {
-        return writes.sink(chunk, order);
+    public Sink<ByteString, CompletionStage<CopyReceipt>> write(ChunkId chunk, WriteSpec spec) {
+        return writes.sink(chunk, spec);
     }
 
     @Override
-    public CompletionStage<CopyReceipt> write(ChunkId chunk, WriteOrder order, ByteString whole) {
-        return writes.write(chunk, order, whole);
+    public CompletionStage<CopyReceipt> write(ChunkId chunk, WriteSpec spec, ByteString whole) {
+        return writes.write(chunk, spec, whole);
     }
 
     @Override
@@ -263,7 +263,7 @@ public final class FileChunkStore implements ChunkStore {
     @Override
     public CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex) {
         return threads.call(() -> {
-                    disk.refuseIfFailed();
+                    disk.checkNotFailed();
                     return copies.delete(chunk, freedIndex);
                 })
                 .thenCompose(Function.identity());
@@ -276,7 +276,7 @@ public final class FileChunkStore implements ChunkStore {
 
     private List<ChunkId> inventoryPage(Optional<ChunkId> after, int limit) {
         try {
-            directory.refuseIfGone();
+            directory.checkExists();
             // List the files first, so that a file that a packed copy replaces meanwhile is found in the packs.
             List<ChunkId> inFiles = inventory.page(after, limit);
             return copies.packs()
@@ -299,7 +299,7 @@ public final class FileChunkStore implements ChunkStore {
     public CompletionStage<Long> count() {
         return threads.call(() -> {
             try {
-                directory.refuseIfGone();
+                directory.checkExists();
                 return inventory.count() + copies.packs().map(Packs::count).orElse(0L);
             } catch (IOException e) {
                 throw new DataNodeException(Kind.REFUSED, layout.root() + ": " + e.getMessage(), e);
@@ -309,23 +309,22 @@ public final class FileChunkStore implements ChunkStore {
 
     @Override
     public CompletionStage<NodeHealth> health() {
-        return threads.callBeside(() -> {
+        return threads.callWithPriority(() -> {
             DiskState state = diskState();
             StoreIdentity identity = directory.identity();
-            Disk.Space room = space.space();
+            Disk.Space capacity = space.space();
             return new NodeHealth(
                     identity.node(),
                     identity.cluster(),
                     identity.incarnation(),
                     process,
-                    room.total(),
-                    room.usable(),
+                    capacity.total(),
+                    capacity.usable(),
                     state,
                     clock.millis(),
                     files.setAside(),
                     space.reserveBytes(),
-                    trash.usage().bytes()
-                            + copies.packs().map(Packs::endedBytes).orElse(0L),
+                    trash.usage().bytes() + copies.packs().map(Packs::deadBytes).orElse(0L),
                     volume,
                     !isWaitingForPacks());
         });
@@ -349,13 +348,13 @@ public final class FileChunkStore implements ChunkStore {
     }
 
     @Override
-    public long setAside() {
+    public long quarantinedCount() {
         return files.setAside();
     }
 
-    private void countSetAside() {
+    private void countQuarantined() {
         try {
-            inventory.countSetAside(() -> closed);
+            inventory.countQuarantined(() -> closed);
         } catch (IOException e) {
             LOG.warn("Cannot count the quarantined files in {}: {}", layout.root(), e.getMessage());
         }
@@ -393,14 +392,14 @@ public final class FileChunkStore implements ChunkStore {
     }
 
     /** Periodically expires the trash and compacts the packs until the store is closed. */
-    private void keepHouse() {
+    private void scheduleHousekeeping() {
         CompletableFuture.delayedExecutor(HOUSEKEEPING_MILLIS, TimeUnit.MILLISECONDS)
                 .execute(() -> {
                     if (!closed) {
                         threads.execute(this::expireTrash);
                         copies.packs().ifPresent(Packs::compact);
                         opening.set(false);
-                        keepHouse();
+                        scheduleHousekeeping();
                     }
                 });
     }
@@ -447,12 +446,12 @@ public final class FileChunkStore implements ChunkStore {
 
         OpenFile(ChunkId chunk) {
             this.chunk = chunk;
-            this.reader = copies.reading(chunk, () -> files.open(chunk));
+            this.reader = copies.readFile(chunk, () -> files.open(chunk));
         }
 
         @Override
         public byte[] read(int firstBlock, int blocks) {
-            return copies.reading(chunk, () -> reader.read(firstBlock, blocks));
+            return copies.readFile(chunk, () -> reader.read(firstBlock, blocks));
         }
 
         @Override

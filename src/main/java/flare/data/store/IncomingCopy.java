@@ -18,7 +18,7 @@ record IncomingCopy(Header header, CopyReceipt receipt, BlockCrcs crcs) {
     /** The outcome for the existing copy. */
     enum Verdict {
         /** The existing copy is identical and not older, so it is kept. */
-        STANDS,
+        KEPT,
         /** The existing copy is identical but older, so it is replaced. */
         REPLACED,
         /** The existing copy is older and has different content, so it is quarantined and replaced. */
@@ -26,11 +26,11 @@ record IncomingCopy(Header header, CopyReceipt receipt, BlockCrcs crcs) {
     }
 
     /** Compares this copy with an existing one. Throws CONFLICT if the existing copy differs and is not older. */
-    Verdict judge(long generation, CopyReceipt standing, BlockCrcs standingCrcs) {
-        boolean same = standing.equals(receipt) && standingCrcs.equals(crcs);
+    Verdict compareWith(long generation, CopyReceipt existing, BlockCrcs existingCrcs) {
+        boolean same = existing.equals(receipt) && existingCrcs.equals(crcs);
         boolean newer = generation < header.generation();
         if (same) {
-            return newer ? Verdict.REPLACED : Verdict.STANDS;
+            return newer ? Verdict.REPLACED : Verdict.KEPT;
         }
         if (!newer) {
             throw new DataNodeException(Kind.CONFLICT, "A different copy of chunk " + chunk() + " already exists");

@@ -30,31 +30,31 @@ final class Inventory {
     private final Disk disk;
     private final StoreLayout layout;
     private final int window;
-    private final LongConsumer setAside;
+    private final LongConsumer onQuarantinedCount;
     /** The cached windows, most recently used first. They are cleared whenever a new listing starts. */
     private final List<Window> windows = new ArrayList<>();
 
     /**
      * @param window the number of ids per window
-     * @param setAside receives the number of quarantined files after each scan
+     * @param onQuarantinedCount receives the number of quarantined files after each scan
      */
-    Inventory(Disk disk, StoreLayout layout, int window, LongConsumer setAside) {
+    Inventory(Disk disk, StoreLayout layout, int window, LongConsumer onQuarantinedCount) {
         this.disk = disk;
         this.layout = layout;
         this.window = window;
-        this.setAside = setAside;
+        this.onQuarantinedCount = onQuarantinedCount;
     }
 
     /** Counts the quarantined files without listing chunks. Returns early if {@code stop} returns true. */
-    void countSetAside(BooleanSupplier stop) throws IOException {
+    void countQuarantined(BooleanSupplier stop) throws IOException {
         long[] count = new long[1];
         for (Path directory : layout.fanOut()) {
             if (stop.getAsBoolean()) {
                 return;
             }
-            disk.list(directory, name -> count[0] += StoreLayout.isSetAside(name) ? 1 : 0);
+            disk.list(directory, name -> count[0] += StoreLayout.isQuarantined(name) ? 1 : 0);
         }
-        setAside.accept(count[0]);
+        onQuarantinedCount.accept(count[0]);
     }
 
     /** Returns up to {@code limit} ids after {@code after}, fewer only at the end. An empty {@code after} restarts. */
@@ -65,10 +65,10 @@ final class Inventory {
             windows.clear();
         }
         while (page.size() < limit) {
-            Window here = windowBehind(last);
-            List<ChunkId> part = here.behind(last, limit - page.size());
+            Window current = windowAfter(last);
+            List<ChunkId> part = current.idsAfter(last, limit - page.size());
             page.addAll(part);
-            if (part.isEmpty() && here.isLast) {
+            if (part.isEmpty() && current.isLast) {
                 break;
             }
             if (!part.isEmpty()) {
@@ -82,7 +82,7 @@ final class Inventory {
         return page;
     }
 
-    private Window windowBehind(Optional<ChunkId> last) throws IOException {
+    private Window windowAfter(Optional<ChunkId> last) throws IOException {
         int known = 0;
         while (known < windows.size() && !windows.get(known).covers(last)) {
             known++;
@@ -90,9 +90,9 @@ final class Inventory {
         if (known == MAX_WINDOWS) {
             windows.remove(known - 1);
         }
-        Window here = known < windows.size() ? windows.remove(known) : look(last);
-        windows.add(0, here);
-        return here;
+        Window current = known < windows.size() ? windows.remove(known) : scan(last);
+        windows.add(0, current);
+        return current;
     }
 
     long count() throws IOException {
@@ -103,18 +103,18 @@ final class Inventory {
         return count.sum();
     }
 
-    private Window look(Optional<ChunkId> after) throws IOException {
+    private Window scan(Optional<ChunkId> after) throws IOException {
         PriorityQueue<ChunkId> smallest = new PriorityQueue<>(Comparator.reverseOrder());
         long[] count = new long[1];
         for (Path directory : layout.fanOut()) {
             disk.list(directory, name -> {
-                count[0] += StoreLayout.isSetAside(name) ? 1 : 0;
+                count[0] += StoreLayout.isQuarantined(name) ? 1 : 0;
                 StoreLayout.parse(name)
                         .filter(id -> after.isEmpty() || id.compareTo(after.get()) > 0)
                         .ifPresent(id -> keepSmallest(smallest, id));
             });
         }
-        setAside.accept(count[0]);
+        onQuarantinedCount.accept(count[0]);
         boolean isLast = smallest.size() < window;
         return new Window(after, smallest.stream().sorted().toList(), isLast);
     }
@@ -138,12 +138,12 @@ final class Inventory {
             return isLast || id.isEmpty() || id.get().compareTo(ids.get(ids.size() - 1)) < 0;
         }
 
-        List<ChunkId> behind(Optional<ChunkId> id, int limit) {
-            int from = id.map(this::firstBehind).orElse(0);
+        List<ChunkId> idsAfter(Optional<ChunkId> id, int limit) {
+            int from = id.map(this::indexAfter).orElse(0);
             return ids.subList(from, Math.min(ids.size(), from + limit));
         }
 
-        private int firstBehind(ChunkId id) {
+        private int indexAfter(ChunkId id) {
             int found = Collections.binarySearch(ids, id);
             return found >= 0 ? found + 1 : -found - 1;
         }

@@ -20,16 +20,16 @@ import java.util.function.LongSupplier;
 final class InventoryCalls {
 
     /** Results that take this long are cached, because the client may have timed out. */
-    private static final Duration LATE = Duration.ofSeconds(1);
+    private static final Duration SLOW = Duration.ofSeconds(1);
 
     private record Call(Optional<ChunkId> after, int limit) {}
 
-    private static final class Answer {
+    private static final class Result {
         final CompletableFuture<List<ChunkId>> page;
         boolean late;
         long keptUntilNanos;
 
-        Answer(CompletableFuture<List<ChunkId>> page) {
+        Result(CompletableFuture<List<ChunkId>> page) {
             this.page = page;
         }
     }
@@ -37,7 +37,7 @@ final class InventoryCalls {
     private final DiskThreads threads;
     private final BiFunction<Optional<ChunkId>, Integer, List<ChunkId>> inventory;
     private final LongSupplier nanoTime;
-    private final Map<Call, Answer> answers = new HashMap<>();
+    private final Map<Call, Result> results = new HashMap<>();
     private CompletionStage<List<ChunkId>> last = CompletableFuture.completedStage(List.of());
 
     /** @param inventory returns up to the given number of ids after the given id; runs on the disk threads */
@@ -52,9 +52,9 @@ final class InventoryCalls {
 
     synchronized CompletionStage<List<ChunkId>> page(Optional<ChunkId> after, int limit) {
         long now = nanoTime.getAsLong();
-        answers.values().removeIf(answer -> answer.late && now - answer.keptUntilNanos >= 0);
+        results.values().removeIf(result -> result.late && now - result.keptUntilNanos >= 0);
         Call call = new Call(after, limit);
-        Answer known = answers.get(call);
+        Result known = results.get(call);
         if (known != null) {
             return known.page.copy();
         }
@@ -62,20 +62,20 @@ final class InventoryCalls {
                 .thenCompose(turn -> threads.call(() -> inventory.apply(turn.after, turn.limit)))
                 .toCompletableFuture();
         last = page;
-        answers.put(call, new Answer(page));
+        results.put(call, new Result(page));
         // Complete only after the result has been cached or removed, so that the caller's next request is not joined.
         return page.whenComplete((ids, failure) -> ended(call, failure == null, now));
     }
 
     /** Caches a slow result for as long as it took to compute, which at most doubles its staleness. */
-    private synchronized void ended(Call call, boolean answered, long calledNanos) {
+    private synchronized void ended(Call call, boolean succeeded, long calledNanos) {
         long now = nanoTime.getAsLong();
-        Answer answer = answers.get(call);
-        if (answer != null && answered && now - calledNanos >= LATE.toNanos()) {
-            answer.late = true;
-            answer.keptUntilNanos = now + (now - calledNanos);
+        Result result = results.get(call);
+        if (result != null && succeeded && now - calledNanos >= SLOW.toNanos()) {
+            result.late = true;
+            result.keptUntilNanos = now + (now - calledNanos);
         } else {
-            answers.remove(call);
+            results.remove(call);
         }
     }
 }

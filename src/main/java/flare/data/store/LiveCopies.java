@@ -41,7 +41,7 @@ final class LiveCopies implements Packs.Store {
     private final ChunkFiles files;
     private final Space space;
     private final DiskThreads threads;
-    private final ChunkLocks claims = new ChunkLocks();
+    private final ChunkLocks locks = new ChunkLocks();
     /** Null until packs are enabled. */
     private volatile @Nullable Packs packs;
 
@@ -55,8 +55,8 @@ final class LiveCopies implements Packs.Store {
     /** The trash and the free-space tracker. */
     record Space(Trash trash, SpaceGauge gauge) {}
 
-    ChunkLocks claims() {
-        return claims;
+    ChunkLocks locks() {
+        return locks;
     }
 
     /** Enables packs for small chunks. */
@@ -78,19 +78,19 @@ final class LiveCopies implements Packs.Store {
     <T> T read(ChunkId chunk, Function<PackedCopy, T> packed, Reading<T> file) {
         Packs all = packs;
         if (all == null) {
-            return reading(chunk, file);
+            return readFile(chunk, file);
         }
-        Supplier<Optional<T>> look = () -> {
+        Supplier<Optional<T>> readPacked = () -> {
             try {
                 return all.read(chunk).map(packed);
             } catch (CorruptChunkException e) {
-                told(chunk, setAside(chunk));
+                logIfFailed(chunk, quarantine(chunk));
                 throw corrupt(chunk, e);
             }
         };
         DataNodeException busy = null;
         try {
-            Optional<T> found = look.get();
+            Optional<T> found = readPacked.get();
             if (found.isPresent()) {
                 return found.get();
             }
@@ -102,7 +102,7 @@ final class LiveCopies implements Packs.Store {
             busy = e;
         }
         try {
-            return reading(chunk, file);
+            return readFile(chunk, file);
         } catch (DataNodeException e) {
             if (e.kind() != Kind.NOT_FOUND) {
                 throw e;
@@ -111,20 +111,20 @@ final class LiveCopies implements Packs.Store {
                 throw busy;
             }
             // A packed copy may have just replaced the file.
-            return look.get().orElseThrow(() -> e);
+            return readPacked.get().orElseThrow(() -> e);
         }
     }
 
     /** Runs a read of a chunk file, with the same error handling as {@link #read}. */
-    <T> T reading(ChunkId chunk, Reading<T> reading) {
+    <T> T readFile(ChunkId chunk, Reading<T> reading) {
         try {
             return reading.run();
         } catch (NoSuchFileException e) {
-            directory.refuseIfGone();
+            directory.checkExists();
             throw new DataNodeException(Kind.NOT_FOUND, "No copy of chunk " + chunk + " in " + directory);
         } catch (CorruptChunkException e) {
-            told(chunk, claims.during(chunk, threads, () -> {
-                files.setAsideIfStillCorrupt(chunk);
+            logIfFailed(chunk, locks.withLock(chunk, threads, () -> {
+                files.quarantineIfStillCorrupt(chunk);
                 return DONE;
             }));
             throw corrupt(chunk, e);
@@ -140,35 +140,35 @@ final class LiveCopies implements Packs.Store {
     }
 
     /** Durably renames a synced file to its final name, unless the same copy already exists. */
-    CompletionStage<Void> place(Path temporary, IncomingCopy arrival) {
-        return claims.during(arrival.chunk(), threads, () -> {
+    CompletionStage<Void> install(Path temporary, IncomingCopy incoming) {
+        return locks.withLock(incoming.chunk(), threads, () -> {
             Optional<Packs> all = readyPacks();
-            Optional<LiveRecord> packed = all.flatMap(ready -> ready.find(arrival.chunk()));
-            if (packed.isPresent() && standsAlready(all.get(), packed.get(), arrival)) {
+            Optional<LiveRecord> packed = all.flatMap(ready -> ready.find(incoming.chunk()));
+            if (packed.isPresent() && keepExisting(all.get(), packed.get(), incoming)) {
                 files.discard(temporary);
                 return DONE;
             }
-            files.place(temporary, arrival);
+            files.install(temporary, incoming);
             // Delete the packed copy only after the file is durable, because it may be the last copy.
             return packed.isPresent()
-                    ? end(all.get(), packed.get(), arrival.header().generation())
+                    ? writeTombstone(all.get(), packed.get(), incoming.header().generation())
                     : DONE;
         });
     }
 
     /** Appends a small chunk to a pack, unless the same copy already exists in a pack or as a file. */
-    CompletionStage<Void> place(Packs all, PackedChunk chunk, IncomingCopy arrival) {
-        return claims.during(arrival.chunk(), threads, () -> {
-            Optional<LiveRecord> packed = all.find(arrival.chunk());
-            if (packed.isPresent() && standsAlready(all, packed.get(), arrival)) {
+    CompletionStage<Void> install(Packs all, PackedChunk chunk, IncomingCopy incoming) {
+        return locks.withLock(incoming.chunk(), threads, () -> {
+            Optional<LiveRecord> packed = all.find(incoming.chunk());
+            if (packed.isPresent() && keepExisting(all, packed.get(), incoming)) {
                 return DONE;
             }
-            boolean isFile = files.exists(arrival.chunk());
-            if (isFile && files.standsAlready(arrival)) {
+            boolean isFile = files.exists(incoming.chunk());
+            if (isFile && files.keepExisting(incoming)) {
                 return DONE;
             }
             CompletionStage<Void> written = all.write(chunk, packed);
-            return isFile ? written.thenCompose(durable -> threads.call(() -> discardFile(arrival.chunk()))) : written;
+            return isFile ? written.thenCompose(durable -> threads.call(() -> discardFile(incoming.chunk()))) : written;
         });
     }
 
@@ -180,39 +180,39 @@ final class LiveCopies implements Packs.Store {
     }
 
     /** Returns true if the packed copy is the same copy, and false if it may be replaced. May throw CONFLICT. */
-    private boolean standsAlready(Packs all, LiveRecord standing, IncomingCopy arrival) {
+    private boolean keepExisting(Packs all, LiveRecord existing, IncomingCopy incoming) {
         try {
-            PackedCopy copy = all.read(standing);
+            PackedCopy copy = all.read(existing);
             CopyReceipt receipt = new CopyReceipt(copy.length(), copy.crc32c());
-            switch (arrival.judge(copy.generation(), receipt, copy.crcs())) {
-                case STANDS -> {
+            switch (incoming.compareWith(copy.generation(), receipt, copy.crcs())) {
+                case KEPT -> {
                     return true;
                 }
-                case DIFFERS -> keepAside(all, standing, arrival.difference());
+                case DIFFERS -> quarantineRemains(all, existing, incoming.difference());
                 case REPLACED -> {
                     // The caller replaces the packed copy.
                 }
             }
         } catch (CorruptChunkException e) {
-            keepAside(all, standing, e);
+            quarantineRemains(all, existing, e);
         } catch (NoSuchFileException e) {
-            throw new DataNodeException(Kind.BUSY, arrival.chunk() + ": " + e.getMessage(), e);
+            throw new DataNodeException(Kind.BUSY, incoming.chunk() + ": " + e.getMessage(), e);
         }
         return false;
     }
 
-    private void keepAside(Packs all, LiveRecord standing, CorruptChunkException reason) {
-        Header header = new Header(directory.cluster(), standing.chunk(), standing.generation());
+    private void quarantineRemains(Packs all, LiveRecord existing, CorruptChunkException reason) {
+        Header header = new Header(directory.cluster(), existing.chunk(), existing.generation());
         try {
-            files.keepAside(header, standing.length(), all.salvage(standing), reason);
+            files.quarantineRemains(header, existing.length(), all.salvage(existing), reason);
         } catch (IOException e) {
-            throw new DataNodeException(Kind.REFUSED, standing.chunk() + ": " + e.getMessage(), e);
+            throw new DataNodeException(Kind.REFUSED, existing.chunk() + ": " + e.getMessage(), e);
         }
     }
 
     /** Deletes all copies with a generation below {@code freedIndex}. Returns false if a newer copy is kept. */
     CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex) {
-        return claims.during(chunk, threads, () -> {
+        return locks.withLock(chunk, threads, () -> {
             Packs all = packs;
             Optional<LiveRecord> packed = all == null ? Optional.empty() : all.find(chunk);
             boolean fileIsGone = files.delete(chunk, freedIndex, space.trash);
@@ -222,7 +222,7 @@ final class LiveCopies implements Packs.Store {
             if (packed.get().generation() >= freedIndex) {
                 return CompletableFuture.completedStage(false);
             }
-            return end(all, packed.get(), freedIndex).thenApply(ended -> {
+            return writeTombstone(all, packed.get(), freedIndex).thenApply(ended -> {
                 CHUNK_TRASHED.reached();
                 return fileIsGone;
             });
@@ -232,20 +232,20 @@ final class LiveCopies implements Packs.Store {
     /**
      * Writes a tombstone. If the disk is full, retries after emptying the trash and then after releasing the reserve.
      */
-    private CompletionStage<Void> end(Packs all, LiveRecord standing, long freedIndex) {
-        return orWithRoom(
-                () -> orWithRoom(() -> all.end(standing, freedIndex), () -> space.trash.empty(() -> {})),
-                all::giveSpare);
+    private CompletionStage<Void> writeTombstone(Packs all, LiveRecord existing, long freedIndex) {
+        return retryIfFull(
+                () -> retryIfFull(() -> all.delete(existing, freedIndex), () -> space.trash.empty(() -> {})),
+                all::releaseReserve);
     }
 
-    private CompletionStage<Void> orWithRoom(Supplier<CompletionStage<Void>> change, Runnable makeRoom) {
+    private CompletionStage<Void> retryIfFull(Supplier<CompletionStage<Void>> change, Runnable freeSpace) {
         return change.get().exceptionallyCompose(failure -> {
             Throwable cause = FlareException.unwrap(failure);
-            if (!(cause instanceof DataNodeException refusal) || refusal.kind() != Kind.FULL) {
+            if (!(cause instanceof DataNodeException error) || error.kind() != Kind.FULL) {
                 return CompletableFuture.failedStage(cause);
             }
             return threads.call(() -> {
-                        makeRoom.run();
+                        freeSpace.run();
                         return change.get();
                     })
                     .thenCompose(Function.identity());
@@ -259,12 +259,12 @@ final class LiveCopies implements Packs.Store {
 
     @Override
     public void discard(Path pack) {
-        space.trash.take(pack);
+        space.trash.add(pack);
     }
 
     @Override
-    public boolean isTight() {
-        return space.gauge.isTight();
+    public boolean isLowOnSpace() {
+        return space.gauge.isLow();
     }
 
     @Override
@@ -273,27 +273,27 @@ final class LiveCopies implements Packs.Store {
     }
 
     @Override
-    public CompletionStage<Void> setAside(ChunkId chunk) {
-        return claims.during(chunk, threads, () -> {
+    public CompletionStage<Void> quarantine(ChunkId chunk) {
+        return locks.withLock(chunk, threads, () -> {
             Optional<Packs> all = packs();
-            Optional<LiveRecord> standing = all.flatMap(ready -> ready.find(chunk));
-            if (standing.isEmpty()) {
+            Optional<LiveRecord> existing = all.flatMap(ready -> ready.find(chunk));
+            if (existing.isEmpty()) {
                 return DONE;
             }
             try {
-                all.get().read(standing.get());
+                all.get().read(existing.get());
                 // The reader that found the corruption held no lock, and a good copy has replaced it since.
                 return DONE;
             } catch (CorruptChunkException e) {
-                keepAside(all.get(), standing.get(), e);
-                return end(all.get(), standing.get(), standing.get().generation() + 1);
+                quarantineRemains(all.get(), existing.get(), e);
+                return writeTombstone(all.get(), existing.get(), existing.get().generation() + 1);
             } catch (NoSuchFileException e) {
                 throw new DataNodeException(Kind.BUSY, chunk + ": " + e.getMessage(), e);
             }
         });
     }
 
-    private static void told(ChunkId chunk, CompletionStage<Void> work) {
+    private static void logIfFailed(ChunkId chunk, CompletionStage<Void> work) {
         work.whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn("Cannot quarantine the corrupt copy of chunk {}: {}", chunk, failure.getMessage());
@@ -302,7 +302,7 @@ final class LiveCopies implements Packs.Store {
     }
 
     @Override
-    public void refuseIfGone() {
-        directory.refuseIfGone();
+    public void checkDirectoryExists() {
+        directory.checkExists();
     }
 }

@@ -3,7 +3,7 @@ package flare.data.store;
 import flare.data.DataNode;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
-import flare.data.store.ChunkStore.WriteOrder;
+import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.ChunkId;
 import flare.model.FlareException;
 import flare.telemetry.CrashPoint;
@@ -24,11 +24,11 @@ import org.apache.pekko.util.ByteString;
 public final class LocalDataNode implements DataNode, AutoCloseable {
 
     private final ChunkStore store;
-    private final Function<PullOrder, DataNode> sources;
+    private final Function<PullRequest, DataNode> sources;
     private final Materializer materializer;
 
     /** @param sources returns a client for the source node of a pull */
-    public LocalDataNode(ChunkStore store, Function<PullOrder, DataNode> sources, Materializer materializer) {
+    public LocalDataNode(ChunkStore store, Function<PullRequest, DataNode> sources, Materializer materializer) {
         this.store = store;
         this.sources = sources;
         this.materializer = materializer;
@@ -46,12 +46,12 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
 
     @Override
     public Sink<ByteString, CompletionStage<CopyReceipt>> put(ChunkId chunk, long length) {
-        return store.write(chunk, WriteOrder.upload(length));
+        return store.write(chunk, WriteSpec.upload(length));
     }
 
     @Override
     public CompletionStage<CopyReceipt> put(ChunkId chunk, ByteString whole, Materializer unused) {
-        return store.write(chunk, WriteOrder.upload(whole.size()), whole);
+        return store.write(chunk, WriteSpec.upload(whole.size()), whole);
     }
 
     @Override
@@ -70,23 +70,23 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullOrder order) {
-        return sources.apply(order)
+    public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullRequest request) {
+        return sources.apply(request)
                 .get(chunk, 0, Integer.MAX_VALUE)
-                .thenCompose(content -> keep(chunk, order, content))
+                .thenCompose(content -> storePulled(chunk, request, content))
                 .whenComplete((receipt, failure) -> {
                     if (failure == null) {
                         CrashPoint.COPY_PULLED.reached();
                     }
                 })
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(asAnswered(failure)));
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withoutCause(failure)));
     }
 
     /**
      * Drops the cause and keeps the kind and message, as a remote node would. Otherwise the caller would mistake a
      * timeout of the source node for a timeout of this node.
      */
-    private static Throwable asAnswered(Throwable failure) {
+    private static Throwable withoutCause(Throwable failure) {
         Throwable bare = FlareException.unwrap(failure);
         return bare instanceof DataNodeException known
                 ? new DataNodeException(known.kind(), String.valueOf(known.getMessage()))
@@ -94,28 +94,28 @@ public final class LocalDataNode implements DataNode, AutoCloseable {
     }
 
     /** Stores a pulled copy. The store verifies its length and checksum before installing it. */
-    private CompletionStage<CopyReceipt> keep(ChunkId chunk, PullOrder order, CopyContent content) {
-        Optional<String> difference = difference(order, content);
+    private CompletionStage<CopyReceipt> storePulled(ChunkId chunk, PullRequest request, CopyContent content) {
+        Optional<String> difference = difference(request, content);
         if (difference.isPresent()) {
             content.bytes().runWith(Sink.cancelled(), materializer);
             throw new DataNodeException(
-                    Kind.CHECKSUM_MISMATCH, chunk + " on node " + order.sourceUuid() + ": " + difference.get());
+                    Kind.CHECKSUM_MISMATCH, chunk + " on node " + request.sourceUuid() + ": " + difference.get());
         }
-        WriteOrder write = new WriteOrder(order.length(), OptionalInt.of(order.crc32c()), order.generation());
+        WriteSpec write = new WriteSpec(request.length(), OptionalInt.of(request.crc32c()), request.generation());
         return content.atHand()
                 .map(whole -> store.write(chunk, write, whole))
                 .orElseGet(() -> content.bytes().runWith(store.write(chunk, write), materializer));
     }
 
-    private static Optional<String> difference(PullOrder order, CopyContent content) {
-        if (content.chunkLength() != order.length()) {
-            return Optional.of("expected " + order.length() + " bytes, found " + content.chunkLength());
+    private static Optional<String> difference(PullRequest request, CopyContent content) {
+        if (content.chunkLength() != request.length()) {
+            return Optional.of("expected " + request.length() + " bytes, found " + content.chunkLength());
         }
         try {
-            int folded = content.crcs().fold(order.length());
-            return folded == order.crc32c()
+            int folded = content.crcs().fold(request.length());
+            return folded == request.crc32c()
                     ? Optional.empty()
-                    : Optional.of(String.format("expected CRC32C %08x, found %08x", order.crc32c(), folded));
+                    : Optional.of(String.format("expected CRC32C %08x, found %08x", request.crc32c(), folded));
         } catch (IllegalArgumentException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }

@@ -19,7 +19,7 @@ final class SpaceGauge {
 
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Below this fraction of free space, compaction works harder to free space. */
-    private static final double TIGHT_SHARE = 0.2;
+    private static final double LOW_SPACE_FRACTION = 0.2;
 
     private final Disk disk;
     private final Path directory;
@@ -27,9 +27,9 @@ final class SpaceGauge {
     private final Trash trash;
     private final AtomicLong writtenSince = new AtomicLong();
     /** The total length of the writes in flight. Bytes already on disk may count twice, which is the safe error. */
-    private final AtomicLong promised = new AtomicLong();
+    private final AtomicLong inFlightBytes = new AtomicLong();
     /** The size of the largest rejected write. The disk is reported as full until that size fits. */
-    private final AtomicLong refused = new AtomicLong();
+    private final AtomicLong largestRejected = new AtomicLong();
 
     private final AtomicBoolean measuring = new AtomicBoolean();
     private volatile Space measured;
@@ -56,17 +56,17 @@ final class SpaceGauge {
 
     /** Returns true if the writes in flight plus the largest recently rejected write would use the reserve. */
     boolean isFull() {
-        return isShortOf(refused.get());
+        return isShortOf(largestRejected.get());
     }
 
-    boolean isTight() {
+    boolean isLow() {
         Space space = space();
-        return space.usable() < space.total() * TIGHT_SHARE;
+        return space.usable() < space.total() * LOW_SPACE_FRACTION;
     }
 
     private boolean isShortOf(long bytes) {
         Space space = space();
-        return space.usable() - promised.get() - bytes < space.total() * reserve;
+        return space.usable() - inFlightBytes.get() - bytes < space.total() * reserve;
     }
 
     /** Returns the amount of free space that new writes may not use. */
@@ -76,22 +76,22 @@ final class SpaceGauge {
 
     /** Reserves space for a write until {@link #ended} is called. Throws FULL if the write would use the reserve. */
     void begin(long bytes) {
-        promised.addAndGet(bytes);
+        inFlightBytes.addAndGet(bytes);
         if (isShortOf(0)) {
-            promised.addAndGet(-bytes);
-            refused.accumulateAndGet(bytes, Math::max);
+            inFlightBytes.addAndGet(-bytes);
+            largestRejected.accumulateAndGet(bytes, Math::max);
             throw new DataNodeException(
                     Kind.FULL,
                     "Not enough free space in " + directory + " for " + bytes + " bytes: " + space().usable()
                             + " bytes are free, of which " + (long) (space().total() * reserve)
-                            + " are the reserve and " + promised.get() + " are needed by writes in flight");
+                            + " are the reserve and " + inFlightBytes.get() + " are needed by writes in flight");
         }
     }
 
     /** Releases the reservation of {@code bytes}, and accounts for the bytes that were actually written. */
     void ended(long bytes, long bytesWritten) {
         writtenSince.addAndGet(bytesWritten);
-        promised.addAndGet(-bytes);
+        inFlightBytes.addAndGet(-bytes);
     }
 
     /**
@@ -102,11 +102,11 @@ final class SpaceGauge {
             return;
         }
         try {
-            look();
+            refresh();
             if (isFull() && trash.usage().files() > 0) {
                 // Emptying can take minutes, so keep measuring to let writes resume early.
-                trash.empty(this::lookIfStale);
-                look();
+                trash.empty(this::refreshIfStale);
+                refresh();
             }
         } finally {
             measuring.set(false);
@@ -117,7 +117,7 @@ final class SpaceGauge {
     void measure(Executor emptying) {
         if (measuring.compareAndSet(false, true)) {
             try {
-                look();
+                refresh();
             } finally {
                 measuring.set(false);
             }
@@ -127,13 +127,13 @@ final class SpaceGauge {
         }
     }
 
-    private void lookIfStale() {
+    private void refreshIfStale() {
         if (isStale()) {
-            look();
+            refresh();
         }
     }
 
-    private void look() {
+    private void refresh() {
         long counted = writtenSince.get();
         try {
             measured = disk.space(directory);
@@ -144,7 +144,7 @@ final class SpaceGauge {
         writtenSince.addAndGet(-counted);
         measuredAtNanos = System.nanoTime();
         if (!isFull()) {
-            refused.set(0);
+            largestRejected.set(0);
         }
     }
 }

@@ -45,7 +45,7 @@ final class StoreDirectory implements Closeable {
                 expected.check(found, layout.root());
                 removeTemporaries(disk, layout);
                 StoreIdentity now = found.nextIncarnation();
-                writeMakingRoom(now, disk, layout);
+                writeIdentity(now, disk, layout);
                 return new StoreDirectory(disk, layout, lock, now);
             } catch (IOException | RuntimeException | Error e) {
                 lock.close();
@@ -83,7 +83,7 @@ final class StoreDirectory implements Closeable {
 
     /** Formats the directory. The identity file is written last, so an interrupted format is simply repeated. */
     private static void format(FailStopDisk disk, StoreLayout layout, Expected expected) throws IOException {
-        refuseIfUsed(disk, layout);
+        checkUnused(disk, layout);
         for (Path directory : List.of(layout.chunks(), layout.temporary(), layout.trash())) {
             disk.createDirectory(directory);
         }
@@ -99,7 +99,7 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    private static void refuseIfUsed(FailStopDisk disk, StoreLayout layout) throws IOException {
+    private static void checkUnused(FailStopDisk disk, StoreLayout layout) throws IOException {
         List<String> used = new ArrayList<>();
         for (Path directory : Stream.concat(layout.fanOut().stream(), Stream.of(layout.packs()))
                 .toList()) {
@@ -121,7 +121,7 @@ final class StoreDirectory implements Closeable {
      * Writes the identity, emptying the trash if necessary. A node must start on a full disk to serve reads and
      * deletes.
      */
-    private static void writeMakingRoom(StoreIdentity identity, FailStopDisk disk, StoreLayout layout)
+    private static void writeIdentity(StoreIdentity identity, FailStopDisk disk, StoreLayout layout)
             throws IOException {
         try {
             identity.write(disk, layout);
@@ -164,7 +164,7 @@ final class StoreDirectory implements Closeable {
         if (identity.cluster().isPresent()) {
             return;
         }
-        StoreIdentity adopted = identity.in(cluster);
+        StoreIdentity adopted = identity.withCluster(cluster);
         try {
             adopted.write(disk, layout);
         } catch (IOException e) {
@@ -176,7 +176,7 @@ final class StoreDirectory implements Closeable {
     /**
      * Durably enables packs and returns their salt. Versions of Flare without pack support then reject the directory.
      */
-    synchronized UUID allowPacks() throws IOException {
+    synchronized UUID enablePacks() throws IOException {
         if (identity.salt().isEmpty()) {
             StoreIdentity allowing = identity.withPacks(UUID.randomUUID());
             allowing.write(disk, layout);
@@ -188,10 +188,10 @@ final class StoreDirectory implements Closeable {
     }
 
     /** Fails the disk and throws if the whole directory has disappeared. Called when a file is missing. */
-    void refuseIfGone() {
+    void checkExists() {
         if (!disk.exists(layout.identity())) {
             disk.fail("the identity file is missing");
-            disk.refuseIfFailed();
+            disk.checkNotFailed();
         }
     }
 

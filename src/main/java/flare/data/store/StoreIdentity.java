@@ -44,7 +44,7 @@ public record StoreIdentity(UUID node, Optional<UUID> cluster, long incarnation,
         return new StoreIdentity(node, cluster, incarnation + 1, salt);
     }
 
-    StoreIdentity in(UUID newCluster) {
+    StoreIdentity withCluster(UUID newCluster) {
         return new StoreIdentity(node, Optional.of(newCluster), incarnation, salt);
     }
 

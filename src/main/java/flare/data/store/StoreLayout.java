@@ -24,7 +24,7 @@ record StoreLayout(Path root) {
     private static final HexFormat HEX = HexFormat.of();
     private static final int BLOB_DIGITS = 32;
     private static final int ORDINAL_DIGITS = 8;
-    private static final String SET_ASIDE = ".corrupt";
+    private static final String QUARANTINE_SUFFIX = ".corrupt";
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     Path identity() {
@@ -78,12 +78,12 @@ record StoreLayout(Path root) {
     }
 
     /** Returns the path under which a corrupt copy of the chunk is quarantined. */
-    Path aside(ChunkId chunk, String unique) {
-        return directory(slot(chunk)).resolve(name(chunk) + "." + unique + SET_ASIDE);
+    Path quarantineFile(ChunkId chunk, String unique) {
+        return directory(slot(chunk)).resolve(name(chunk) + "." + unique + QUARANTINE_SUFFIX);
     }
 
-    static boolean isSetAside(String name) {
-        return name.endsWith(SET_ASIDE);
+    static boolean isQuarantined(String name) {
+        return name.endsWith(QUARANTINE_SUFFIX);
     }
 
     /** Returns the chunk's directory number. This hash is part of the on-disk format and must not change. */

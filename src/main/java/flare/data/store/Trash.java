@@ -46,7 +46,7 @@ final class Trash {
     /** True while a thread is removing files. Other threads do not wait, because reads and writes need them. */
     private final AtomicBoolean removing = new AtomicBoolean();
     /** A pending request to empty the trash. Callers share it until the work starts. */
-    private final AtomicReference<@Nullable CompletableFuture<TrashUsage>> asked = new AtomicReference<>();
+    private final AtomicReference<@Nullable CompletableFuture<TrashUsage>> pendingEmpty = new AtomicReference<>();
 
     Trash(FailStopDisk disk, Path directory, Clock clock, Duration ttl, Supplier<String> uniqueNames)
             throws IOException {
@@ -62,7 +62,7 @@ final class Trash {
     }
 
     /** Durably moves a file into the trash. The caller must sync the source directory. */
-    void take(Path file) {
+    void add(Path file) {
         String name =
                 String.format("%0" + TIME_DIGITS + "x-%s-%s", clock.millis(), file.getFileName(), uniqueNames.get());
         long size = sizeOf(file);
@@ -91,7 +91,7 @@ final class Trash {
     /** Removes the files older than the time to live, unless another thread is already removing files. */
     void expire() {
         long limit = clock.millis() - ttl.toMillis();
-        removeIfNobodyDoes(since -> since <= limit, () -> {});
+        removeUnlessBusy(since -> since <= limit, () -> {});
     }
 
     /**
@@ -100,7 +100,7 @@ final class Trash {
      * @param afterEach runs after each file
      */
     void empty(Runnable afterEach) {
-        removeIfNobodyDoes(since -> true, afterEach);
+        removeUnlessBusy(since -> true, afterEach);
     }
 
     /**
@@ -108,43 +108,43 @@ final class Trash {
      * usage.
      */
     CompletionStage<TrashUsage> empty(Executor thread) {
-        CompletableFuture<TrashUsage> mine = new CompletableFuture<>();
-        CompletableFuture<TrashUsage> before = asked.compareAndExchange(null, mine);
-        if (before != null) {
-            return before;
+        CompletableFuture<TrashUsage> request = new CompletableFuture<>();
+        CompletableFuture<TrashUsage> pending = pendingEmpty.compareAndExchange(null, request);
+        if (pending != null) {
+            return pending;
         }
         try {
             thread.execute(this::serve);
         } catch (RejectedExecutionException closing) {
-            mine.completeExceptionally(closing);
+            request.completeExceptionally(closing);
         }
-        return mine;
+        return request;
     }
 
     private void serve() {
-        while (asked.get() != null && removing.compareAndSet(false, true)) {
+        while (pendingEmpty.get() != null && removing.compareAndSet(false, true)) {
             try {
                 // Another thread may have taken the request in the meantime.
-                Optional.ofNullable(asked.getAndSet(null)).ifPresent(this::serve);
+                Optional.ofNullable(pendingEmpty.getAndSet(null)).ifPresent(this::serve);
             } finally {
                 removing.set(false);
             }
         }
     }
 
-    private void serve(CompletableFuture<TrashUsage> order) {
+    private void serve(CompletableFuture<TrashUsage> request) {
         try {
             remove(since -> true, () -> {});
-            order.complete(usage());
+            request.complete(usage());
         } catch (IOException e) {
-            order.completeExceptionally(new DataNodeException(
+            request.completeExceptionally(new DataNodeException(
                     Kind.REFUSED, "Cannot empty the trash in " + directory + ": " + IoReason.of(e), e));
         } catch (RuntimeException e) {
-            order.completeExceptionally(e);
+            request.completeExceptionally(e);
         }
     }
 
-    private void removeIfNobodyDoes(LongPredicate since, Runnable afterEach) {
+    private void removeUnlessBusy(LongPredicate since, Runnable afterEach) {
         if (!removing.compareAndSet(false, true)) {
             return;
         }

@@ -75,7 +75,7 @@ public final class DataNodeServer {
      */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
     /** The timeout for a connection's first bytes. It is short because nodes connect only to send a request. */
-    private static final Duration SILENCE = Duration.ofSeconds(10);
+    private static final Duration FIRST_BYTE_TIMEOUT = Duration.ofSeconds(10);
     /**
      * The timeout of a PUT body, in stall timeouts. It exceeds the sender's timeout for its own client, so that the
      * sender times out first and can report the reason.
@@ -91,9 +91,9 @@ public final class DataNodeServer {
      * The time that an error response waits for the rest of the body. An early response closes the connection, and a
      * sender that is not reading yet could miss it.
      */
-    private static final Duration REFUSED_BODY_WAIT = Duration.ofSeconds(1);
+    private static final Duration REJECTED_BODY_WAIT = Duration.ofSeconds(1);
     /** The longest accepted token lifetime, in multiples of {@code token-ttl}. This allows for clock offset errors. */
-    private static final int TTLS = 2;
+    private static final int MAX_TTL_FACTOR = 2;
 
     private final ActorSystem<?> system;
     private final DataNode node;
@@ -134,7 +134,7 @@ public final class DataNodeServer {
                 system,
                 new HttpServer.Listening(
                         new InetSocketAddress(host, port),
-                        new HttpServer.Limits(settings.maxConnections(), IDLE_TIMEOUT, SILENCE),
+                        new HttpServer.Limits(settings.maxConnections(), IDLE_TIMEOUT, FIRST_BYTE_TIMEOUT),
                         ServerSettings.create(system.classicSystem()),
                         tls),
                 this::handle);
@@ -142,17 +142,18 @@ public final class DataNodeServer {
 
     CompletionStage<HttpResponse> handle(HttpRequest request) {
         try {
-            NodeCall call = admitted(request);
-            return answer(call, request).exceptionally(failure -> refusal(call.method(), failure));
+            NodeCall call = admit(request);
+            return respond(call, request).exceptionally(failure -> errorResponse(call.method(), failure));
         } catch (RuntimeException e) {
             discard(request);
-            return CompletableFuture.completedFuture(refusal(request.method().name(), e));
+            return CompletableFuture.completedFuture(
+                    errorResponse(request.method().name(), e));
         }
     }
 
-    private NodeCall admitted(HttpRequest request) {
-        refuse(request, GuardHeaders.VIOLATION, NodeError.MALFORMED);
-        refuse(request, GuardHeaders.OVERLOAD, NodeError.BUSY);
+    private NodeCall admit(HttpRequest request) {
+        rejectIfMarked(request, GuardHeaders.VIOLATION, NodeError.MALFORMED);
+        rejectIfMarked(request, GuardHeaders.OVERLOAD, NodeError.BUSY);
         String target = NodeWire.header(request, "Raw-Request-URI");
         String method = request.method().name();
         // A health check needs no token, but one that is sent is verified so that callers can test their secret.
@@ -163,14 +164,14 @@ public final class DataNodeServer {
         NodeCall call =
                 NodeCallParser.parse(method, target, request.getHeader("Range").map(HttpHeader::value));
         if (!(call instanceof NodeCall.Put) && !request.entity().isKnownEmpty()) {
-            throw new NodeRefusal(NodeError.MALFORMED, "Only PUT requests may have a body");
+            throw new NodeRequestException(NodeError.MALFORMED, "Only PUT requests may have a body");
         }
         return call;
     }
 
-    private static void refuse(HttpRequest request, String header, NodeError error) {
-        request.getHeader(header).ifPresent(sentence -> {
-            throw new NodeRefusal(error, sentence.value());
+    private static void rejectIfMarked(HttpRequest request, String header, NodeError error) {
+        request.getHeader(header).ifPresent(reason -> {
+            throw new NodeRequestException(error, reason.value());
         });
     }
 
@@ -180,14 +181,14 @@ public final class DataNodeServer {
             String token =
                     request.getHeader(NodeToken.HEADER).map(HttpHeader::value).orElse("");
             cluster = NodeToken.check(
-                    secret, token, call, clock.millis(), settings.tokenTtl().multipliedBy(TTLS));
+                    secret, token, call, clock.millis(), settings.tokenTtl().multipliedBy(MAX_TTL_FACTOR));
         } catch (NodeTokenException e) {
-            throw new NodeRefusal(NodeError.TOKEN_REFUSED, String.valueOf(e.getMessage()));
+            throw new NodeRequestException(NodeError.TOKEN_REFUSED, String.valueOf(e.getMessage()));
         }
         try {
             adoptCluster.accept(cluster, featureLevel(request));
         } catch (DataNodeException e) {
-            throw new NodeRefusal(NodeError.FOREIGN_CLUSTER, String.valueOf(e.getMessage()));
+            throw new NodeRequestException(NodeError.FOREIGN_CLUSTER, String.valueOf(e.getMessage()));
         }
     }
 
@@ -198,7 +199,7 @@ public final class DataNodeServer {
         return level.matches("[0-9]{1,6}") ? Integer.parseInt(level) : 0;
     }
 
-    private CompletionStage<HttpResponse> answer(NodeCall call, HttpRequest request) {
+    private CompletionStage<HttpResponse> respond(NodeCall call, HttpRequest request) {
         if (call instanceof NodeCall.Put put) {
             return put(put, request).thenApply(DataNodeServer::receipt);
         } else if (call instanceof NodeCall.Get get) {
@@ -208,7 +209,7 @@ public final class DataNodeServer {
         } else if (call instanceof NodeCall.Delete delete) {
             return node.delete(delete.chunk(), delete.freedIndex()).thenApply(deleted -> deleted(delete, deleted));
         } else if (call instanceof NodeCall.Pull pull) {
-            return node.pull(pull.chunk(), pull.order()).thenApply(DataNodeServer::receipt);
+            return node.pull(pull.chunk(), pull.request()).thenApply(DataNodeServer::receipt);
         } else if (call instanceof NodeCall.Inventory page) {
             return node.inventory(page.after(), page.limit()).thenApply(ids -> json(NodeWire.inventory(ids)));
         } else if (call instanceof NodeCall.EmptyTrash) {
@@ -227,10 +228,11 @@ public final class DataNodeServer {
         long length = request.entity().getContentLengthOption().orElse(-1);
         long max = ObjectSettings.MAX_CHUNK.bytes();
         if (length > max) {
-            throw new NodeRefusal(NodeError.TOO_LARGE, "The chunk has " + length + " bytes; the maximum is " + max);
+            throw new NodeRequestException(
+                    NodeError.TOO_LARGE, "The chunk has " + length + " bytes; the maximum is " + max);
         }
         if (length == 0) {
-            throw new NodeRefusal(NodeError.MALFORMED, "A chunk must not be empty");
+            throw new NodeRequestException(NodeError.MALFORMED, "A chunk must not be empty");
         }
         Optional<Integer> declared = declaredCrc32c(request);
         if (request.entity() instanceof HttpEntity.Strict strict) {
@@ -246,14 +248,14 @@ public final class DataNodeServer {
         Source<ByteString, Object> body = request.entity()
                 .withSizeLimit(max)
                 .getDataBytes()
-                .via(WatchedBody.readToItsEnd(
+                .via(WatchedBody.draining(
                         length,
                         settings.stallTimeout().multipliedBy(BODY_STALLS),
-                        ending -> bodyEnded.complete(ending == WatchedBody.Ending.WHOLE)));
-        return (declared.isPresent() ? body.via(matching(put, declared.get())) : body)
+                        ending -> bodyEnded.complete(ending == WatchedBody.Ending.COMPLETE)));
+        return (declared.isPresent() ? body.via(verifyCrc32c(put, declared.get())) : body)
                 .runWith(node.put(put.chunk(), length), system)
                 .exceptionallyCompose(failure -> bodyEnded
-                        .completeOnTimeout(false, REFUSED_BODY_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                        .completeOnTimeout(false, REJECTED_BODY_WAIT.toMillis(), TimeUnit.MILLISECONDS)
                         .thenCompose(ended -> CompletableFuture.failedFuture(failure)));
     }
 
@@ -261,12 +263,12 @@ public final class DataNodeServer {
         try {
             return request.getHeader(NodeWire.CRC32C).map(header -> NodeWire.crc32c(header.value()));
         } catch (IllegalArgumentException e) {
-            throw new NodeRefusal(NodeError.MALFORMED, NodeWire.CRC32C + " must be 8 hex digits");
+            throw new NodeRequestException(NodeError.MALFORMED, NodeWire.CRC32C + " must be 8 hex digits");
         }
     }
 
     /** Fails at the end of the stream if the checksum differs from the declared one, so that no copy is stored. */
-    private static Flow<ByteString, ByteString, NotUsed> matching(NodeCall.Put put, int declared) {
+    private static Flow<ByteString, ByteString, NotUsed> verifyCrc32c(NodeCall.Put put, int declared) {
         return Flow.of(ByteString.class)
                 .statefulMap(
                         RunningCrc::new,
@@ -294,7 +296,7 @@ public final class DataNodeServer {
         long from = (long) get.firstBlock() * BlockCrcs.BLOCK_BYTES;
         if (from >= content.chunkLength()) {
             content.bytes().runWith(Sink.cancelled(), system);
-            throw new NodeRefusal(
+            throw new NodeRequestException(
                     NodeError.RANGE_NOT_SATISFIABLE,
                     "Offset " + from + " is beyond the end of chunk " + get.chunk() + " (" + content.chunkLength()
                             + " bytes)");
@@ -310,19 +312,19 @@ public final class DataNodeServer {
         return response.withEntity(content.atHand()
                 .<ResponseEntity>map(bytes -> HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, bytes))
                 .orElseGet(() -> HttpEntities.create(
-                        ContentTypes.APPLICATION_OCTET_STREAM, to - from, givenUpUnread(content.bytes()))));
+                        ContentTypes.APPLICATION_OCTET_STREAM, to - from, cancelIfUnused(content.bytes()))));
     }
 
     /** Cancels the source if it is not run in time. The server never runs it if the client has disconnected. */
-    private Source<ByteString, NotUsed> givenUpUnread(Source<ByteString, NotUsed> bytes) {
-        Cancellable giveUp = system.classicSystem()
+    private Source<ByteString, NotUsed> cancelIfUnused(Source<ByteString, NotUsed> bytes) {
+        Cancellable timer = system.classicSystem()
                 .scheduler()
                 .scheduleOnce(
                         settings.stallTimeout(),
                         () -> bytes.runWith(Sink.cancelled(), system),
                         system.executionContext());
         return bytes.mapMaterializedValue(none -> {
-            giveUp.cancel();
+            timer.cancel();
             return none;
         });
     }
@@ -331,9 +333,9 @@ public final class DataNodeServer {
         return HttpResponse.create().addHeaders(NodeWire.receipt(receipt));
     }
 
-    private static HttpResponse deleted(NodeCall.Delete delete, boolean lacking) {
-        if (!lacking) {
-            throw new NodeRefusal(
+    private static HttpResponse deleted(NodeCall.Delete delete, boolean absent) {
+        if (!absent) {
+            throw new NodeRequestException(
                     NodeError.STALE_GENERATION,
                     "Chunk " + delete.chunk() + " was kept because its generation is not below " + delete.freedIndex());
         }
@@ -344,26 +346,27 @@ public final class DataNodeServer {
         return HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, ByteString.fromString(body));
     }
 
-    private HttpResponse refusal(String method, Throwable failure) {
+    private HttpResponse errorResponse(String method, Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
-        if (cause instanceof NodeRefusal refusal) {
-            return refusal(refusal.error(), refusal.getMessage());
+        if (cause instanceof NodeRequestException rejection) {
+            return errorResponse(rejection.error(), rejection.getMessage());
         } else if (cause instanceof DataNodeException known) {
-            return refusal(NodeError.of(known.kind()), known.getMessage());
+            return errorResponse(NodeError.of(known.kind()), known.getMessage());
         } else if (cause instanceof EntityStreamSizeException) {
-            return refusal(NodeError.TOO_LARGE, "The chunk exceeds the maximum size of " + ObjectSettings.MAX_CHUNK);
+            return errorResponse(
+                    NodeError.TOO_LARGE, "The chunk exceeds the maximum size of " + ObjectSettings.MAX_CHUNK);
         }
         if (cause instanceof StreamTcpException
                 || cause instanceof EntityStreamException
                 || cause instanceof TimeoutException) {
             LOG.info("Data node {}: the body of a {} request ended early: {}", node.uuid(), method, cause.getMessage());
-            return refusal(NodeError.BODY_ENDED_EARLY, "The request body ended early");
+            return errorResponse(NodeError.BODY_ENDED_EARLY, "The request body ended early");
         }
         LOG.warn("Data node {}: {} request failed", node.uuid(), method, cause);
-        return refusal(NodeError.INTERNAL, "Internal error; see the data node's log");
+        return errorResponse(NodeError.INTERNAL, "Internal error; see the data node's log");
     }
 
-    private static HttpResponse refusal(NodeError error, @Nullable String message) {
+    private static HttpResponse errorResponse(NodeError error, @Nullable String message) {
         return HttpResponse.create()
                 .withStatus(StatusCodes.get(error.status()))
                 .addHeader(RawHeader.create(NodeWire.ERROR, error.name()))

@@ -63,7 +63,7 @@ final class HttpDataNode implements DataNode {
      * Disables Pekko's subscription timeout, because a busy process may need longer than that to connect. The call's
      * own timeouts apply instead.
      */
-    private static final Attributes PATIENT =
+    private static final Attributes NO_SUBSCRIPTION_TIMEOUT =
             ActorAttributes.streamSubscriptionTimeout(Duration.ZERO, StreamSubscriptionTimeoutTerminationMode.noop());
 
     private final ActorSystem system;
@@ -72,7 +72,7 @@ final class HttpDataNode implements DataNode {
     private final NodeCredentials credentials;
     private final NodeConnections connections;
     private final NodeClock clock;
-    private final Duration stall;
+    private final Duration stallTimeout;
 
     HttpDataNode(
             ActorSystem system,
@@ -87,7 +87,7 @@ final class HttpDataNode implements DataNode {
         this.credentials = credentials;
         this.connections = connections;
         this.clock = new NodeClock(credentials.clock());
-        this.stall = settings.stallTimeout();
+        this.stallTimeout = settings.stallTimeout();
     }
 
     @Override
@@ -98,9 +98,11 @@ final class HttpDataNode implements DataNode {
     @Override
     public Sink<ByteString, CompletionStage<CopyReceipt>> put(ChunkId chunk, long length) {
         return Flow.of(ByteString.class)
-                .backpressureTimeout(stall)
+                .backpressureTimeout(stallTimeout)
                 .viaMat(KillSwitches.single(), Keep.right())
-                .toMat(Sink.<ByteString>asPublisher(AsPublisher.WITHOUT_FANOUT).addAttributes(PATIENT), Keep.both())
+                .toMat(
+                        Sink.<ByteString>asPublisher(AsPublisher.WITHOUT_FANOUT).addAttributes(NO_SUBSCRIPTION_TIMEOUT),
+                        Keep.both())
                 .mapMaterializedValue(
                         running -> send(new NodeCall.Put(chunk), length, running.second(), running.first()));
     }
@@ -110,7 +112,7 @@ final class HttpDataNode implements DataNode {
         NodeCall call = new NodeCall.Put(chunk);
         HttpRequest request =
                 request(call).withEntity(HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, whole));
-        return described(call, once(call, request, stall).thenApply(this::receipt));
+        return translateErrors(call, sendOnce(call, request, stallTimeout).thenApply(this::receipt));
     }
 
     /** Sends a PUT. An error response stops the upload immediately and cancels the sink's upstream. */
@@ -118,14 +120,14 @@ final class HttpDataNode implements DataNode {
             NodeCall.Put call, long length, Publisher<ByteString> bytes, UniqueKillSwitch stop) {
         // The timeout before the publisher cannot see a stall once the last pieces are buffered, so add one here.
         Source<ByteString, NotUsed> source =
-                Source.fromPublisher(bytes).backpressureTimeout(stall).withAttributes(PIECES_AHEAD);
+                Source.fromPublisher(bytes).backpressureTimeout(stallTimeout).withAttributes(PIECES_AHEAD);
         RequestEntity entity = length >= 0
                 ? HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, length, source)
                 : HttpEntities.createChunked(
                         ContentTypes.APPLICATION_OCTET_STREAM, source.mapConcat(HttpDataNode::pieces));
-        return described(
+        return translateErrors(
                 call,
-                once(call, request(call).withEntity(entity), stall)
+                sendOnce(call, request(call).withEntity(entity), stallTimeout)
                         .thenApply(this::receipt)
                         .whenComplete((receipt, failure) -> {
                             if (failure != null) {
@@ -151,18 +153,19 @@ final class HttpDataNode implements DataNode {
         long from = (long) firstBlock * BlockCrcs.BLOCK_BYTES;
         long to = from + (long) blocks * BlockCrcs.BLOCK_BYTES;
         HttpRequest request = request(call).addHeader(RawHeader.create("Range", "bytes=" + from + "-" + (to - 1)));
-        return described(call, answer(call, request, stall).thenApply(response -> content(response, from, to)));
+        return translateErrors(
+                call, sendWithRetry(call, request, stallTimeout).thenApply(response -> content(response, from, to)));
     }
 
     private CopyContent content(HttpResponse response, long from, long to) {
         try {
             long chunkLength = Long.parseLong(NodeWire.header(response, NodeWire.CHUNK_LENGTH));
             BlockCrcs crcs = BlockCrcs.fromBase64(NodeWire.header(response, NodeWire.BLOCK_CRCS));
-            ByteRange asked = new ByteRange(from, Math.min(chunkLength, to) - from);
-            String range = "bytes " + from + "-" + (asked.end() - 1) + "/" + chunkLength;
+            ByteRange requested = new ByteRange(from, Math.min(chunkLength, to) - from);
+            String range = "bytes " + from + "-" + (requested.end() - 1) + "/" + chunkLength;
             if (crcs.size() != BlockCrcs.blocks(chunkLength)
                     || !NodeWire.header(response, "Content-Range").equals(range)
-                    || response.entity().getContentLengthOption().orElse(-1) != asked.length()) {
+                    || response.entity().getContentLengthOption().orElse(-1) != requested.length()) {
                 throw new IllegalArgumentException(
                         "Requested " + range + ", but received " + NodeWire.header(response, "Content-Range") + " with "
                                 + response.entity().getContentLengthOption().orElse(-1) + " bytes and " + crcs.size()
@@ -185,99 +188,110 @@ final class HttpDataNode implements DataNode {
     @Override
     public CompletionStage<CopyReceipt> verify(ChunkId chunk) {
         NodeCall call = new NodeCall.Verify(chunk);
-        return described(call, answer(call, request(call), stall).thenApply(this::receipt));
+        return translateErrors(
+                call, sendWithRetry(call, request(call), stallTimeout).thenApply(this::receipt));
     }
 
     @Override
     public CompletionStage<Boolean> delete(ChunkId chunk, long freedIndex) {
         NodeCall call = new NodeCall.Delete(chunk, freedIndex);
-        return described(call, answer(call, request(call), stall).handle((response, failure) -> {
-            if (failure != null) {
-                if (FlareException.unwrap(failure) instanceof Refused refused
-                        && refused.error == NodeError.STALE_GENERATION) {
-                    return false;
-                }
-                throw new CompletionException(FlareException.unwrap(failure));
-            }
-            response.discardEntityBytes(system);
-            return true;
-        }));
+        return translateErrors(
+                call, sendWithRetry(call, request(call), stallTimeout).handle((response, failure) -> {
+                    if (failure != null) {
+                        if (FlareException.unwrap(failure) instanceof ErrorResponseException rejected
+                                && rejected.error == NodeError.STALE_GENERATION) {
+                            return false;
+                        }
+                        throw new CompletionException(FlareException.unwrap(failure));
+                    }
+                    response.discardEntityBytes(system);
+                    return true;
+                }));
     }
 
     @Override
-    public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullOrder order) {
-        NodeCall call = new NodeCall.Pull(chunk, order);
-        return described(
-                call, once(call, request(call), stall.multipliedBy(PULL_STALLS)).thenApply(this::receipt));
+    public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullRequest pull) {
+        NodeCall call = new NodeCall.Pull(chunk, pull);
+        return translateErrors(
+                call,
+                sendOnce(call, request(call), stallTimeout.multipliedBy(PULL_STALLS))
+                        .thenApply(this::receipt));
     }
 
     @Override
     public CompletionStage<List<ChunkId>> inventory(Optional<ChunkId> after, int limit) {
         NodeCall call = new NodeCall.Inventory(after, limit);
-        return described(
-                call, answer(call, request(call), stall).thenCompose(this::text).thenApply(NodeWire::inventory));
+        return translateErrors(
+                call,
+                sendWithRetry(call, request(call), stallTimeout)
+                        .thenCompose(this::text)
+                        .thenApply(NodeWire::inventory));
     }
 
     @Override
     public CompletionStage<Done> emptyTrash() {
         NodeCall call = new NodeCall.EmptyTrash();
-        return described(call, answer(call, request(call), stall).thenApply(response -> {
-            response.discardEntityBytes(system);
-            return Done.getInstance();
-        }));
+        return translateErrors(
+                call, sendWithRetry(call, request(call), stallTimeout).thenApply(response -> {
+                    response.discardEntityBytes(system);
+                    return Done.getInstance();
+                }));
     }
 
     @Override
     public CompletionStage<SyncTimes> measureSyncs() {
         NodeCall call = new NodeCall.MeasureSyncs();
-        return described(
-                call, answer(call, request(call), stall).thenCompose(this::text).thenApply(NodeWire::syncs));
+        return translateErrors(
+                call,
+                sendWithRetry(call, request(call), stallTimeout)
+                        .thenCompose(this::text)
+                        .thenApply(NodeWire::syncs));
     }
 
     /** Sends a token with the health check, so that a node with a different secret is not reported as healthy. */
     @Override
     public CompletionStage<NodeHealth> health() {
         NodeCall call = new NodeCall.Health();
-        return described(
+        return translateErrors(
                 call,
-                again(() -> signed(call, request(call)).thenCompose(this::healthAnswer))
-                        .thenApply(answer -> expected(answer).health));
+                retryOnce(() -> signed(call, request(call)).thenCompose(this::requestHealth))
+                        .thenApply(response -> checkIdentity(response).health));
     }
 
     /** Requests the health without a token, because issuing a token requires the node's clock. */
-    private CompletionStage<HealthAnswer> ownAnswer() {
-        return described(new NodeCall.Health(), unsignedAnswer().thenApply(this::expected));
+    private CompletionStage<HealthResponse> identifiedHealth() {
+        return translateErrors(new NodeCall.Health(), unsignedHealth().thenApply(this::checkIdentity));
     }
 
-    private HealthAnswer expected(HealthAnswer answer) {
-        if (!answer.health.uuid().equals(uuid)) {
+    private HealthResponse checkIdentity(HealthResponse response) {
+        if (!response.health.uuid().equals(uuid)) {
             throw new DataNodeException(
-                    Kind.REFUSED, "Expected data node " + uuid + " at " + url + ", found " + answer.health.uuid());
+                    Kind.REFUSED, "Expected data node " + uuid + " at " + url + ", found " + response.health.uuid());
         }
-        return answer;
+        return response;
     }
 
     /** Returns the health of whichever node responds at the URL, without checking its identity. */
     CompletionStage<NodeHealth> observedHealth() {
-        return unsignedAnswer().thenApply(HealthAnswer::health);
+        return unsignedHealth().thenApply(HealthResponse::health);
     }
 
-    private CompletionStage<HealthAnswer> unsignedAnswer() {
-        return again(() -> healthAnswer(request(new NodeCall.Health())));
+    private CompletionStage<HealthResponse> unsignedHealth() {
+        return retryOnce(() -> requestHealth(request(new NodeCall.Health())));
     }
 
     /** @param offsetMillis the node's monotonic clock minus the local one */
-    private record HealthAnswer(NodeHealth health, long offsetMillis) {}
+    private record HealthResponse(NodeHealth health, long offsetMillis) {}
 
-    private CompletionStage<HealthAnswer> healthAnswer(HttpRequest request) {
+    private CompletionStage<HealthResponse> requestHealth(HttpRequest request) {
         NodeClock.Reading reading = clock.begin();
         return connections
-                .probe(request, stall)
-                .thenCompose(this::accepted)
+                .probe(request, stallTimeout)
+                .thenCompose(this::checkStatus)
                 .thenCompose(response -> text(response).thenApply(body -> {
                     NodeHealth health = NodeWire.health(body);
                     long nodeMillis = NodeWire.tokenClock(response).orElse(health.clockMillis());
-                    return new HealthAnswer(health, reading.end(nodeMillis));
+                    return new HealthResponse(health, reading.end(nodeMillis));
                 }));
     }
 
@@ -287,20 +301,20 @@ final class HttpDataNode implements DataNode {
     }
 
     /** Sends a request that is safe to retry. */
-    private CompletionStage<HttpResponse> answer(NodeCall call, HttpRequest request, Duration within) {
-        return again(() -> once(call, request, within));
+    private CompletionStage<HttpResponse> sendWithRetry(NodeCall call, HttpRequest request, Duration timeout) {
+        return retryOnce(() -> sendOnce(call, request, timeout));
     }
 
-    private CompletionStage<HttpResponse> once(NodeCall call, HttpRequest request, Duration within) {
+    private CompletionStage<HttpResponse> sendOnce(NodeCall call, HttpRequest request, Duration timeout) {
         return signed(call, request)
                 .thenCompose(signed -> call instanceof NodeCall.Get
-                        ? connections.read(signed, within)
-                        : connections.call(signed, within))
-                .thenCompose(this::accepted);
+                        ? connections.read(signed, timeout)
+                        : connections.call(signed, timeout))
+                .thenCompose(this::checkStatus);
     }
 
     private CompletionStage<HttpRequest> signed(NodeCall call, HttpRequest request) {
-        return clock.offsetMillis(() -> ownAnswer().thenApply(HealthAnswer::offsetMillis))
+        return clock.offsetMillis(() -> identifiedHealth().thenApply(HealthResponse::offsetMillis))
                 .thenApply(offset -> request.addHeaders(List.of(
                         RawHeader.create(
                                 NodeToken.HEADER,
@@ -310,28 +324,29 @@ final class HttpDataNode implements DataNode {
                                 Integer.toString(credentials.featureLevel().getAsInt())))));
     }
 
-    private static <T> CompletionStage<T> again(java.util.function.Supplier<CompletionStage<T>> attempt) {
+    private static <T> CompletionStage<T> retryOnce(java.util.function.Supplier<CompletionStage<T>> attempt) {
         return attempt.get().exceptionallyCompose(failure -> {
             boolean stale =
-                    FlareException.unwrap(failure) instanceof NodeConnection.ClosedUnanswered closed && closed.reused();
-            boolean clockMoved = FlareException.unwrap(failure) instanceof Refused refused
-                    && refused.error == NodeError.TOKEN_REFUSED;
+                    FlareException.unwrap(failure) instanceof NodeConnection.ClosedBeforeResponseException closed
+                            && closed.reused();
+            boolean clockMoved = FlareException.unwrap(failure) instanceof ErrorResponseException rejected
+                    && rejected.error == NodeError.TOKEN_REFUSED;
             return stale || clockMoved ? attempt.get() : CompletableFuture.failedFuture(FlareException.unwrap(failure));
         });
     }
 
     /** An error response from the node, before it is converted to a {@link DataNodeException}. */
-    private static final class Refused extends RuntimeException {
+    private static final class ErrorResponseException extends RuntimeException {
 
         private final NodeError error;
 
-        Refused(NodeError error, String message) {
+        ErrorResponseException(NodeError error, String message) {
             super(message);
             this.error = error;
         }
     }
 
-    private CompletionStage<HttpResponse> accepted(HttpResponse response) {
+    private CompletionStage<HttpResponse> checkStatus(HttpResponse response) {
         if (response.status().isSuccess()) {
             return CompletableFuture.completedFuture(response);
         }
@@ -339,11 +354,11 @@ final class HttpDataNode implements DataNode {
                 .flatMap(header -> NodeError.named(header.value()))
                 .orElse(NodeError.INTERNAL);
         if (error == NodeError.TOKEN_REFUSED) {
-            clock.forget();
+            clock.invalidate();
         }
         return text(response).handle((body, failure) -> {
-            String said = failure == null ? NodeWire.errorMessage(body) : "no message";
-            throw new Refused(error, response.status().intValue() + " " + error + ": " + said);
+            String message = failure == null ? NodeWire.errorMessage(body) : "no message";
+            throw new ErrorResponseException(error, response.status().intValue() + " " + error + ": " + message);
         });
     }
 
@@ -361,25 +376,25 @@ final class HttpDataNode implements DataNode {
     }
 
     /** Converts every failure to a {@link DataNodeException} whose message names the call and the node. */
-    private <T> CompletionStage<T> described(NodeCall call, CompletionStage<T> stage) {
+    private <T> CompletionStage<T> translateErrors(NodeCall call, CompletionStage<T> stage) {
         return stage.exceptionallyCompose(failure -> {
             Throwable cause = FlareException.unwrap(failure);
             if (cause instanceof DataNodeException) {
                 return CompletableFuture.failedFuture(cause);
             }
-            Kind kind = cause instanceof Refused refused ? refused.error.kind() : Kind.UNREACHABLE;
+            Kind kind = cause instanceof ErrorResponseException rejected ? rejected.error.kind() : Kind.UNREACHABLE;
             return CompletableFuture.failedFuture(new DataNodeException(
-                    kind, call.method() + " " + call.target() + " on " + this + ": " + said(cause), cause));
+                    kind, call.method() + " " + call.target() + " on " + this + ": " + messageOf(cause), cause));
         });
     }
 
     private DataNodeException unreachable(Throwable cause) {
         return cause instanceof DataNodeException known
                 ? known
-                : new DataNodeException(Kind.UNREACHABLE, "Cannot read from " + this + ": " + said(cause), cause);
+                : new DataNodeException(Kind.UNREACHABLE, "Cannot read from " + this + ": " + messageOf(cause), cause);
     }
 
-    private static String said(Throwable cause) {
+    private static String messageOf(Throwable cause) {
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 

@@ -1,6 +1,6 @@
 package flare.data.wire;
 
-import flare.data.DataNode.PullOrder;
+import flare.data.DataNode.PullRequest;
 import flare.model.ChunkId;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -132,7 +132,7 @@ sealed interface NodeCall {
         }
     }
 
-    record Pull(ChunkId chunk, PullOrder order) implements NodeCall {
+    record Pull(ChunkId chunk, PullRequest request) implements NodeCall {
 
         @Override
         public String method() {
@@ -141,9 +141,9 @@ sealed interface NodeCall {
 
         @Override
         public String target() {
-            return path(chunk) + "/pull?from=" + order.sourceUuid() + "&url="
-                    + encode(order.sourceUrl().toString()) + "&length=" + order.length() + "&crc32c="
-                    + String.format("%08x", order.crc32c()) + "&generation=" + order.generation();
+            return path(chunk) + "/pull?from=" + request.sourceUuid() + "&url="
+                    + encode(request.sourceUrl().toString()) + "&length=" + request.length() + "&crc32c="
+                    + String.format("%08x", request.crc32c()) + "&generation=" + request.generation();
         }
     }
 

@@ -1,7 +1,7 @@
 package flare.data.wire;
 
 import flare.chunk.BlockCrcs;
-import flare.data.DataNode.PullOrder;
+import flare.data.DataNode.PullRequest;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import java.net.URI;
@@ -37,7 +37,7 @@ final class NodeCallParser {
     }
 
     /**
-     * Throws {@link NodeRefusal} if the request is invalid.
+     * Throws {@link NodeRequestException} if the request is invalid.
      *
      * @param range the Range header
      */
@@ -73,7 +73,7 @@ final class NodeCallParser {
         } else if (path.startsWith(CHUNKS + "/")) {
             call = chunkCall(chunk(path.substring(CHUNKS.length() + 1)), range);
         } else {
-            throw new NodeRefusal(NodeError.NO_SUCH_ROUTE, "No such route");
+            throw new NodeRequestException(NodeError.NO_SUCH_ROUTE, "No such route");
         }
         if (!query.isEmpty()) {
             throw malformed("Unknown parameter '" + query.keySet().iterator().next() + "'");
@@ -113,7 +113,7 @@ final class NodeCallParser {
                 chunk, (int) (first / BlockCrcs.BLOCK_BYTES), (int) Math.min(blocks, Integer.MAX_VALUE));
     }
 
-    private PullOrder pullOrder() {
+    private PullRequest pullOrder() {
         try {
             URI url = URI.create(text("url"));
             boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
@@ -124,7 +124,7 @@ final class NodeCallParser {
             if (!CRC.matcher(crc).matches()) {
                 throw malformed("Parameter 'crc32c' must be 8 lowercase hex digits");
             }
-            return new PullOrder(
+            return new PullRequest(
                     UUID.fromString(text("from")),
                     url,
                     number("length", 1, Long.MAX_VALUE),
@@ -197,11 +197,11 @@ final class NodeCallParser {
         return parameters;
     }
 
-    private NodeRefusal notAllowed() {
-        return new NodeRefusal(NodeError.METHOD_NOT_ALLOWED, "Method not allowed");
+    private NodeRequestException notAllowed() {
+        return new NodeRequestException(NodeError.METHOD_NOT_ALLOWED, "Method not allowed");
     }
 
-    private static NodeRefusal malformed(String message) {
-        return new NodeRefusal(NodeError.MALFORMED, message);
+    private static NodeRequestException malformed(String message) {
+        return new NodeRequestException(NodeError.MALFORMED, message);
     }
 }

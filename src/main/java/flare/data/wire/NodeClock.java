@@ -25,13 +25,13 @@ final class NodeClock {
     /** A measurement in progress. The node is assumed to read its clock halfway through the round trip. */
     final class Reading {
 
-        private final long asked = clock.millis();
+        private final long sentMillis = clock.millis();
 
         /** Stores the measured offset for later calls and returns it. */
         long end(long nodeMillis) {
-            long shown = nodeMillis - (asked + clock.millis()) / 2;
-            offsetMillis = shown;
-            return shown;
+            long offset = nodeMillis - (sentMillis + clock.millis()) / 2;
+            offsetMillis = offset;
+            return offset;
         }
     }
 
@@ -46,7 +46,7 @@ final class NodeClock {
     }
 
     /** Invalidates the offset after the node has restarted, so that the next call measures it again. */
-    void forget() {
+    void invalidate() {
         offsetMillis = null;
     }
 }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeConnection {
 
     private final ActorSystem system;
-    private final Duration stall;
+    private final Duration stallTimeout;
     private final Owner owner;
     private final SharedKillSwitch transport = KillSwitches.shared("node-connection");
     private final BoundedSourceQueue<HttpRequest> requests;
@@ -65,11 +65,11 @@ final class NodeConnection {
     /**
      * Thrown if the connection closes before the response starts, for example because the node closed it while idle.
      */
-    static final class ClosedUnanswered extends RuntimeException {
+    static final class ClosedBeforeResponseException extends RuntimeException {
 
         private final boolean reused;
 
-        ClosedUnanswered(boolean reused, @Nullable Throwable cause) {
+        ClosedBeforeResponseException(boolean reused, @Nullable Throwable cause) {
             super("The connection was closed before a response arrived", cause);
             this.reused = reused;
         }
@@ -82,41 +82,41 @@ final class NodeConnection {
 
     private static final class Exchange {
 
-        final CompletableFuture<HttpResponse> answer = new CompletableFuture<>();
-        final Duration answerWithin;
+        final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
+        final Duration responseTimeout;
         /** True for HEAD, whose response declares a length but has no body. */
         final boolean bodiless;
 
         boolean sent;
         /** True once the response has arrived, which can be before the request is marked as sent. */
-        boolean answered;
+        boolean responded;
 
         boolean received;
 
         @Nullable
         Cancellable deadline;
 
-        Exchange(HttpRequest request, Duration answerWithin) {
-            this.answerWithin = answerWithin;
+        Exchange(HttpRequest request, Duration responseTimeout) {
+            this.responseTimeout = responseTimeout;
             this.bodiless = request.method().equals(HttpMethods.HEAD);
         }
     }
 
-    /** @param stall the longest time without data in the middle of a response */
-    NodeConnection(ActorSystem system, Transport above, Duration stall, Owner owner) {
+    /** @param stallTimeout the longest time without data in the middle of a response */
+    NodeConnection(ActorSystem system, Transport above, Duration stallTimeout, Owner owner) {
         this.system = system;
-        this.stall = stall;
+        this.stallTimeout = stallTimeout;
         this.owner = owner;
         var running = Source.<HttpRequest>queue(1)
-                .via(above.over(new Cuttable()))
-                .toMat(Sink.foreach(this::answered), Keep.both())
+                .via(above.over(new AbortableTransport()))
+                .toMat(Sink.foreach(this::onResponse), Keep.both())
                 .run(system);
         this.requests = running.first();
         running.second().whenComplete((done, failure) -> ended(failure));
     }
 
     /** A TCP transport that can be aborted at any time. */
-    private final class Cuttable extends ClientTransport {
+    private final class AbortableTransport extends ClientTransport {
 
         @Override
         public Flow<ByteString, ByteString, CompletionStage<OutgoingConnection>> connectTo(
@@ -128,38 +128,38 @@ final class NodeConnection {
         }
     }
 
-    /** @param answerWithin the response timeout, counted from when the request is fully sent */
-    CompletionStage<HttpResponse> send(HttpRequest request, Duration answerWithin) {
-        Exchange begun = new Exchange(request, answerWithin);
+    /** @param responseTimeout the response timeout, counted from when the request is fully sent */
+    CompletionStage<HttpResponse> send(HttpRequest request, Duration responseTimeout) {
+        Exchange started = new Exchange(request, responseTimeout);
         synchronized (this) {
             if (exchange != null) {
                 throw new IllegalStateException("Another exchange is in progress on this connection");
             }
             if (closed) {
-                return CompletableFuture.failedFuture(new ClosedUnanswered(exchanges > 0, null));
+                return CompletableFuture.failedFuture(new ClosedBeforeResponseException(exchanges > 0, null));
             }
-            exchange = begun;
+            exchange = started;
         }
         if (request.entity().isStrict()) {
-            sent(begun);
+            onRequestSent(started);
         }
-        QueueOfferResult offered = requests.offer(request.withEntity(watched(request.entity(), begun)));
+        QueueOfferResult offered = requests.offer(request.withEntity(watched(request.entity(), started)));
         if (!offered.isEnqueued()) {
             ended(null);
         }
-        return begun.answer;
+        return started.response;
     }
 
-    private RequestEntity watched(RequestEntity entity, Exchange of) {
+    private RequestEntity watched(RequestEntity entity, Exchange current) {
         if (entity.isStrict()) {
             return entity;
         }
         Source<ByteString, Object> bytes = entity.getDataBytes().watchTermination((none, done) -> {
             done.whenComplete((ok, failure) -> {
                 if (failure == null) {
-                    sent(of);
+                    onRequestSent(current);
                 } else {
-                    cut(failure);
+                    abort(failure);
                 }
             });
             return NotUsed.getInstance();
@@ -170,29 +170,29 @@ final class NodeConnection {
                 : HttpEntities.createChunked(entity.getContentType(), bytes);
     }
 
-    private void sent(Exchange of) {
+    private void onRequestSent(Exchange current) {
         synchronized (this) {
-            of.sent = true;
-            if (!of.answered) {
-                of.deadline = system.scheduler()
+            current.sent = true;
+            if (!current.responded) {
+                current.deadline = system.scheduler()
                         .scheduleOnce(
-                                of.answerWithin,
-                                () -> cut(new TimeoutException(
-                                        "No response within " + Durations.format(of.answerWithin))),
+                                current.responseTimeout,
+                                () -> abort(new TimeoutException(
+                                        "No response within " + Durations.format(current.responseTimeout))),
                                 system.dispatcher());
             }
         }
-        idleIfOver(of);
+        releaseIfDone(current);
     }
 
-    private void answered(HttpResponse response) {
+    private void onResponse(HttpResponse response) {
         Exchange current;
         synchronized (this) {
             current = exchange;
             if (current == null) {
                 throw new IllegalStateException("Received a response without a request");
             }
-            current.answered = true;
+            current.responded = true;
             // A success response proves that the whole request was sent, even if that has not been signaled yet.
             current.sent |= response.status().isSuccess();
             if (current.deadline != null) {
@@ -200,46 +200,49 @@ final class NodeConnection {
             }
         }
         if (response.entity().isStrict() || current.bodiless) {
-            received(current);
-            current.answer.complete(current.bodiless ? response.withEntity(HttpEntities.EMPTY) : response);
+            onResponseRead(current);
+            current.response.complete(current.bodiless ? response.withEntity(HttpEntities.EMPTY) : response);
             return;
         }
         // Without a length, a truncated response would go unnoticed. Data nodes always send one.
         if (response.entity().getContentLengthOption().isEmpty()) {
-            cut(new IllegalStateException("The response has no Content-Length"));
+            abort(new IllegalStateException("The response has no Content-Length"));
             return;
         }
         long length = response.entity().getContentLengthOption().getAsLong();
-        current.answer.complete(response.withEntity(HttpEntities.create(
+        current.response.complete(response.withEntity(HttpEntities.create(
                 response.entity().getContentType(),
                 length,
-                response.entity().withoutSizeLimit().getDataBytes().via(new WatchedBody(length, stall, ending -> {
-                    if (ending == WatchedBody.Ending.WHOLE) {
-                        received(current);
-                    } else {
-                        unread(ending == WatchedBody.Ending.LEFT);
-                    }
-                })))));
+                response.entity()
+                        .withoutSizeLimit()
+                        .getDataBytes()
+                        .via(new WatchedBody(length, stallTimeout, ending -> {
+                            if (ending == WatchedBody.Ending.COMPLETE) {
+                                onResponseRead(current);
+                            } else {
+                                onResponseAbandoned(ending == WatchedBody.Ending.CANCELED);
+                            }
+                        })))));
     }
 
-    private void unread(boolean readerLeft) {
+    private void onResponseAbandoned(boolean readerLeft) {
         synchronized (this) {
             // A reader that cancels is not the node's fault, so the pool keeps its idle connections.
             closing |= readerLeft;
         }
-        cut(new IllegalStateException("The response was not read completely"));
+        abort(new IllegalStateException("The response was not read completely"));
     }
 
-    private void received(Exchange of) {
+    private void onResponseRead(Exchange current) {
         synchronized (this) {
-            of.received = true;
+            current.received = true;
         }
-        idleIfOver(of);
+        releaseIfDone(current);
     }
 
-    private void idleIfOver(Exchange of) {
+    private void releaseIfDone(Exchange current) {
         synchronized (this) {
-            if (!of.sent || !of.received || exchange != of || closed) {
+            if (!current.sent || !current.received || exchange != current || closed) {
                 return;
             }
             exchange = null;
@@ -249,13 +252,13 @@ final class NodeConnection {
     }
 
     /** Aborts the connection and fails the current exchange. */
-    void cut(Throwable reason) {
+    void abort(Throwable reason) {
         Exchange current;
         synchronized (this) {
             current = exchange;
         }
         if (current != null) {
-            current.answer.completeExceptionally(reason);
+            current.response.completeExceptionally(reason);
         }
         transport.abort(reason);
     }
@@ -287,7 +290,7 @@ final class NodeConnection {
         // Notify the pool first, so that the caller's immediate retry does not get another stale connection.
         owner.closed(this, broken);
         if (current != null) {
-            current.answer.completeExceptionally(new ClosedUnanswered(reused, failure));
+            current.response.completeExceptionally(new ClosedBeforeResponseException(reused, failure));
         }
     }
 }

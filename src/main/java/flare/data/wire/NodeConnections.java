@@ -30,13 +30,13 @@ import org.apache.pekko.http.javadsl.settings.ClientConnectionSettings;
 final class NodeConnections implements NodeConnection.Owner {
 
     /** The idle timeout. It is far below the server's, so that the client is the side that closes. */
-    private static final Duration KEEP_IDLE = Duration.ofSeconds(30);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     private final ActorSystem system;
     private final URI url;
     private final Optional<NodeCertificate> tls;
     private final int max;
-    private final Duration stall;
+    private final Duration stallTimeout;
     private final ClientConnectionSettings settings;
     private final Cancellable sweep;
 
@@ -51,58 +51,58 @@ final class NodeConnections implements NodeConnection.Owner {
         this.url = url;
         this.tls = tls;
         this.max = data.maxCalls();
-        this.stall = data.stallTimeout();
+        this.stallTimeout = data.stallTimeout();
         this.settings =
                 ClientConnectionSettings.create(system).withIdleTimeout(scala.concurrent.duration.Duration.Inf());
-        this.sweep =
-                system.scheduler().scheduleWithFixedDelay(KEEP_IDLE, KEEP_IDLE, this::closeUnused, system.dispatcher());
+        this.sweep = system.scheduler()
+                .scheduleWithFixedDelay(IDLE_TIMEOUT, IDLE_TIMEOUT, this::closeUnused, system.dispatcher());
     }
 
     /**
      * Sends a request. The caller must consume or discard the response entity to release the connection.
      *
-     * @param answerWithin the response timeout, counted from when the request is fully sent
+     * @param responseTimeout the response timeout, counted from when the request is fully sent
      */
-    CompletionStage<HttpResponse> call(HttpRequest request, Duration answerWithin) {
-        return call(request, answerWithin, max);
+    CompletionStage<HttpResponse> call(HttpRequest request, Duration responseTimeout) {
+        return call(request, responseTimeout, max);
     }
 
     /** Sends a read. Reads may use only three quarters of the limit, because slow clients can hold them for hours. */
-    CompletionStage<HttpResponse> read(HttpRequest request, Duration answerWithin) {
-        return call(request, answerWithin, max - max / 4);
+    CompletionStage<HttpResponse> read(HttpRequest request, Duration responseTimeout) {
+        return call(request, responseTimeout, max - max / 4);
     }
 
     /** Sends a health check. It bypasses the limit, so that a busy node is not mistaken for a dead one. */
-    CompletionStage<HttpResponse> probe(HttpRequest request, Duration answerWithin) {
-        return call(request, answerWithin, Integer.MAX_VALUE);
+    CompletionStage<HttpResponse> probe(HttpRequest request, Duration responseTimeout) {
+        return call(request, responseTimeout, Integer.MAX_VALUE);
     }
 
-    private CompletionStage<HttpResponse> call(HttpRequest request, Duration answerWithin, int bound) {
+    private CompletionStage<HttpResponse> call(HttpRequest request, Duration responseTimeout, int limit) {
         if (!url.getScheme().equals(tls.isPresent() ? "https" : "http")) {
             return CompletableFuture.failedFuture(
-                    new DataNodeException(DataNodeException.Kind.UNREACHABLE, otherScheme()));
+                    new DataNodeException(DataNodeException.Kind.UNREACHABLE, wrongSchemeMessage()));
         }
         NodeConnection connection;
         synchronized (this) {
             if (closed) {
                 return CompletableFuture.failedFuture(new IllegalStateException("The connection pool is closed"));
             }
-            if (open - idle.size() >= bound) {
+            if (open - idle.size() >= limit) {
                 return CompletableFuture.failedFuture(new DataNodeException(
                         DataNodeException.Kind.BUSY,
-                        bound + " calls to " + url.getAuthority() + " are in flight, which is the limit"
-                                + (bound < max ? " for reads" : "") + " with flare.data.max-calls = " + max));
+                        limit + " calls to " + url.getAuthority() + " are in flight, which is the limit"
+                                + (limit < max ? " for reads" : "") + " with flare.data.max-calls = " + max));
             }
             Idle last = idle.pollLast();
             if (last != null) {
                 connection = last.connection;
             } else {
                 // Count the connection afterwards, because the constructor throws for an invalid URL.
-                connection = new NodeConnection(system, flow(), stall, this);
+                connection = new NodeConnection(system, flow(), stallTimeout, this);
                 open++;
             }
         }
-        return connection.send(request, answerWithin);
+        return connection.send(request, responseTimeout);
     }
 
     private NodeConnection.Transport flow() {
@@ -116,7 +116,7 @@ final class NodeConnections implements NodeConnection.Owner {
                         .http());
     }
 
-    private String otherScheme() {
+    private String wrongSchemeMessage() {
         return tls.isPresent()
                 ? "Cannot call " + url + ": data node URLs must use https:// when flare.nodes-tls is set"
                 : "Cannot call " + url + ": data node URLs must use http:// unless flare.nodes-tls is set";
@@ -145,7 +145,7 @@ final class NodeConnections implements NodeConnection.Owner {
     }
 
     private void closeUnused() {
-        closeIdle(KEEP_IDLE.toNanos());
+        closeIdle(IDLE_TIMEOUT.toNanos());
     }
 
     private void closeIdle(long unusedNanos) {

@@ -38,8 +38,8 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
 
     private final long length;
-    private final Duration stall;
-    private final boolean toItsEnd;
+    private final Duration stallTimeout;
+    private final boolean drainOnCancel;
     private final End end;
 
     /** Notified exactly once when a materialized transfer ends. */
@@ -50,24 +50,24 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     enum Ending {
         /** All bytes were transferred and the sender completed. */
-        WHOLE,
+        COMPLETE,
         /** The reader canceled while the sender was still responsive. */
-        LEFT,
-        BROKEN
+        CANCELED,
+        FAILED
     }
 
     /**
      * @param length the declared length, or -1 if it is unknown
-     * @param stall the longest time that the sender may leave demand unanswered
+     * @param stallTimeout the longest time that the sender may leave demand unanswered
      */
-    WatchedBody(long length, Duration stall, End end) {
-        this(length, stall, false, end);
+    WatchedBody(long length, Duration stallTimeout, End end) {
+        this(length, stallTimeout, false, end);
     }
 
-    private WatchedBody(long length, Duration stall, boolean toItsEnd, End end) {
+    private WatchedBody(long length, Duration stallTimeout, boolean drainOnCancel, End end) {
         this.length = length;
-        this.stall = stall;
-        this.toItsEnd = toItsEnd;
+        this.stallTimeout = stallTimeout;
+        this.drainOnCancel = drainOnCancel;
         this.end = end;
     }
 
@@ -75,8 +75,8 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
      * Returns a stage for request bodies that discards the remaining bytes after the reader cancels. Canceling a
      * request body would close the connection, and the error response could be lost.
      */
-    static WatchedBody readToItsEnd(long length, Duration stall, End end) {
-        return new WatchedBody(length, stall, true, end);
+    static WatchedBody draining(long length, Duration stallTimeout, End end) {
+        return new WatchedBody(length, stallTimeout, true, end);
     }
 
     @Override
@@ -94,8 +94,8 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
         private long passed;
         private boolean wanted;
         private long wantedSinceNanos;
-        private boolean told;
-        private boolean readerLeft;
+        private boolean reported;
+        private boolean canceled;
 
         Logic() {
             super(shape);
@@ -112,7 +112,7 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
 
                 @Override
                 public void onDownstreamFinish(Throwable cause) {
-                    leave(cause);
+                    onCancel(cause);
                 }
 
                 @Override
@@ -124,14 +124,14 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
 
         @Override
         public void preStart() {
-            scheduleWithFixedDelay(TICK, stall, stall.dividedBy(TICKS_PER_STALL));
+            scheduleWithFixedDelay(TICK, stallTimeout, stallTimeout.dividedBy(TICKS_PER_STALL));
         }
 
         @Override
         public void onTimer(Object key) {
-            if (wanted && System.nanoTime() - wantedSinceNanos > stall.toNanos()) {
+            if (wanted && System.nanoTime() - wantedSinceNanos > stallTimeout.toNanos()) {
                 failStage(new TimeoutException(
-                        "No data received for " + Durations.format(stall) + " after " + passed + " bytes"));
+                        "No data received for " + Durations.format(stallTimeout) + " after " + passed + " bytes"));
             }
         }
 
@@ -140,7 +140,7 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
             passed += bytes.size();
             if (length >= 0 && passed > length) {
                 failStage(new IllegalStateException("Received more than the declared " + length + " bytes"));
-            } else if (readerLeft) {
+            } else if (canceled) {
                 next();
             } else {
                 push(out, bytes);
@@ -153,14 +153,14 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
             pull(in);
         }
 
-        private void leave(Throwable cause) {
+        private void onCancel(Throwable cause) {
             // A reader that has all bytes may cancel before the sender completes, which is not a failure.
-            if (!toItsEnd && passed != length) {
-                tell(isSilent() ? Ending.BROKEN : Ending.LEFT);
+            if (!drainOnCancel && passed != length) {
+                report(isSilent() ? Ending.FAILED : Ending.CANCELED);
                 cancelStage(cause);
                 return;
             }
-            readerLeft = true;
+            canceled = true;
             if (!hasBeenPulled(in) && !isClosed(in)) {
                 next();
             }
@@ -168,28 +168,28 @@ final class WatchedBody extends GraphStage<FlowShape<ByteString, ByteString>> {
 
         /** Returns true if the sender has been silent long enough for a reader to switch to another copy. */
         private boolean isSilent() {
-            return wanted && System.nanoTime() - wantedSinceNanos > stall.toNanos() / TICKS_PER_STALL;
+            return wanted && System.nanoTime() - wantedSinceNanos > stallTimeout.toNanos() / TICKS_PER_STALL;
         }
 
         private void finish() {
             if (length >= 0 && passed < length) {
                 failStage(new IllegalStateException("Received only " + passed + " of " + length + " bytes"));
             } else {
-                tell(Ending.WHOLE);
+                report(Ending.COMPLETE);
                 completeStage();
             }
         }
 
-        private void tell(Ending ending) {
-            if (!told) {
-                told = true;
+        private void report(Ending ending) {
+            if (!reported) {
+                reported = true;
                 end.ended(ending);
             }
         }
 
         @Override
         public void postStop() {
-            tell(Ending.BROKEN);
+            report(Ending.FAILED);
         }
     }
 }

@@ -20,7 +20,7 @@ final class Admission {
     static final long LEFT_FOR_REQUESTS = 16 * 1024 * 1024;
 
     /** The number of connections over the limit that are accepted only to get an error. Others wait in the backlog. */
-    static final int REFUSED_AT_ONCE = 64;
+    static final int MAX_REJECTING = 64;
 
     private final int maxConnections;
     private final MemoryBudget heap;
@@ -36,12 +36,12 @@ final class Admission {
 
     /** Returns true if another connection may be accepted, even if only to reject its request. */
     boolean accepts(int open) {
-        return open - REFUSED_AT_ONCE < maxConnections
-                && heap.available() > LEFT_FOR_REQUESTS - REFUSED_AT_ONCE * busyBytes;
+        return open - MAX_REJECTING < maxConnections
+                && heap.available() > LEFT_FOR_REQUESTS - MAX_REJECTING * busyBytes;
     }
 
     /** Returns the reason to reject a new connection's request, if any. The count includes the new connection. */
-    Optional<String> refusal(int open) {
+    Optional<String> rejectionReason(int open) {
         if (open > maxConnections) {
             return Optional.of("The server has too many open connections. Please try again.");
         }
@@ -51,7 +51,7 @@ final class Admission {
     }
 
     /** Reserves the memory for an accepted connection. */
-    Share another() {
+    Share reserve() {
         return new Share();
     }
 

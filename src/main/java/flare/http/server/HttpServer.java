@@ -93,10 +93,10 @@ public final class HttpServer {
      * @param maxConnections beyond this number, a new connection's first request is rejected
      * @param idleTimeout a connection that moves no byte in either direction for this long is closed, even during a
      *     request; a client that has response bytes to read gets several times as long
-     * @param silence the timeout for a connection's first byte
+     * @param firstByteTimeout the timeout for a connection's first byte
      * @param heap the memory budget for connections; if it is low, a new connection's first request is rejected
      */
-    public record Limits(int maxConnections, Duration idleTimeout, Duration silence, MemoryBudget heap) {
+    public record Limits(int maxConnections, Duration idleTimeout, Duration firstByteTimeout, MemoryBudget heap) {
 
         public Limits {
             if (maxConnections < 1 || idleTimeout.isNegative() || idleTimeout.isZero()) {
@@ -105,8 +105,8 @@ public final class HttpServer {
             }
         }
 
-        public Limits(int maxConnections, Duration idleTimeout, Duration silence) {
-            this(maxConnections, idleTimeout, silence, MemoryBudget.unbounded());
+        public Limits(int maxConnections, Duration idleTimeout, Duration firstByteTimeout) {
+            this(maxConnections, idleTimeout, firstByteTimeout, MemoryBudget.unbounded());
         }
 
         /**
@@ -116,8 +116,8 @@ public final class HttpServer {
             this(maxConnections, idleTimeout, idleTimeout);
         }
 
-        public Limits within(MemoryBudget room) {
-            return new Limits(maxConnections, idleTimeout, silence, room);
+        public Limits within(MemoryBudget budget) {
+            return new Limits(maxConnections, idleTimeout, firstByteTimeout, budget);
         }
     }
 
@@ -125,18 +125,18 @@ public final class HttpServer {
      * @param head the time allowed for a request head or a TLS handshake, counted from its first byte
      * @param linger the time that a shutdown waits for a client that stays connected to read a short response
      */
-    record Patience(Duration head, Duration linger) {
-        static final Patience DEFAULT = new Patience(Duration.ofSeconds(10), Duration.ofSeconds(10));
+    record PortTimeouts(Duration head, Duration linger) {
+        static final PortTimeouts DEFAULT = new PortTimeouts(Duration.ofSeconds(10), Duration.ofSeconds(10));
     }
 
     /**
      * The configuration of a port.
      *
-     * @param choices the caller's settings for Pekko's parser and renderer
+     * @param settings the caller's settings for Pekko's parser and renderer
      * @param tls if present, the port accepts TLS, and only TLS unless it is optional
      */
     public record Listening(
-            InetSocketAddress address, Limits limits, ServerSettings choices, Optional<? extends PortTls> tls) {}
+            InetSocketAddress address, Limits limits, ServerSettings settings, Optional<? extends PortTls> tls) {}
 
     /**
      * The state that all connections of a port share.
@@ -148,11 +148,11 @@ public final class HttpServer {
             BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> http,
             Optional<? extends PortTls> tls,
             Limits limits,
-            Patience patience,
+            PortTimeouts timeouts,
             OpenConnections open,
             Admission admission,
             Drain drain,
-            SharedKillSwitch cut) {}
+            SharedKillSwitch killSwitch) {}
 
     /**
      * Starts listening. The handler must read or discard each request's entity, and must reject requests that carry
@@ -173,23 +173,23 @@ public final class HttpServer {
     /** Starts listening with a full configuration. */
     public static CompletionStage<HttpServer> bind(
             ActorSystem<?> system, Listening listening, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
-        return bind(system, listening, Patience.DEFAULT, handler);
+        return bind(system, listening, PortTimeouts.DEFAULT, handler);
     }
 
     static CompletionStage<HttpServer> bind(
             ActorSystem<?> system,
             Listening listening,
-            Patience patience,
+            PortTimeouts timeouts,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         InetSocketAddress address = listening.address();
-        ServerSettings settings = settings(listening.choices(), listening.limits());
+        ServerSettings settings = settings(listening.settings(), listening.limits());
         Port port = new Port(
                 settings,
                 Http.get(system).serverLayer(settings).atop(withoutTls()),
                 listening.tls(),
                 listening.limits(),
-                patience,
-                new OpenConnections(patience.linger()),
+                timeouts,
+                new OpenConnections(timeouts.linger()),
                 new Admission(
                         listening.limits().maxConnections(),
                         listening.limits().heap(),
@@ -216,18 +216,18 @@ public final class HttpServer {
         return ServerSettings.create(system.classicSystem());
     }
 
-    static ServerSettings settings(ServerSettings choices, Limits limits) {
-        return choices.withMaxConnections(limits.maxConnections())
+    static ServerSettings settings(ServerSettings base, Limits limits) {
+        return base.withMaxConnections(limits.maxConnections())
                 .withPipeliningLimit(1)
                 .withRawRequestUriHeader(true)
                 .withRemoteAddressAttribute(false)
                 .withTransparentHeadRequests(false)
                 .withEnableHttp2(false)
                 .withServerHeader(Optional.of(Server.create(ProductVersion.create("Flare", ""))))
-                .withTimeouts(choices.getTimeouts()
+                .withTimeouts(base.getTimeouts()
                         .withIdleTimeout(DurationConverters.toScala(limits.idleTimeout()))
                         .withRequestTimeout(scala.concurrent.duration.Duration.Zero()))
-                .withParserSettings(choices.getParserSettings()
+                .withParserSettings(base.getParserSettings()
                         .withMaxContentLength(Long.MAX_VALUE)
                         .withMaxUriLength(MAX_TARGET_LENGTH));
     }
@@ -239,55 +239,55 @@ public final class HttpServer {
             Port port,
             SocketConnection connection,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
-        OpenConnections.Connection opened = port.open().add(port.admission().another());
+        OpenConnections.Connection opened = port.open().add(port.admission().reserve());
         RequestGuard guard = new RequestGuard(
                 port.drain(),
-                port.patience().head(),
-                port.admission().refusal(port.open().count()));
+                port.timeouts().head(),
+                port.admission().rejectionReason(port.open().count()));
         system.executionContext().execute(() -> {
             try {
-                served(port, guard, connection, opened, handler)
+                connectionGraph(port, guard, connection, opened, handler)
                         .run(materializer)
-                        .whenComplete((done, broken) -> opened.readToItsEnd(broken == null));
+                        .whenComplete((done, broken) -> opened.onInputEnded(broken == null));
             } catch (RuntimeException e) {
                 connection.abort();
-                opened.neverBegan();
+                opened.onStartFailed();
                 throw e;
             }
         });
     }
 
     /** Builds the stream of one connection. Its materialized value completes when the client closes its side. */
-    private static RunnableGraph<CompletionStage<Done>> served(
+    private static RunnableGraph<CompletionStage<Done>> connectionGraph(
             Port port,
             RequestGuard guard,
             SocketConnection connection,
             OpenConnections.Connection opened,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
-        RequestSequencer turns = new RequestSequencer();
+        RequestSequencer sequencer = new RequestSequencer();
         AtomicReference<Optional<SSLEngine>> engine = new AtomicReference<>(Optional.empty());
         RemoteAddress client = RemoteAddress.create(connection.remoteAddress());
-        Flow<HttpRequest, HttpResponse, NotUsed> answers = Flow.of(HttpRequest.class)
+        Flow<HttpRequest, HttpResponse, NotUsed> responses = Flow.of(HttpRequest.class)
                 .mapAsync(
                         1,
-                        request -> turns.next(request, () -> {
-                            opened.asked();
+                        request -> sequencer.next(request, () -> {
+                            opened.onRequest();
                             return handler.apply(
                                             withTls(LastChunk.required(request), Objects.requireNonNull(engine.get()))
                                                     .addAttribute(AttributeKeys.remoteAddress, client)
-                                                    .addAttribute(CLIENT_LEFT, opened::isWritten))
+                                                    .addAttribute(CLIENT_LEFT, opened::isOutputEnded))
                                     .thenApply(response -> {
-                                        opened.answers(request, response);
+                                        opened.onResponse(request, response);
                                         return port.drain().hasBegun()
                                                 ? response.addHeader(Connection.create("close"))
                                                 : response;
                                     });
                         }));
-        IdleTimeout idle = new IdleTimeout(port.limits().idleTimeout(), connection, turns::isSending);
+        IdleTimeout idle = new IdleTimeout(port.limits().idleTimeout(), connection, sequencer::isSending);
         return port.http()
                 .atop(BidiFlow.fromGraph(idle).atop(layers(port, guard, connection, opened, engine)))
                 .join(connection.flow().watchTermination(Keep.right()), Keep.right())
-                .join(answers);
+                .join(responses);
     }
 
     private static BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> layers(
@@ -297,11 +297,11 @@ public final class HttpServer {
             OpenConnections.Connection opened,
             AtomicReference<Optional<SSLEngine>> engine) {
         Flow<ByteString, ByteString, NotUsed> inbound = Flow.of(ByteString.class)
-                .via(port.cut().flow())
-                .initialTimeout(port.limits().silence());
+                .via(port.killSwitch().flow())
+                .initialTimeout(port.limits().firstByteTimeout());
         // The kill switch is in both directions, because either direction may already have completed.
         Flow<ByteString, ByteString, NotUsed> outbound =
-                opened.outbound().via(port.cut().flow());
+                opened.outbound().via(port.killSwitch().flow());
         return port.tls().isPresent()
                 ? guarded(guard)
                         .atop(BidiFlow.fromGraph(tls(port.tls().get(), port, connection.remoteAddress(), engine)))
@@ -315,7 +315,7 @@ public final class HttpServer {
         SSLEngine engine = tls.engine();
         inUse.set(Optional.of(engine));
         Optional<Runnable> plain = tls.isOptional() ? Optional.of(() -> inUse.set(Optional.empty())) : Optional.empty();
-        return new TlsStage(engine, port.patience().head(), why -> tls.refused(from, why), plain);
+        return new TlsStage(engine, port.timeouts().head(), reason -> tls.onHandshakeFailed(from, reason), plain);
     }
 
     private static HttpRequest withTls(HttpRequest request, Optional<SSLEngine> engine) {
@@ -364,8 +364,8 @@ public final class HttpServer {
                     });
                 })
                 .thenCompose(settled -> {
-                    port.cut().abort(new IllegalStateException("The server has stopped"));
-                    return await(port.open()::areNone);
+                    port.killSwitch().abort(new IllegalStateException("The server has stopped"));
+                    return await(port.open()::isEmpty);
                 });
     }
 

@@ -21,20 +21,20 @@ final class LastChunk {
         if (!(request.entity() instanceof HttpEntity.Chunked entity)) {
             return request;
         }
-        AtomicBoolean came = new AtomicBoolean();
+        AtomicBoolean received = new AtomicBoolean();
         Source<ByteString, Object> bytes = entity.getChunks()
                 .map(chunk -> {
-                    came.set(chunk.isLastChunk());
+                    received.set(chunk.isLastChunk());
                     return chunk.data();
                 })
                 .filter(data -> !data.isEmpty())
                 // Concatenate lazily, or the check would run before the first chunk arrives.
-                .concatLazy(Source.lazySource(() -> came.get() ? Source.empty() : Source.failed(cutOff())));
+                .concatLazy(Source.lazySource(() -> received.get() ? Source.empty() : Source.failed(truncated())));
         return request.withEntity(HttpEntities.createChunked(entity.getContentType(), bytes));
     }
 
     /** Returns the same exception that Pekko raises if the connection breaks while there is demand. */
-    private static EntityStreamException cutOff() {
+    private static EntityStreamException truncated() {
         return new EntityStreamException(new ErrorInfo("Entity stream truncation", "the final chunk was not received"));
     }
 }

@@ -31,11 +31,11 @@ final class OpenConnections {
     private final Duration linger;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     /** The last send time of a long response to a half-closed client, whose delivery cannot be confirmed. */
-    private final AtomicLong unprovenNanos;
+    private final AtomicLong unconfirmedNanos;
 
     OpenConnections(Duration linger) {
         this.linger = linger;
-        this.unprovenNanos = new AtomicLong(longAgo());
+        this.unconfirmedNanos = new AtomicLong(longAgo());
     }
 
     private static long longAgo() {
@@ -52,27 +52,27 @@ final class OpenConnections {
         return connections.size();
     }
 
-    boolean areNone() {
+    boolean isEmpty() {
         return connections.isEmpty();
     }
 
     /**
      * Returns true if no response is still being written or delivered.
      *
-     * @param patience the time allowed for the delivery of a long response, counted from its last byte
+     * @param timeout the time allowed for the delivery of a long response, counted from its last byte
      */
-    boolean areSettled(int localPort, long nowNanos, Duration patience) {
+    boolean areSettled(int localPort, long nowNanos, Duration timeout) {
         if (!connections.stream().allMatch(connection -> connection.isHandedOver(nowNanos))) {
             return false;
         }
-        return SendQueues.holdBytesOf(localPort)
+        return SendQueues.hasUnacknowledgedBytes(localPort)
                 .map(held -> !held)
-                .orElseGet(() -> areSettledByTime(nowNanos, patience));
+                .orElseGet(() -> areSettledByTime(nowNanos, timeout));
     }
 
-    boolean areSettledByTime(long nowNanos, Duration patience) {
-        return nowNanos - unprovenNanos.get() >= patience.toNanos()
-                && connections.stream().allMatch(connection -> connection.isSettled(nowNanos, patience));
+    boolean areSettledByTime(long nowNanos, Duration timeout) {
+        return nowNanos - unconfirmedNanos.get() >= timeout.toNanos()
+                && connections.stream().allMatch(connection -> connection.isSettled(nowNanos, timeout));
     }
 
     final class Connection {
@@ -80,11 +80,11 @@ final class OpenConnections {
         private final Admission.Share share;
         private volatile long lastSentNanos = longAgo();
         /** The declared length of the latest response body. */
-        private volatile long answerBytes;
+        private volatile long responseBytes;
 
         private volatile long sentBytes;
-        private volatile boolean written;
-        private volatile boolean read;
+        private volatile boolean outputEnded;
+        private volatile boolean inputEnded;
         private volatile boolean endedEarly;
 
         private Connection(Admission.Share share) {
@@ -92,18 +92,18 @@ final class OpenConnections {
         }
 
         /** Records that a request has arrived. */
-        void asked() {
+        void onRequest() {
             share.busy(true);
             sentBytes = 0;
-            answerBytes = Long.MAX_VALUE;
+            responseBytes = Long.MAX_VALUE;
         }
 
         /** Records that a response is about to be sent. */
-        void answers(HttpRequest request, HttpResponse response) {
+        void onResponse(HttpRequest request, HttpResponse response) {
             // A connection that closes after this response may still be buffering a rejected request body.
             share.busy(response.getHeader("connection").isPresent());
             boolean bodiless = request.method().equals(HttpMethods.HEAD);
-            answerBytes =
+            responseBytes =
                     bodiless ? 0 : response.entity().getContentLengthOption().orElse(0);
         }
 
@@ -117,52 +117,52 @@ final class OpenConnections {
                         return bytes;
                     })
                     .watchTermination((none, ended) -> {
-                        ended.whenComplete((done, broken) -> writtenToItsEnd(broken == null));
+                        ended.whenComplete((done, broken) -> onOutputEnded(broken == null));
                         return none;
                     });
         }
 
         /** Returns true if the output has ended, so that nothing more can be sent. */
-        boolean isWritten() {
-            return written;
+        boolean isOutputEnded() {
+            return outputEnded;
         }
 
-        private void writtenToItsEnd(boolean whole) {
+        private void onOutputEnded(boolean whole) {
             endedEarly &= whole;
-            written = true;
-            forgetIfOver();
+            outputEnded = true;
+            removeIfClosed();
         }
 
         /** @param orderly true if the client closed its side, false if the connection failed or was aborted */
-        void readToItsEnd(boolean orderly) {
-            endedEarly = orderly && !written && sentBytes < answerBytes;
-            read = true;
-            forgetIfOver();
+        void onInputEnded(boolean orderly) {
+            endedEarly = orderly && !outputEnded && sentBytes < responseBytes;
+            inputEnded = true;
+            removeIfClosed();
         }
 
         /** Removes a connection whose stream could not be started. */
-        void neverBegan() {
-            forget();
+        void onStartFailed() {
+            remove();
         }
 
-        private boolean forget() {
+        private boolean remove() {
             share.end();
             return connections.remove(this);
         }
 
-        private void forgetIfOver() {
-            if (written && read && forget() && endedEarly && answerBytes > WINDOW_BYTES) {
-                unprovenNanos.accumulateAndGet(lastSentNanos, (a, b) -> a - b > 0 ? a : b);
+        private void removeIfClosed() {
+            if (outputEnded && inputEnded && remove() && endedEarly && responseBytes > WINDOW_BYTES) {
+                unconfirmedNanos.accumulateAndGet(lastSentNanos, (a, b) -> a - b > 0 ? a : b);
             }
         }
 
         private boolean isHandedOver(long nowNanos) {
-            return written && nowNanos - lastSentNanos >= HAND_OVER.toNanos();
+            return outputEnded && nowNanos - lastSentNanos >= HAND_OVER.toNanos();
         }
 
-        private boolean isSettled(long nowNanos, Duration patience) {
-            Duration wanted = answerBytes > WINDOW_BYTES ? patience : linger;
-            return written && nowNanos - lastSentNanos >= wanted.toNanos();
+        private boolean isSettled(long nowNanos, Duration timeout) {
+            Duration wanted = responseBytes > WINDOW_BYTES ? timeout : linger;
+            return outputEnded && nowNanos - lastSentNanos >= wanted.toNanos();
         }
     }
 }

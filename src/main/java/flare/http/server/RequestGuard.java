@@ -36,7 +36,7 @@ import org.apache.pekko.util.ByteString;
  */
 public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
 
-    private static final String HEAD_LIMIT = "head";
+    private static final String HEAD_TIMEOUT = "head";
     private static final String LINGER = "linger";
 
     private final Inlet<ByteString> in = Inlet.create("RequestGuard.in");
@@ -44,17 +44,17 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
     private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
 
     private final Drain drain;
-    private final Duration headLimit;
+    private final Duration headTimeout;
     private final Optional<String> overload;
 
     /**
      * @param drain once it begins, the input ends after the current request
-     * @param headLimit the time allowed from the first to the last byte of a request head
+     * @param headTimeout the time allowed from the first to the last byte of a request head
      * @param overload if present, the reason for rejecting the first request
      */
-    RequestGuard(Drain drain, Duration headLimit, Optional<String> overload) {
+    RequestGuard(Drain drain, Duration headTimeout, Optional<String> overload) {
         this.drain = drain;
-        this.headLimit = headLimit;
+        this.headTimeout = headTimeout;
         this.overload = overload;
     }
 
@@ -114,16 +114,16 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
             if (draining && mode == Mode.HEAD && unread.isEmpty() && checked.isEmpty()) {
                 mode = Mode.IGNORING;
                 complete(out);
-                readOn();
+                pullIfPossible();
             }
         }
 
         private void watchHead() {
             boolean begun = mode == Mode.HEAD && !unread.isEmpty();
-            if (begun && !isTimerActive(HEAD_LIMIT)) {
-                scheduleOnce(HEAD_LIMIT, headLimit);
+            if (begun && !isTimerActive(HEAD_TIMEOUT)) {
+                scheduleOnce(HEAD_TIMEOUT, headTimeout);
             } else if (!begun) {
-                cancelTimer(HEAD_LIMIT);
+                cancelTimer(HEAD_TIMEOUT);
             }
         }
 
@@ -132,12 +132,12 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
             if (key.equals(LINGER)) {
                 completeStage();
             } else if (hasBeenPulled(in)) {
-                refuse("The request headers were not received within " + headLimit.toMillis() + " ms");
+                reject("The request headers were not received within " + headTimeout.toMillis() + " ms");
                 unread = ByteString.emptyByteString();
-                giveOrAsk();
+                pushOrPull();
             } else {
                 // The previous request is still being handled, so the delay is not the client's fault.
-                scheduleOnce(HEAD_LIMIT, headLimit);
+                scheduleOnce(HEAD_TIMEOUT, headTimeout);
             }
         }
 
@@ -163,20 +163,20 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
             int end = RequestHead.end(unread, headScanned);
             if (end == RequestHead.UNFINISHED) {
                 headScanned = Math.max(0, unread.size() - 3);
-                return unread.size() > RequestHead.MAX_BYTES && refuse("The request headers are too large");
+                return unread.size() > RequestHead.MAX_BYTES && reject("The request headers are too large");
             }
             if (end == RequestHead.BAD_LINE_END) {
-                return refuse("A request or header line does not end with CR LF");
+                return reject("A request or header line does not end with CR LF");
             }
             RequestHead head = RequestHead.parse(unread.slice(0, end).decodeString(StandardCharsets.ISO_8859_1));
             if (head.violation().isPresent()) {
-                String sentence = head.violation().get();
-                return refuse(
+                String reason = head.violation().get();
+                return reject(
                         GuardHeaders.VIOLATION,
-                        sentence + (head.unimplemented() ? "\r\n" + GuardHeaders.UNIMPLEMENTED + ": 1" : ""));
+                        reason + (head.unimplemented() ? "\r\n" + GuardHeaders.UNIMPLEMENTED + ": 1" : ""));
             }
             if (overload.isPresent()) {
-                return refuse(GuardHeaders.OVERLOAD, overload.get());
+                return reject(GuardHeaders.OVERLOAD, overload.get());
             }
             pass(head.annotated());
             unread = unread.drop(end);
@@ -219,12 +219,12 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
             return true;
         }
 
-        private boolean refuse(String sentence) {
-            return refuse(GuardHeaders.VIOLATION, sentence);
+        private boolean reject(String reason) {
+            return reject(GuardHeaders.VIOLATION, reason);
         }
 
-        private boolean refuse(String header, String sentence) {
-            pass("GET / HTTP/1.1\r\nHost: refused\r\n" + header + ": " + sentence + "\r\nConnection: close\r\n\r\n");
+        private boolean reject(String header, String reason) {
+            pass("GET / HTTP/1.1\r\nHost: refused\r\n" + header + ": " + reason + "\r\nConnection: close\r\n\r\n");
             mode = Mode.IGNORING;
             return true;
         }
@@ -234,24 +234,24 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
         }
 
         /** Pushes the validated bytes or pulls more. Ends the input after a body with invalid framing. */
-        private void giveOrAsk() {
+        private void pushOrPull() {
             if (!checked.isEmpty() && isAvailable(out)) {
                 push(out, checked);
                 checked = ByteString.emptyByteString();
             }
             if (chunks.isBad() && checked.isEmpty() && !isClosed(out)) {
                 complete(out);
-                scheduleOnce(LINGER, headLimit);
+                scheduleOnce(LINGER, headTimeout);
             }
             endIfBetweenRequests();
             boolean wanted = isClosed(out) || isAvailable(out) || mode == Mode.IGNORING;
             if (wanted && checked.isEmpty()) {
-                readOn();
+                pullIfPossible();
             }
             watchHead();
         }
 
-        private void readOn() {
+        private void pullIfPossible() {
             if (!isClosed(in) && !hasBeenPulled(in)) {
                 pull(in);
             }
@@ -263,7 +263,7 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
                 // Only a partial head can be left over. Compact it, because heads are scanned byte by byte.
                 unread = unread.isEmpty() ? grab(in) : unread.concat(grab(in)).compact();
                 read();
-                giveOrAsk();
+                pushOrPull();
             }
 
             @Override
@@ -280,7 +280,7 @@ public final class RequestGuard extends GraphStage<FlowShape<ByteString, ByteStr
         private final class ToParser extends AbstractOutHandler {
             @Override
             public void onPull() {
-                giveOrAsk();
+                pushOrPull();
             }
         }
     }

@@ -76,7 +76,7 @@ record RequestHead(
             if (violation.isPresent()) {
                 return new RequestHead(violation, fields.otherCoding, 0, false, false, "");
             }
-            if (!fields.isOurs) {
+            if (!fields.isInternal) {
                 others.append(line).append("\r\n");
             }
             start = end + 2;
@@ -131,7 +131,7 @@ record RequestHead(
         private boolean chunked;
         private boolean otherCoding;
         /** True if the last line read is one of the internal guard headers. */
-        private boolean isOurs;
+        private boolean isInternal;
 
         Optional<String> read(String line) {
             if (line.charAt(0) == ' ' || line.charAt(0) == '\t') {
@@ -143,7 +143,7 @@ record RequestHead(
             }
             String value = line.substring(colon + 1).strip();
             String name = line.substring(0, colon).toLowerCase(Locale.ROOT);
-            isOurs = GuardHeaders.OWN_HEADERS.contains(name);
+            isInternal = GuardHeaders.OWN_HEADERS.contains(name);
             return switch (name) {
                 case "content-length" -> contentLength(value);
                 case "transfer-encoding" -> transferEncoding(value);

@@ -22,15 +22,15 @@ import org.apache.pekko.util.ByteString;
  */
 final class RequestSequencer {
 
-    private volatile CompletionStage<Done> over = CompletableFuture.completedStage(Done.getInstance());
+    private volatile CompletionStage<Done> previousSent = CompletableFuture.completedStage(Done.getInstance());
 
     /**
      * Calls the handler once the previous response has been sent or aborted, unless that response was the final one.
      */
     CompletionStage<HttpResponse> next(HttpRequest request, Supplier<CompletionStage<HttpResponse>> handler) {
-        return over.thenCompose(done -> handler.get()).thenApply(response -> {
+        return previousSent.thenCompose(done -> handler.get()).thenApply(response -> {
             CompletableFuture<Done> sent = new CompletableFuture<>();
-            over = sent;
+            previousSent = sent;
             if (isLast(request, response)) {
                 return response;
             }
@@ -44,7 +44,7 @@ final class RequestSequencer {
 
     /** Returns true while a streamed response is being sent, and after the final response. */
     boolean isSending() {
-        return !over.toCompletableFuture().isDone();
+        return !previousSent.toCompletableFuture().isDone();
     }
 
     private static boolean isLast(HttpRequest request, HttpResponse response) {

@@ -16,20 +16,20 @@ final class SendQueues {
     private SendQueues() {}
 
     /** Returns true if a client of this port has unacknowledged bytes, or empty if that cannot be determined. */
-    static Optional<Boolean> holdBytesOf(int localPort) {
+    static Optional<Boolean> hasUnacknowledgedBytes(int localPort) {
         String port = String.format(":%04X", localPort);
-        boolean told = false;
+        boolean known = false;
         for (Path table : TABLES.stream().filter(Files::isReadable).toList()) {
             try (Stream<String> rows = Files.lines(table)) {
                 if (rows.skip(1).anyMatch(row -> isUnacknowledged(row.strip().split("\\s+"), port))) {
                     return Optional.of(true);
                 }
-                told = true;
+                known = true;
             } catch (IOException e) {
                 return Optional.empty();
             }
         }
-        return told ? Optional.of(false) : Optional.empty();
+        return known ? Optional.of(false) : Optional.empty();
     }
 
     /** The columns are: number, local address, remote address, state, and send:receive queue sizes, all in hex. */

@@ -30,7 +30,7 @@ public final class Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
     /** The pause in accepting after a failure or at the connection limit, which prevents a busy loop. */
-    private static final Duration REST = Duration.ofMillis(100);
+    private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
 
     /** The number of connections to accept before serving the open ones again. */
     private static final int ACCEPTED_AT_ONCE = 16;
@@ -48,7 +48,7 @@ public final class Listener {
     private volatile boolean unbinding;
     private volatile boolean closing;
     private boolean failing;
-    private long restUntilNanos;
+    private long pausedUntilNanos;
 
     /**
      * @param backlog the length of the kernel's accept queue
@@ -126,18 +126,18 @@ public final class Listener {
                     selector.selectNow(this::ready);
                     unbound.complete(Done.getInstance());
                 } else {
-                    boolean rests =
-                            (failing && System.nanoTime() - restUntilNanos < 0) || !rules.accepts.test(open.size());
+                    boolean paused =
+                            (failing && System.nanoTime() - pausedUntilNanos < 0) || !rules.accepts.test(open.size());
                     if (channel.isOpen()) {
-                        key.interestOps(rests ? 0 : SelectionKey.OP_ACCEPT);
+                        key.interestOps(paused ? 0 : SelectionKey.OP_ACCEPT);
                     }
-                    selector.select(this::ready, rests ? REST.toMillis() : 0);
+                    selector.select(this::ready, paused ? ACCEPT_PAUSE.toMillis() : 0);
                 }
             }
         } catch (IOException e) {
             LOG.error("Port {} has failed and no longer accepts connections", port, e);
         } finally {
-            open.forEach(socket -> socket.broke(new IOException("the port was closed")));
+            open.forEach(socket -> socket.fail(new IOException("the port was closed")));
             unbound.complete(Done.getInstance());
         }
     }
@@ -151,7 +151,7 @@ public final class Listener {
             } catch (RuntimeException | OutOfMemoryError e) {
                 // Fail only this connection, because all others depend on this thread.
                 LOG.warn("Resetting the connection from {}", socket.remoteAddress(), e);
-                socket.broke(new IOException(e));
+                socket.fail(new IOException(e));
             }
         } else {
             acceptSome();
@@ -166,24 +166,24 @@ public final class Listener {
                     return;
                 }
                 failing = false;
-                take(connection);
+                register(connection);
             }
         } catch (IOException e) {
             if (!failing) {
                 LOG.warn("Cannot accept connections on port {}; will retry: {}", port, e.getMessage());
             }
             failing = true;
-            restUntilNanos = System.nanoTime() + REST.toNanos();
+            pausedUntilNanos = System.nanoTime() + ACCEPT_PAUSE.toNanos();
         }
     }
 
-    private void take(SocketChannel connection) throws IOException {
+    private void register(SocketChannel connection) throws IOException {
         SocketConnection socket;
         try {
             connection.configureBlocking(false);
             rules.options.forEach(option -> option.afterConnect(connection.socket()));
             socket = new SocketConnection(
-                    connection, connection.register(selector, 0), rules.writeTimeout, sizes.another(), this::closed);
+                    connection, connection.register(selector, 0), rules.writeTimeout, sizes.newSocket(), this::closed);
         } catch (IOException | RuntimeException e) {
             LOG.debug("A connection to port {} closed while it was being accepted", port, e);
             connection.close();

@@ -24,9 +24,9 @@ final class ReadSizes {
         this(Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
     }
 
-    /** @param room the memory budget for the latest reads of all sockets, in bytes */
-    ReadSizes(long room) {
-        this.budget = new MemoryBudget(new ByteSize(room));
+    /** @param budgetBytes the memory budget for the latest reads of all sockets, in bytes */
+    ReadSizes(long budgetBytes) {
+        this.budget = new MemoryBudget(new ByteSize(budgetBytes));
     }
 
     /** One socket's share of the budget. Thread-safe. */
@@ -44,7 +44,7 @@ final class ReadSizes {
         }
     }
 
-    OfSocket another() {
+    OfSocket newSocket() {
         return new OfSocket();
     }
 }

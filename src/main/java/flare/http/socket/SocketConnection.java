@@ -49,9 +49,9 @@ public final class SocketConnection {
     /** An event that the socket delivers to its stream. */
     sealed interface Event {}
 
-    record Came(ByteString bytes) implements Event {}
+    record Received(ByteString bytes) implements Event {}
 
-    record Broke(IOException cause) implements Event {}
+    record Failed(IOException cause) implements Event {}
 
     enum Signal implements Event {
         /** The client has closed its side of the connection. */
@@ -88,7 +88,7 @@ public final class SocketConnection {
     }
 
     /** Registers the stream's callback, which is called on the selector thread. */
-    void tell(Consumer<Event> events) {
+    void subscribe(Consumer<Event> events) {
         stream = events;
     }
 
@@ -102,9 +102,9 @@ public final class SocketConnection {
                 return null;
             }
         }
-        Event came = read();
-        if (came != null) {
-            return came;
+        Event event = read();
+        if (event != null) {
+            return event;
         }
         synchronized (this) {
             awaited = true;
@@ -120,9 +120,9 @@ public final class SocketConnection {
             left.copyToBuffer(buffer.clear());
             left = left.drop(channel.write(buffer.flip()));
             if (buffer.hasRemaining()) {
-                Broke broke = watch(SelectionKey.OP_WRITE);
-                if (broke != null) {
-                    throw broke.cause;
+                Failed failed = watch(SelectionKey.OP_WRITE);
+                if (failed != null) {
+                    throw failed.cause;
                 }
                 break;
             }
@@ -140,16 +140,16 @@ public final class SocketConnection {
     void ready(int operations) {
         if ((operations & SelectionKey.OP_WRITE) != 0) {
             key.interestOpsAnd(~SelectionKey.OP_WRITE);
-            told(Signal.WRITABLE);
+            deliver(Signal.WRITABLE);
         }
         if ((operations & SelectionKey.OP_READ) != 0 && takeTurnToRead()) {
-            Event came = read();
-            if (came == null) {
+            Event event = read();
+            if (event == null) {
                 synchronized (this) {
                     awaited = true;
                 }
             } else {
-                told(came);
+                deliver(event);
             }
         }
     }
@@ -174,9 +174,9 @@ public final class SocketConnection {
             byte[] bytes = new byte[count];
             buffer.get(0, bytes);
             hold(count);
-            return new Came(ByteString.fromArrayUnsafe(bytes));
+            return new Received(ByteString.fromArrayUnsafe(bytes));
         } catch (IOException e) {
-            return new Broke(e);
+            return new Failed(e);
         }
     }
 
@@ -197,17 +197,17 @@ public final class SocketConnection {
     }
 
     /** Registers interest in an operation. Returns a failure event if the socket is closed, and otherwise null. */
-    private @Nullable Broke watch(int operation) {
+    private @Nullable Failed watch(int operation) {
         try {
             key.interestOpsOr(operation);
             key.selector().wakeup();
             return null;
         } catch (CancelledKeyException e) {
-            return new Broke(new ClosedChannelException());
+            return new Failed(new ClosedChannelException());
         }
     }
 
-    private void told(Event event) {
+    private void deliver(Event event) {
         Consumer<Event> events = stream;
         if (events != null) {
             events.accept(event);
@@ -215,9 +215,9 @@ public final class SocketConnection {
     }
 
     /** Resets the connection and notifies its stream. */
-    void broke(IOException cause) {
+    void fail(IOException cause) {
         abort();
-        told(new Broke(cause));
+        deliver(new Failed(cause));
     }
 
     /** Half-closes the connection. The client may continue to send. */

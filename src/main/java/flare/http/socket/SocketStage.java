@@ -63,7 +63,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         private final AsyncCallback<Event> events = createAsyncCallback(this::on);
         private ByteString unwritten = ByteString.emptyByteString();
         /** True while a read is outstanding. */
-        private boolean asked;
+        private boolean readPending;
 
         /** When the pending bytes arrived, or the socket last accepted some of them. */
         private long lastProgressNanos;
@@ -98,7 +98,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
                 public void onDownstreamFinish(Throwable cause) {
                     if (!(cause instanceof SubscriptionWithCancelException.NonFailureCancellation)) {
                         failStage(cause);
-                    } else if (!closeIfOver() && !asked) {
+                    } else if (!closeIfDone() && !readPending) {
                         read();
                     }
                 }
@@ -109,21 +109,21 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         public void preStart() {
             // Keep the stage alive after both directions have ended, because a final write may still be pending.
             setKeepGoing(true);
-            socket.tell(events::invoke);
+            socket.subscribe(events::invoke);
             pull(in);
         }
 
         private void on(Event event) {
-            if (event instanceof SocketConnection.Came came) {
-                asked = false;
+            if (event instanceof SocketConnection.Received received) {
+                readPending = false;
                 if (isClosed(out)) {
                     // Discard the data but keep reading, which detects a broken connection and unblocks the client.
                     read();
                 } else {
-                    push(out, came.bytes());
+                    push(out, received.bytes());
                 }
-            } else if (event instanceof SocketConnection.Broke broke) {
-                broke(broke.cause());
+            } else if (event instanceof SocketConnection.Failed failed) {
+                onSocketError(failed.cause());
             } else if (event == Signal.WRITABLE) {
                 // A retry may have written the bytes in the meantime.
                 if (!unwritten.isEmpty()) {
@@ -132,7 +132,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             } else {
                 clientEnded = true;
                 complete(out);
-                closeIfOver();
+                closeIfDone();
             }
         }
 
@@ -140,7 +140,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             if (clientEnded) {
                 return;
             }
-            asked = true;
+            readPending = true;
             Event next = socket.next();
             if (next != null && isClosed(out)) {
                 // Go through the mailbox, so that a client that never stops sending cannot monopolize the thread.
@@ -163,11 +163,11 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
                     }
                 } else if (!isClosed(in)) {
                     pull(in);
-                } else if (!closeIfOver()) {
+                } else if (!closeIfDone()) {
                     socket.endOutput();
                 }
             } catch (IOException e) {
-                broke(e);
+                onSocketError(e);
             }
         }
 
@@ -178,11 +178,11 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             }
             write();
             if (!unwritten.isEmpty() && System.nanoTime() - lastProgressNanos > writeTimeout.toNanos()) {
-                broke(new IOException("the client accepted no data for " + writeTimeout.toMillis() + " ms"));
+                onSocketError(new IOException("the client accepted no data for " + writeTimeout.toMillis() + " ms"));
             }
         }
 
-        private boolean closeIfOver() {
+        private boolean closeIfDone() {
             if (isClosed(out) && isClosed(in) && unwritten.isEmpty()) {
                 closed = true;
                 socket.close();
@@ -191,7 +191,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
             return closed;
         }
 
-        private void broke(IOException cause) {
+        private void onSocketError(IOException cause) {
             failStage(new StreamTcpException("The connection closed with error: " + cause.getMessage()));
         }
 

@@ -15,12 +15,12 @@ import javax.net.ssl.X509ExtendedTrustManager;
 final class CaOnlyTrustManager extends X509ExtendedTrustManager {
 
     private final Supplier<X509ExtendedTrustManager> current;
-    private final Consumer<String> refused;
+    private final Consumer<String> onRejected;
 
-    /** @param refused receives the reason when a certificate is rejected */
-    CaOnlyTrustManager(Supplier<X509ExtendedTrustManager> current, Consumer<String> refused) {
+    /** @param onRejected receives the reason when a certificate is rejected */
+    CaOnlyTrustManager(Supplier<X509ExtendedTrustManager> current, Consumer<String> onRejected) {
         this.current = current;
-        this.refused = refused;
+        this.onRejected = onRejected;
     }
 
     @Override
@@ -28,7 +28,7 @@ final class CaOnlyTrustManager extends X509ExtendedTrustManager {
         try {
             current.get().checkClientTrusted(chain, authType);
         } catch (CertificateException e) {
-            refused.accept(sentence(chain, e));
+            onRejected.accept(describe(chain, e));
             throw e;
         }
     }
@@ -38,14 +38,14 @@ final class CaOnlyTrustManager extends X509ExtendedTrustManager {
         try {
             current.get().checkServerTrusted(chain, authType);
         } catch (CertificateException e) {
-            refused.accept(sentence(chain, e));
+            onRejected.accept(describe(chain, e));
             throw e;
         }
     }
 
-    private static String sentence(X509Certificate[] chain, CertificateException why) {
+    private static String describe(X509Certificate[] chain, CertificateException reason) {
         return chain[0].getSubjectX500Principal() + ", issued by " + chain[0].getIssuerX500Principal() + ": "
-                + why.getMessage();
+                + reason.getMessage();
     }
 
     // These overloads ignore the connection, because the default ones would verify its host name.

@@ -89,7 +89,7 @@ public final class NodeCertificate implements PortTls {
 
     /** Returns a trust manager that follows reloads. */
     public X509ExtendedTrustManager trust() {
-        return new CaOnlyTrustManager(() -> certificate.current().trust(), why -> refused("a Raft peer", why));
+        return new CaOnlyTrustManager(() -> certificate.current().trust(), reason -> refused("a Raft peer", reason));
     }
 
     public State state() {
@@ -98,11 +98,11 @@ public final class NodeCertificate implements PortTls {
     }
 
     @Override
-    public void refused(InetSocketAddress from, String why) {
-        refused(from.toString(), why);
+    public void onHandshakeFailed(InetSocketAddress from, String reason) {
+        refused(from.toString(), reason);
     }
 
-    private synchronized void refused(String peer, String why) {
+    private synchronized void refused(String peer, String reason) {
         Instant now = clock.instant();
         if (now.isBefore(nextLog)) {
             suppressed++;
@@ -113,7 +113,7 @@ public final class NodeCertificate implements PortTls {
                 "Rejected a connection with {}; nodes need a certificate from the certificate authority in {}: {}{}",
                 peer,
                 files.ca(),
-                why,
+                reason,
                 suppressed == 0 ? "" : " (" + suppressed + " similar messages suppressed)");
         suppressed = 0;
     }

@@ -76,7 +76,9 @@ record NodeKeys(
             X509ExtendedKeyManager keys = keys(files, chain, key);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    new KeyManager[] {keys}, new TrustManager[] {new CaOnlyTrustManager(() -> trust, why -> {})}, null);
+                    new KeyManager[] {keys},
+                    new TrustManager[] {new CaOnlyTrustManager(() -> trust, reason -> {})},
+                    null);
             return new NodeKeys(chain.get(0), ServerCertificate.notAfter(chain), keys, trust, context);
         } catch (GeneralSecurityException | IOException e) {
             throw new CertificateRefusedException(files.chain(), "cannot use the certificate: " + e.getMessage(), e);

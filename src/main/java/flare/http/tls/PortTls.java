@@ -15,5 +15,5 @@ public interface PortTls {
     }
 
     /** Called when a handshake fails. Public ports ignore this by default, because anyone may connect to them. */
-    default void refused(InetSocketAddress from, String why) {}
+    default void onHandshakeFailed(InetSocketAddress from, String reason) {}
 }

@@ -28,28 +28,28 @@ final class PrivateKeyFile {
     private PrivateKeyFile() {}
 
     /** Throws {@link CertificateRefusedException} if the key is invalid or does not match the certificate. */
-    static PrivateKey read(PemFile file, PublicKey ofCertificate) {
+    static PrivateKey read(PemFile file, PublicKey publicKey) {
         if (!file.all(ENCRYPTED).isEmpty()) {
             throw new CertificateRefusedException(
                     file.path(), "the key is encrypted; decrypt it with 'openssl pkey -in FILE -out OTHER'", null);
         }
         try {
-            byte[] encoded = pkcs8(file, ofCertificate);
+            byte[] encoded = pkcs8(file, publicKey);
             PrivateKey key =
-                    KeyFactory.getInstance(algorithm(ofCertificate)).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-            if (!belong(key, ofCertificate)) {
+                    KeyFactory.getInstance(algorithm(publicKey)).generatePrivate(new PKCS8EncodedKeySpec(encoded));
+            if (!isKeyPair(key, publicKey)) {
                 throw new CertificateRefusedException(file.path(), "the key does not match the certificate", null);
             }
             return key;
         } catch (GeneralSecurityException e) {
             throw new CertificateRefusedException(
                     file.path(),
-                    "the key is corrupt or does not match the certificate's " + algorithm(ofCertificate) + " key",
+                    "the key is corrupt or does not match the certificate's " + algorithm(publicKey) + " key",
                     e);
         }
     }
 
-    private static byte[] pkcs8(PemFile file, PublicKey ofCertificate) {
+    private static byte[] pkcs8(PemFile file, PublicKey publicKey) {
         List<byte[]> keys = file.all(PKCS8);
         if (!keys.isEmpty()) {
             return keys.get(0);
@@ -57,11 +57,7 @@ final class PrivateKeyFile {
         for (String label : OLDER) {
             List<byte[]> older = file.all(label);
             if (!older.isEmpty()) {
-                return der(
-                        SEQUENCE,
-                        VERSION_0,
-                        algorithmIdentifier(ofCertificate.getEncoded()),
-                        der(OCTETS, older.get(0)));
+                return der(SEQUENCE, VERSION_0, algorithmIdentifier(publicKey.getEncoded()), der(OCTETS, older.get(0)));
             }
         }
         throw new CertificateRefusedException(
@@ -74,7 +70,7 @@ final class PrivateKeyFile {
         return key.getAlgorithm();
     }
 
-    private static boolean belong(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
+    private static boolean isKeyPair(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
         Signature signature = Signature.getInstance(
                 switch (algorithm(certified)) {
                     case "RSA" -> "SHA256withRSA";

@@ -47,7 +47,7 @@ final class TlsEngine {
     }
 
     /** Allocates a buffer for the encrypted form of {@code length} bytes plus one more record. */
-    ByteBuffer roomFor(int length) {
+    ByteBuffer allocateFor(int length) {
         int overhead = recordBytes() - RECORD_BYTES;
         return ByteBuffer.allocate(length + (length / RECORD_BYTES + 1) * overhead + recordBytes());
     }
@@ -67,14 +67,14 @@ final class TlsEngine {
     }
 
     SSLEngineResult wrap(ByteBuffer plain, ByteBuffer out) throws SSLException {
-        return watched(engine.wrap(plain, out));
+        return trackHandshake(engine.wrap(plain, out));
     }
 
     SSLEngineResult unwrap(ByteBuffer cipher, ByteBuffer out) throws SSLException {
-        return watched(engine.unwrap(cipher, out));
+        return trackHandshake(engine.unwrap(cipher, out));
     }
 
-    private SSLEngineResult watched(SSLEngineResult result) throws SSLException {
+    private SSLEngineResult trackHandshake(SSLEngineResult result) throws SSLException {
         boolean open = !engine.isInboundDone() && !engine.isOutboundDone();
         if (handshaken && open && !isTls13() && isHandshaking(result.getHandshakeStatus(), false)) {
             // Renegotiation costs the server far more than the client, which allows denial of service.

@@ -41,12 +41,12 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
     private static final int PIECE_BYTES = 256 * 1024;
 
     private static final String NOT_TLS = "This port accepts only HTTPS: use https:// instead of http://\n";
-    private static final ByteString NOT_TLS_ANSWER = ByteString.fromString(
+    private static final ByteString NOT_TLS_RESPONSE = ByteString.fromString(
             "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\nContent-Length: "
                     + NOT_TLS.length() + "\r\n\r\n" + NOT_TLS,
             StandardCharsets.US_ASCII);
 
-    private static final String HANDSHAKE_LIMIT = "handshake";
+    private static final String HANDSHAKE_TIMEOUT = "handshake";
     private static final String LINGER = "linger";
 
     private final Inlet<ByteString> plainIn = Inlet.create("Tls.plainIn");
@@ -57,19 +57,22 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             BidiShape.of(plainIn, cipherOut, cipherIn, plainOut);
 
     private final SSLEngine engine;
-    private final Duration handshakeLimit;
-    private final Consumer<String> refused;
+    private final Duration handshakeTimeout;
+    private final Consumer<String> onHandshakeFailed;
     private final Optional<Runnable> withoutTls;
 
     /**
-     * @param refused receives the reason when a handshake fails
+     * @param onHandshakeFailed receives the reason when a handshake fails
      * @param withoutTls if present, plain HTTP is allowed, and this is called when a client uses it
      */
     public TlsStage(
-            SSLEngine engine, Duration handshakeLimit, Consumer<String> refused, Optional<Runnable> withoutTls) {
+            SSLEngine engine,
+            Duration handshakeTimeout,
+            Consumer<String> onHandshakeFailed,
+            Optional<Runnable> withoutTls) {
         this.engine = engine;
-        this.handshakeLimit = handshakeLimit;
-        this.refused = refused;
+        this.handshakeTimeout = handshakeTimeout;
+        this.onHandshakeFailed = onHandshakeFailed;
         this.withoutTls = withoutTls;
     }
 
@@ -94,9 +97,9 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
 
         private boolean begun;
         /** True if more input is needed to complete a record. */
-        private boolean starved = true;
+        private boolean needsInput = true;
         /** True once the session has ended. Nothing more is sent, and input is discarded. */
-        private boolean over;
+        private boolean finished;
 
         Logic() {
             super(shape);
@@ -119,34 +122,34 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
 
         /** Makes as much progress as the available bytes and demand allow. */
         private void run() {
-            if (over) {
-                readOn();
+            if (finished) {
+                pullInput();
                 return;
             }
             try {
                 boolean progress = true;
-                while (progress && !over) {
+                while (progress && !finished) {
                     progress = isHandshaking() ? handshake() : transfer();
                 }
                 if (tls.isHandshaken()) {
-                    cancelTimer(HANDSHAKE_LIMIT);
+                    cancelTimer(HANDSHAKE_TIMEOUT);
                 }
-                letGoOfWhatIsDone();
+                releaseBuffers();
                 endInput();
-                if (!over && isClosed(plainOut) && isClosed(cipherOut)) {
+                if (!finished && isClosed(plainOut) && isClosed(cipherOut)) {
                     linger();
                 }
-                askForMore();
+                pullAsNeeded();
             } catch (SSLException e) {
                 if (!tls.isHandshaken()) {
-                    refused.accept(String.valueOf(e.getMessage()));
+                    onHandshakeFailed.accept(String.valueOf(e.getMessage()));
                 }
                 end(tls.alert());
             }
         }
 
         /** Drops consumed buffers, so that idle connections do not retain their last request and response. */
-        private void letGoOfWhatIsDone() {
+        private void releaseBuffers() {
             plain = plain.hasRemaining() ? plain : TlsEngine.NOTHING;
             cipher = cipher.hasRemaining() ? cipher : TlsEngine.NOTHING;
         }
@@ -171,7 +174,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             if (isClosed(cipherOut)) {
                 // The output is closed, so input is read only to detect its end.
                 cipher = TlsEngine.NOTHING;
-                starved = true;
+                needsInput = true;
             }
             if (isClosed(cipherOut) || !isAvailable(cipherOut)) {
                 return false;
@@ -185,7 +188,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
                         && result.getHandshakeStatus() == HandshakeStatus.NEED_WRAP
                         && out.remaining() >= record;
             }
-            return give(out);
+            return pushEncrypted(out);
         }
 
         private boolean encrypt() throws SSLException {
@@ -196,21 +199,21 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
                 return isClosed(plainIn) && closeOutput();
             }
             int record = tls.recordBytes();
-            ByteBuffer out = tls.roomFor(Math.min(plain.remaining(), PIECE_BYTES));
+            ByteBuffer out = tls.allocateFor(Math.min(plain.remaining(), PIECE_BYTES));
             while (plain.hasRemaining() && out.remaining() >= record) {
                 SSLEngineResult result = tls.wrap(plain, out);
                 if (result.bytesConsumed() == 0 || isHandshaking(result)) {
                     break;
                 }
             }
-            return give(out);
+            return pushEncrypted(out);
         }
 
         /** Sends close_notify after the last response, and ends only the outbound direction. */
         private boolean closeOutput() throws SSLException {
-            ByteString lastWord = tls.closeNotify();
-            if (!lastWord.isEmpty()) {
-                push(cipherOut, lastWord);
+            ByteString finalBytes = tls.closeNotify();
+            if (!finalBytes.isEmpty()) {
+                push(cipherOut, finalBytes);
             }
             complete(cipherOut);
             return false;
@@ -218,7 +221,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
 
         /** Decrypts one record during a handshake. */
         private boolean unwrap() throws SSLException {
-            if (starved || tls.isInboundDone()) {
+            if (needsInput || tls.isInboundDone()) {
                 return false;
             }
             ByteBuffer out = ByteBuffer.allocate(tls.plainBytes());
@@ -228,13 +231,13 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
         }
 
         private boolean decrypt() throws SSLException {
-            if (decrypted.isEmpty() && !starved && !tls.isInboundDone() && isAvailable(plainOut)) {
+            if (decrypted.isEmpty() && !needsInput && !tls.isInboundDone() && isAvailable(plainOut)) {
                 int room = tls.plainBytes();
                 ByteBuffer out = ByteBuffer.allocate(Math.min(cipher.remaining(), PIECE_BYTES) + room);
                 SSLEngineResult result = unwrap(out);
                 while (result.bytesConsumed() > 0
                         && !isHandshaking(result)
-                        && !starved
+                        && !needsInput
                         && !tls.isInboundDone()
                         && out.remaining() >= room) {
                     result = unwrap(out);
@@ -254,13 +257,13 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
 
         private SSLEngineResult unwrap(ByteBuffer out) throws SSLException {
             SSLEngineResult result = tls.unwrap(cipher, out);
-            starved = result.getStatus() == SSLEngineResult.Status.BUFFER_UNDERFLOW || !cipher.hasRemaining();
+            needsInput = result.getStatus() == SSLEngineResult.Status.BUFFER_UNDERFLOW || !cipher.hasRemaining();
             return result;
         }
 
         /** Ends the inbound direction after the client's close_notify or the end of the socket's input. */
         private void endInput() {
-            boolean ended = tls.isInboundDone() || (isClosed(cipherIn) && starved);
+            boolean ended = tls.isInboundDone() || (isClosed(cipherIn) && needsInput);
             if (ended && !tls.isHandshaken()) {
                 // If the ClientHello was rejected before the socket signaled demand, wait so that the alert is sent.
                 if (tls.status() != HandshakeStatus.NEED_WRAP || isClosed(cipherOut)) {
@@ -271,13 +274,13 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             }
         }
 
-        private void askForMore() {
-            if (over) {
+        private void pullAsNeeded() {
+            if (finished) {
                 return;
             }
             boolean handshaking = !tls.isHandshaken() || isHandshaking();
-            if (tls.isInboundDone() || (starved && (handshaking || isAvailable(plainOut)))) {
-                readOn();
+            if (tls.isInboundDone() || (needsInput && (handshaking || isAvailable(plainOut)))) {
+                pullInput();
             }
             boolean wanted = !isClosed(cipherOut) && isAvailable(cipherOut) && !plain.hasRemaining();
             if (wanted && !handshaking && !isClosed(plainIn) && !hasBeenPulled(plainIn)) {
@@ -293,13 +296,13 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             return tls.isHandshaking(result.getHandshakeStatus(), isClosed(cipherOut));
         }
 
-        private void readOn() {
+        private void pullInput() {
             if (!isClosed(cipherIn) && !hasBeenPulled(cipherIn)) {
                 pull(cipherIn);
             }
         }
 
-        private boolean give(ByteBuffer out) {
+        private boolean pushEncrypted(ByteBuffer out) {
             boolean progress = out.position() > 0;
             if (progress) {
                 push(cipherOut, TlsEngine.bytes(out));
@@ -310,7 +313,7 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
             return progress;
         }
 
-        private void end(ByteString lastWord) {
+        private void end(ByteString finalBytes) {
             linger();
             if (!isClosed(plainIn)) {
                 cancel(plainIn);
@@ -319,10 +322,10 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
                 complete(plainOut);
             }
             if (!isClosed(cipherOut)) {
-                if (lastWord.isEmpty()) {
+                if (finalBytes.isEmpty()) {
                     complete(cipherOut);
                 } else {
-                    emit(cipherOut, lastWord, () -> complete(cipherOut));
+                    emit(cipherOut, finalBytes, () -> complete(cipherOut));
                 }
             }
         }
@@ -332,20 +335,20 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
          * bytes sent. After the timeout the connection is closed normally, so written data is still delivered.
          */
         private void linger() {
-            over = true;
-            cancelTimer(HANDSHAKE_LIMIT);
-            scheduleOnce(LINGER, handshakeLimit);
-            readOn();
+            finished = true;
+            cancelTimer(HANDSHAKE_TIMEOUT);
+            scheduleOnce(LINGER, handshakeTimeout);
+            pullInput();
         }
 
-        private void speaksNoTls(ByteString first) {
+        private void onPlainHttp(ByteString first) {
             if (withoutTls.isEmpty()) {
-                refused.accept("the client does not use TLS");
-                end(NOT_TLS_ANSWER);
+                onHandshakeFailed.accept("the client does not use TLS");
+                end(NOT_TLS_RESPONSE);
                 return;
             }
             withoutTls.get().run();
-            cancelTimer(HANDSHAKE_LIMIT);
+            cancelTimer(HANDSHAKE_TIMEOUT);
             new PassThrough(this, plainIn, cipherOut).begin(ByteString.emptyByteString());
             new PassThrough(this, cipherIn, plainOut).begin(first);
         }
@@ -356,25 +359,25 @@ public final class TlsStage extends GraphStage<BidiShape<ByteString, ByteString,
                 ByteString bytes = grab(cipherIn);
                 if (!begun && !bytes.isEmpty()) {
                     begun = true;
-                    scheduleOnce(HANDSHAKE_LIMIT, handshakeLimit);
+                    scheduleOnce(HANDSHAKE_TIMEOUT, handshakeTimeout);
                     if (bytes.apply(0) != HANDSHAKE_RECORD) {
-                        speaksNoTls(bytes);
+                        onPlainHttp(bytes);
                         return;
                     }
                 }
-                if (!over && !tls.isInboundDone()) {
+                if (!finished && !tls.isInboundDone()) {
                     ByteBuffer all = ByteBuffer.allocate(cipher.remaining() + bytes.size());
                     all.put(cipher);
                     bytes.copyToBuffer(all);
                     cipher = all.flip();
-                    starved = false;
+                    needsInput = false;
                 }
                 run();
             }
 
             @Override
             public void onUpstreamFinish() {
-                if (over) {
+                if (finished) {
                     completeStage();
                 } else {
                     run();

@@ -61,9 +61,9 @@ public final class NodeToken {
      *
      * @param token the header value, or an empty string if the header is missing
      * @param nowMillis the current time on the called node's monotonic clock
-     * @param longestLife the maximum remaining lifetime to accept
+     * @param maxLifetime the maximum remaining lifetime to accept
      */
-    public static UUID check(ClusterSecret secret, String token, Call call, long nowMillis, Duration longestLife)
+    public static UUID check(ClusterSecret secret, String token, Call call, long nowMillis, Duration maxLifetime)
             throws NodeTokenException {
         Matcher parts = SHAPE.matcher(token);
         if (!parts.matches()) {
@@ -77,22 +77,22 @@ public final class NodeToken {
         if (expiryMillis <= nowMillis) {
             throw new NodeTokenException("the token expired " + (nowMillis - expiryMillis) + " ms ago");
         }
-        if (expiryMillis - nowMillis > longestLife.toMillis()) {
+        if (expiryMillis - nowMillis > maxLifetime.toMillis()) {
             throw new NodeTokenException(
                     "the token expires in " + (expiryMillis - nowMillis) + " ms, but this node accepts at most "
-                            + longestLife.toMillis() + " ms; compare the clocks and the token-ttl of both processes");
+                            + maxLifetime.toMillis() + " ms; compare the clocks and the token-ttl of both processes");
         }
         return cluster;
     }
 
     /** Compares the encoded text, because Base64 has several spellings of the same bytes. */
     private static boolean isSigned(ClusterSecret secret, String message, String signature) {
-        byte[] shown = signature.getBytes(StandardCharsets.US_ASCII);
-        boolean right = false;
+        byte[] presented = signature.getBytes(StandardCharsets.US_ASCII);
+        boolean valid = false;
         for (byte[] accepted : secret.accepted(message)) {
-            right |= MessageDigest.isEqual(text(accepted).getBytes(StandardCharsets.US_ASCII), shown);
+            valid |= MessageDigest.isEqual(text(accepted).getBytes(StandardCharsets.US_ASCII), presented);
         }
-        return right;
+        return valid;
     }
 
     /** Returns the text to sign. It is unambiguous because no field can contain a line break. */

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  */
 public final class SteadyClock extends Clock {
 
-    private static final long NANOS_A_MILLI = 1_000_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final long startMillis;
     private final long startNanos;
@@ -31,7 +31,7 @@ public final class SteadyClock extends Clock {
 
     @Override
     public long millis() {
-        return startMillis + (nanoTime.getAsLong() - startNanos) / NANOS_A_MILLI;
+        return startMillis + (nanoTime.getAsLong() - startNanos) / NANOS_PER_MILLI;
     }
 
     @Override

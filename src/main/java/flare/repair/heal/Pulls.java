@@ -105,7 +105,7 @@ final class Pulls {
         }
         return order.node.pull(
                 order.chunk.id(),
-                new DataNode.PullOrder(
+                new DataNode.PullRequest(
                         source.uuid(), source.url(), order.chunk.length(), order.chunk.crc32c(), order.generation));
     }
 }

@@ -147,7 +147,8 @@ public final class CopyHandler {
 
     /** Returns a check of the source against the caller's permissions and {@code x-amz-copy-source-if-*}. */
     static Consumer<ObjectInfo> sourceCheck(AuthorizedRequest request) {
-        Conditions conditions = Conditions.exact(sourceConditions(request.head().headers()), Router.COPY_SOURCE + "-");
+        Conditions conditions =
+                Conditions.strict(sourceConditions(request.head().headers()), Router.COPY_SOURCE + "-");
         Instant arrived = request.head().arrived();
         return request.permissions().versionCheck().andThen(info -> check(conditions, info, arrived));
     }

@@ -28,11 +28,14 @@ class DiskThreadsTest {
                 });
             }
             await(begun);
-            assertThat(threads.callBeside(() -> "busy").toCompletableFuture().get(20, TimeUnit.SECONDS))
+            assertThat(threads.callWithPriority(() -> "busy")
+                            .toCompletableFuture()
+                            .get(20, TimeUnit.SECONDS))
                     .isEqualTo("busy");
 
             now.set(TimeUnit.SECONDS.toNanos(3));
-            CompletableFuture<String> asked = threads.callBeside(() -> "back").toCompletableFuture();
+            CompletableFuture<String> asked =
+                    threads.callWithPriority(() -> "back").toCompletableFuture();
             assertThatThrownBy(() -> asked.get(300, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
 
             released.countDown();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class ForgetfulDisk implements Disk {
 
     /** Syncs that the disk can ignore, to simulate a store that omits them. */
-    public enum PlantedBug {
+    public enum IgnoredSync {
         NO_FILE_SYNC,
         NO_DIRECTORY_SYNC
     }
@@ -32,7 +32,7 @@ public final class ForgetfulDisk implements Disk {
     private final Set<Path> locked = new HashSet<>();
     private final Set<Path> unreadable = new HashSet<>();
     private final Set<Path> lost = new HashSet<>();
-    private final Set<PlantedBug> bugs = EnumSet.noneOf(PlantedBug.class);
+    private final Set<IgnoredSync> bugs = EnumSet.noneOf(IgnoredSync.class);
     private final Random random;
     private boolean spaceUnknown;
     private long capacity = Long.MAX_VALUE / 4;
@@ -47,7 +47,7 @@ public final class ForgetfulDisk implements Disk {
         this.random = random;
     }
 
-    public synchronized void plant(PlantedBug bug) {
+    public synchronized void plant(IgnoredSync bug) {
         bugs.add(bug);
     }
 
@@ -80,7 +80,7 @@ public final class ForgetfulDisk implements Disk {
     }
 
     /** Makes all files readable again. */
-    public synchronized void mendReads() {
+    public synchronized void restoreReads() {
         unreadable.clear();
     }
 
@@ -150,7 +150,7 @@ public final class ForgetfulDisk implements Disk {
     public synchronized void syncDirectory(Path directory) throws IOException {
         change();
         failSync();
-        if (!bugs.contains(PlantedBug.NO_DIRECTORY_SYNC)) {
+        if (!bugs.contains(IgnoredSync.NO_DIRECTORY_SYNC)) {
             directory(directory).sync();
         }
     }
@@ -331,7 +331,7 @@ public final class ForgetfulDisk implements Disk {
         }
 
         @Override
-        public void writeOver(ByteBuffer bytes, long position) throws IOException {
+        public void overwrite(ByteBuffer bytes, long position) throws IOException {
             synchronized (ForgetfulDisk.this) {
                 refuseAfterCrash();
                 change();
@@ -376,7 +376,7 @@ public final class ForgetfulDisk implements Disk {
                     node.failSync();
                 }
                 failSync();
-                if (!bugs.contains(PlantedBug.NO_FILE_SYNC)) {
+                if (!bugs.contains(IgnoredSync.NO_FILE_SYNC)) {
                     node.sync();
                 }
             }

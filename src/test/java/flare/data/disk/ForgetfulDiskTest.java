@@ -78,7 +78,7 @@ class ForgetfulDiskTest {
             disk.failSyncs(true);
             assertThatThrownBy(file::sync).isInstanceOf(IOException.class);
             disk.failSyncs(false);
-            file.writeOver(ByteBuffer.wrap(new byte[] {1}), 5_000);
+            file.overwrite(ByteBuffer.wrap(new byte[] {1}), 5_000);
             file.sync();
         }
         assertThat(disk.bytes(FILE)[0]).as("as long as the power is on").isEqualTo((byte) 1);

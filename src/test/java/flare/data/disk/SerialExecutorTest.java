@@ -31,24 +31,24 @@ class SerialExecutorTest {
 
     @Test
     void yieldsItsThreadPeriodically() {
-        for (int i = 0; i <= SerialExecutor.AT_A_STRETCH; i++) {
+        for (int i = 0; i <= SerialExecutor.TASKS_PER_BATCH; i++) {
             lane.execute(() -> done.add("one"));
         }
 
         borrowings.remove().run();
-        assertThat(done).hasSize(SerialExecutor.AT_A_STRETCH);
+        assertThat(done).hasSize(SerialExecutor.TASKS_PER_BATCH);
         borrowings.remove().run();
-        assertThat(done).hasSize(SerialExecutor.AT_A_STRETCH + 1);
+        assertThat(done).hasSize(SerialExecutor.TASKS_PER_BATCH + 1);
     }
 
     @Test
     void defersNestedTasksAndRunsOthersImmediately() {
-        lane.execute(() -> lane.behindOrNow(() -> done.add("brought")));
+        lane.execute(() -> lane.deferOrRun(() -> done.add("brought")));
         lane.execute(() -> done.add("waited"));
-        lane.behindOrNow(() -> done.add("before"));
+        lane.deferOrRun(() -> done.add("before"));
 
         borrowings.remove().run();
-        lane.behindOrNow(() -> done.add("after"));
+        lane.deferOrRun(() -> done.add("after"));
 
         assertThat(done).containsExactly("before", "waited", "brought", "after");
         assertThat(borrowings).isEmpty();

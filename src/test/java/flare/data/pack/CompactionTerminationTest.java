@@ -67,11 +67,11 @@ class CompactionTerminationTest {
             await(packs.packs.compactAll());
 
             writeTenAndDeleteFour(packs, 10);
-            long ended = packs.packs.endedBytes();
+            long ended = packs.packs.deadBytes();
             packs.compact();
-            assertThat(packs.packs.endedBytes()).isPositive().isEqualTo(ended);
+            assertThat(packs.packs.deadBytes()).isPositive().isEqualTo(ended);
             await(packs.packs.compactAll());
-            assertThat(packs.packs.endedBytes()).isZero();
+            assertThat(packs.packs.deadBytes()).isZero();
         }
     }
 

@@ -38,7 +38,7 @@ class CopyOnWriteDiskTest {
                             DataNodeException.class, e -> assertThat(e.kind()).isEqualTo(Kind.FULL));
             assertThat(packs.latched.failure()).isEmpty();
         }
-        packs.packs.giveSpare();
+        packs.packs.releaseReserve();
         packs.delete(chunk(1));
         packs.stop();
         packs.rows.discard();

@@ -48,10 +48,10 @@ public final class PackCensus {
             }
         }
         Set<PackLocation> ended = new HashSet<>();
-        all.forEach(located -> located.record().ends().ifPresent(ended::add));
+        all.forEach(located -> located.record().deletes().ifPresent(ended::add));
         for (Located located : all) {
-            if (located.record().isCopy() && !ended.contains(located.place())) {
-                copies.put(located.chunk(), folder.path(located.place().pack()));
+            if (located.record().isCopy() && !ended.contains(located.location())) {
+                copies.put(located.chunk(), folder.path(located.location().pack()));
             }
         }
         return copies;

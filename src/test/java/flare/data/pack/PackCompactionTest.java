@@ -70,10 +70,10 @@ class PackCompactionTest {
         try (PackFixture packs = new PackFixture(1, SMALL)) {
             fill(packs);
             packs.restart();
-            long before = packs.packs.endedBytes();
+            long before = packs.packs.deadBytes();
             packs.compact();
             compare(packs, "after compaction");
-            assertThat(packs.packs.endedBytes()).isLessThan(before / 2);
+            assertThat(packs.packs.deadBytes()).isLessThan(before / 2);
             packs.restart();
             compare(packs, "after another start");
         }

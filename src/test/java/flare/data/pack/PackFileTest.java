@@ -75,7 +75,10 @@ class PackFileTest {
             for (Located located :
                     PackContents.read(format, file, PackFile.HEADER_BYTES).records()) {
                 PackedCopy copy = PackReader.read(
-                                format, file, located.place(), located.record().length())
+                                format,
+                                file,
+                                located.location(),
+                                located.record().length())
                         .copy();
                 if (copy != null) {
                     int number = (int) copy.chunk().blob().counter();
@@ -169,7 +172,7 @@ class PackFileTest {
     @Test
     void releasesTheReserveToEraseARejectedGroupOnACopyOnWriteDisk() throws IOException {
         disk.useCopyOnWrite();
-        spare.keep();
+        spare.ensureCreated();
         OpenPack pack = create();
         ByteBuffer buffer = ByteBuffer.allocate(200);
         pack.append(List.of(order(0, LENGTH)), buffer);

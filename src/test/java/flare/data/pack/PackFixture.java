@@ -75,7 +75,7 @@ final class PackFixture implements AutoCloseable {
         threads = new DiskThreads("packs-test", 2);
         try {
             packs = Packs.open(
-                    new Packs.Home(PACKS, CLUSTER, SALT, (long) life << 32, limits, index),
+                    new Packs.Config(PACKS, CLUSTER, SALT, (long) life << 32, limits, index),
                     latched,
                     claims,
                     threads,
@@ -95,20 +95,20 @@ final class PackFixture implements AutoCloseable {
         }
 
         @Override
-        public CompletionStage<Void> setAside(ChunkId chunk) {
-            return claims.during(
+        public CompletionStage<Void> quarantine(ChunkId chunk) {
+            return claims.withLock(
                     chunk,
                     threads,
                     () -> packs.find(chunk)
-                            .map(standing -> packs.end(standing, 9).thenRun(() -> setAside.add(chunk)))
+                            .map(live -> packs.delete(live, 9).thenRun(() -> setAside.add(chunk)))
                             .orElse(CompletableFuture.completedStage(null)));
         }
 
         @Override
-        public void refuseIfGone() {}
+        public void checkDirectoryExists() {}
 
         @Override
-        public boolean isTight() {
+        public boolean isLowOnSpace() {
             return tight;
         }
 
@@ -130,10 +130,10 @@ final class PackFixture implements AutoCloseable {
     }
 
     CompletionStage<Void> write(ChunkId chunk, byte[] bytes) {
-        return claims.during(chunk, threads, () -> {
-            Optional<LiveRecord> standing = packs.find(chunk);
-            long generation = standing.map(copy -> copy.generation() + 1).orElse(0L);
-            return packs.write(PackedChunk.of(chunk, generation, List.of(ByteString.fromArrayUnsafe(bytes))), standing);
+        return claims.withLock(chunk, threads, () -> {
+            Optional<LiveRecord> live = packs.find(chunk);
+            long generation = live.map(copy -> copy.generation() + 1).orElse(0L);
+            return packs.write(PackedChunk.of(chunk, generation, List.of(ByteString.fromArrayUnsafe(bytes))), live);
         });
     }
 
@@ -142,11 +142,11 @@ final class PackFixture implements AutoCloseable {
     }
 
     void delete(ChunkId chunk) {
-        await(claims.during(
+        await(claims.withLock(
                 chunk,
                 threads,
                 () -> packs.find(chunk)
-                        .map(standing -> packs.end(standing, standing.generation() + 1))
+                        .map(live -> packs.delete(live, live.generation() + 1))
                         .orElse(CompletableFuture.completedStage(null))));
     }
 

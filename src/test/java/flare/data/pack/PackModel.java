@@ -89,10 +89,10 @@ final class PackModel {
             return copy;
         }
 
-        void end(int chunk, Place place) {
-            ended.add(place);
+        void end(int chunk, Place location) {
+            ended.add(location);
             Row row = rows.get(chunk);
-            if (row != null && row.place.equals(place)) {
+            if (row != null && row.place.equals(location)) {
                 rows.remove(chunk);
             }
         }
@@ -267,7 +267,7 @@ final class PackModel {
                     packs.remove(number);
                     leaving = 0;
                     index.marks.remove(number);
-                    index.ended.removeIf(place -> place.pack == number);
+                    index.ended.removeIf(location -> location.pack == number);
                     remember();
                     compaction = null;
                 }
@@ -483,16 +483,16 @@ final class PackModel {
                 }
             }
         }
-        for (Place place : found) {
-            Slot slot = pack(place.pack).slots.get(place.at);
+        for (Place location : found) {
+            Slot slot = pack(location.pack).slots.get(location.at);
             if (slot.ends != null) {
                 made.end(slot.chunk, slot.ends);
             }
         }
-        for (Place place : found) {
-            Slot slot = pack(place.pack).slots.get(place.at);
-            if (slot.isCopy() && !made.ended.contains(place)) {
-                made.place(slot.chunk, new Row(slot.generation, place));
+        for (Place location : found) {
+            Slot slot = pack(location.pack).slots.get(location.at);
+            if (slot.isCopy() && !made.ended.contains(location)) {
+                made.place(slot.chunk, new Row(slot.generation, location));
             }
         }
         packs.keySet().forEach(number -> made.marks.put(number, Integer.MAX_VALUE));

@@ -21,16 +21,16 @@ public final class PackTargets {
     public static List<Target> all() {
         ChunkId chunk = new ChunkId(new BlobId(1, 2), 0);
         ByteArrayOutputStream entries = new ByteArrayOutputStream();
-        PackFile.list(64, encoded(new PackRecord(chunk, true, 100, 1, Optional.empty(), 64, 0)), entries);
-        PackFile.list(256, encoded(PackRecord.end(chunk, 9, new PackLocation(3, 64))), entries);
+        PackFile.addContentsEntry(64, encoded(new PackRecord(chunk, true, 100, 1, Optional.empty(), 64, 0)), entries);
+        PackFile.addContentsEntry(256, encoded(PackRecord.tombstone(chunk, 9, new PackLocation(3, 64))), entries);
         return List.of(new Target("data-pack-records", Set.of(), List.of(entries.toByteArray()), PackTargets::read));
     }
 
     private static void read(byte[] input) {
         ByteArrayOutputStream entries = new ByteArrayOutputStream();
         entries.write(input, 0, input.length - input.length % PackFile.ENTRY_BYTES);
-        for (Located listed :
-                FORMAT.contents(FORMAT.ending(entries, PackFile.HEADER_BYTES)).orElseThrow()) {
+        for (Located listed : FORMAT.contents(FORMAT.encodeContents(entries, PackFile.HEADER_BYTES))
+                .orElseThrow()) {
             PackRecord record = listed.record();
             Target.require(record.bytes() >= PackFile.RECORD_HEADER_BYTES, "a scan always advances");
             Target.require(

@@ -135,11 +135,11 @@ class PacksTest {
         packs.restart();
         String first = packs.names().get(0);
         packs.disk.failReads(PackFixture.PACKS.resolve(first));
-        Packs.LiveRecord standing = packs.packs.find(chunk(1)).orElseThrow();
-        packs.packs.salvage(standing);
+        Packs.LiveRecord live = packs.packs.find(chunk(1)).orElseThrow();
+        packs.packs.salvage(live);
         packs.delete(chunk(1));
         packs.delete(chunk(2));
-        packs.disk.mendReads();
+        packs.disk.restoreReads();
         packs.restart();
         packs.compact();
         assertThat(packs.names()).contains(first + ".corrupt").doesNotContain(first);

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.data.CorruptChunkException;
 import flare.data.disk.ForgetfulDisk;
-import flare.data.store.ChunkStore.WriteOrder;
+import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import java.io.IOException;
@@ -119,7 +119,7 @@ class ChunkFileTest {
     void detectsAHeaderAndFooterOfDifferentGenerations() throws Exception {
         ChunkId chunk = StoreFixture.chunk(3000);
         byte[] old = written(chunk, "same bytes".getBytes(US_ASCII));
-        fixture.put(store, chunk, "same bytes".getBytes(US_ASCII), new WriteOrder(-1, OptionalInt.empty(), 17));
+        fixture.put(store, chunk, "same bytes".getBytes(US_ASCII), new WriteSpec(-1, OptionalInt.empty(), 17));
         byte[] now = disk.bytes(layout.file(chunk));
         byte[] mixed = now.clone();
         System.arraycopy(old, 0, mixed, 0, ChunkFile.HEADER_BYTES);
@@ -129,7 +129,7 @@ class ChunkFileTest {
 
     private byte[] written(ChunkId chunk, byte[] data) throws IOException {
         fixture.put(
-                store, chunk, data, new WriteOrder(data.length, OptionalInt.empty(), chunk.equals(GOLDEN_ID) ? 99 : 0));
+                store, chunk, data, new WriteSpec(data.length, OptionalInt.empty(), chunk.equals(GOLDEN_ID) ? 99 : 0));
         return disk.bytes(layout.file(chunk));
     }
 

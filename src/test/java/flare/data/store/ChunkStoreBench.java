@@ -7,7 +7,7 @@ import flare.data.CorruptChunkException;
 import flare.data.disk.FailStopDisk;
 import flare.data.disk.LocalDisk;
 import flare.data.store.ChunkFile.Header;
-import flare.data.store.ChunkStore.WriteOrder;
+import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import java.io.IOException;
@@ -83,7 +83,7 @@ final class ChunkStoreBench {
                         round,
                         "write: store",
                         chunk -> await(bytes().runWith(
-                                        store.write(id(chunk), WriteOrder.upload(CHUNK_BYTES)), fixture.system)));
+                                        store.write(id(chunk), WriteSpec.upload(CHUNK_BYTES)), fixture.system)));
                 measure(
                         round,
                         "write: sink on the stream's thread",
@@ -136,20 +136,20 @@ final class ChunkStoreBench {
                 disk,
                 () -> layout.temporary().resolve("bench-" + chunk),
                 header,
-                WriteOrder.upload(CHUNK_BYTES),
-                new ChunkWriter.Placing() {
+                WriteSpec.upload(CHUNK_BYTES),
+                new ChunkWriter.Installer() {
                     @Override
-                    public boolean isPastCache() {
+                    public boolean useDirectIo() {
                         return true;
                     }
 
                     @Override
-                    public Optional<ChunkWriter.PackPlacing> packs() {
+                    public Optional<ChunkWriter.PackInstaller> packs() {
                         return Optional.empty();
                     }
 
                     @Override
-                    public CompletionStage<Void> place(Path temporary, IncomingCopy arrival) {
+                    public CompletionStage<Void> install(Path temporary, IncomingCopy incoming) {
                         disk.rename(temporary, target);
                         disk.syncDirectory(directory);
                         return CompletableFuture.completedStage(null);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.ForgetfulDisk;
-import flare.data.store.ChunkStore.WriteOrder;
+import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.ChunkId;
 import flare.testing.Results;
 import flare.testing.Seed;
@@ -143,9 +143,9 @@ class ChunkStoreModelTest {
         }
 
         private Copy newCopy(ChunkId chunk) {
-            Copy standing = model.get(chunk);
-            byte[] bytes = standing != null && random.nextBoolean()
-                    ? standing.bytes
+            Copy existing = model.get(chunk);
+            byte[] bytes = existing != null && random.nextBoolean()
+                    ? existing.bytes
                     : StoreFixture.bytes(random, random.nextInt(random.nextBoolean() ? 10_000 : 300_000));
             return new Copy(bytes, random.nextBoolean() ? 0 : random.nextInt(5));
         }
@@ -165,16 +165,16 @@ class ChunkStoreModelTest {
 
         /** Returns the expected copy after the write, or empty if the write must be rejected. */
         private Optional<Copy> after(ChunkId chunk, Copy copy) {
-            Copy standing = model.get(chunk);
-            if (standing == null || copy.generation > standing.generation) {
+            Copy existing = model.get(chunk);
+            if (existing == null || copy.generation > existing.generation) {
                 return Optional.of(copy);
             }
-            return Arrays.equals(standing.bytes, copy.bytes) ? Optional.of(standing) : Optional.empty();
+            return Arrays.equals(existing.bytes, copy.bytes) ? Optional.of(existing) : Optional.empty();
         }
 
         private void put(ChunkId chunk, Copy copy) {
             fixture.put(
-                    store, chunk, copy.bytes, new WriteOrder(copy.bytes.length, OptionalInt.empty(), copy.generation));
+                    store, chunk, copy.bytes, new WriteSpec(copy.bytes.length, OptionalInt.empty(), copy.generation));
         }
 
         private void delete(ChunkId chunk) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.data.DataNodeException;
 import flare.data.disk.Disk;
 import flare.data.disk.ForgetfulDisk;
-import flare.data.disk.ForgetfulDisk.PlantedBug;
+import flare.data.disk.ForgetfulDisk.IgnoredSync;
 import flare.model.ChunkId;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -42,14 +42,14 @@ class DurabilityTest {
     @Test
     void aForgottenFileSyncLosesCopies() {
         ForgetfulDisk disk = formatted();
-        disk.plant(PlantedBug.NO_FILE_SYNC);
+        disk.plant(IgnoredSync.NO_FILE_SYNC);
         assertThat(lostInAPowerCut(disk)).isNotEmpty();
     }
 
     @Test
     void aForgottenDirectorySyncLosesCopies() {
         ForgetfulDisk disk = formatted();
-        disk.plant(PlantedBug.NO_DIRECTORY_SYNC);
+        disk.plant(IgnoredSync.NO_DIRECTORY_SYNC);
         assertThat(lostInAPowerCut(disk)).isNotEmpty();
     }
 

@@ -15,7 +15,7 @@ import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.ForgetfulDisk;
 import flare.data.store.ChunkStore.TrashUsage;
-import flare.data.store.ChunkStore.WriteOrder;
+import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.ChunkId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -121,7 +121,7 @@ class FileChunkStoreTest {
     void aPullQuarantinesAndReplacesADifferingCopy() throws Exception {
         fixture.put(store, CHUNK, bytes(new Random(5), 1000));
         byte[] right = bytes(new Random(6), 2000);
-        fixture.put(store, CHUNK, right, new WriteOrder(2000, OptionalInt.of(crc32c(right)), 12));
+        fixture.put(store, CHUNK, right, new WriteSpec(2000, OptionalInt.of(crc32c(right)), 12));
         assertThat(fixture.get(store, CHUNK)).isEqualTo(right);
         assertThat(setAside()).hasSize(1);
     }
@@ -129,10 +129,10 @@ class FileChunkStoreTest {
     @Test
     void anOlderPullNeverReplacesANewerCopy() throws Exception {
         byte[] newer = bytes(new Random(5), 1000);
-        fixture.put(store, CHUNK, newer, new WriteOrder(1000, OptionalInt.empty(), 12));
-        assertThat(kind(() -> fixture.put(store, CHUNK, new byte[1000], new WriteOrder(1000, OptionalInt.empty(), 11))))
+        fixture.put(store, CHUNK, newer, new WriteSpec(1000, OptionalInt.empty(), 12));
+        assertThat(kind(() -> fixture.put(store, CHUNK, new byte[1000], new WriteSpec(1000, OptionalInt.empty(), 11))))
                 .isEqualTo(Kind.CONFLICT);
-        fixture.put(store, CHUNK, newer, new WriteOrder(1000, OptionalInt.empty(), 11));
+        fixture.put(store, CHUNK, newer, new WriteSpec(1000, OptionalInt.empty(), 11));
         assertThat(await(store.delete(CHUNK, 12))).isFalse();
         assertThat(setAside()).isEmpty();
     }
@@ -151,12 +151,12 @@ class FileChunkStoreTest {
     void storesNothingOnALengthOrChecksumMismatch() throws Exception {
         byte[] content = bytes(new Random(8), 400_000);
         int crc = crc32c(content);
-        List<WriteOrder> wrong = List.of(
-                new WriteOrder(399_999, OptionalInt.empty(), 0),
-                new WriteOrder(400_001, OptionalInt.empty(), 0),
-                new WriteOrder(0, OptionalInt.empty(), 0),
-                new WriteOrder(-1, OptionalInt.of(crc + 1), 3));
-        for (WriteOrder order : wrong) {
+        List<WriteSpec> wrong = List.of(
+                new WriteSpec(399_999, OptionalInt.empty(), 0),
+                new WriteSpec(400_001, OptionalInt.empty(), 0),
+                new WriteSpec(0, OptionalInt.empty(), 0),
+                new WriteSpec(-1, OptionalInt.of(crc + 1), 3));
+        for (WriteSpec order : wrong) {
             assertThat(kind(() -> fixture.put(store, CHUNK, content, order))).isEqualTo(Kind.CHECKSUM_MISMATCH);
         }
         assertThat(kind(() -> fixture.get(store, CHUNK))).isEqualTo(Kind.NOT_FOUND);
@@ -165,12 +165,12 @@ class FileChunkStoreTest {
 
     @Test
     void rejectsAChunkAboveTheMaximumLength() {
-        assertThat(kind(() -> fixture.put(store, CHUNK, new byte[0], WriteOrder.upload(ChunkFile.MAX_LENGTH + 1L))))
+        assertThat(kind(() -> fixture.put(store, CHUNK, new byte[0], WriteSpec.upload(ChunkFile.MAX_LENGTH + 1L))))
                 .isEqualTo(Kind.REFUSED);
         ByteString mebibyte = ByteString.fromArrayUnsafe(new byte[1 << 20]);
         assertThat(kind(() -> await(Source.repeat(mebibyte)
                         .take(65)
-                        .runWith(store.write(CHUNK, WriteOrder.upload(-1)), fixture.system))))
+                        .runWith(store.write(CHUNK, WriteSpec.upload(-1)), fixture.system))))
                 .isEqualTo(Kind.CHECKSUM_MISMATCH);
         assertNoTemporaries();
     }
@@ -182,7 +182,7 @@ class FileChunkStoreTest {
             CompletionStage<CopyReceipt> result = StoreFixture.source(new byte[length], 10_000)
                     .mapMaterializedValue(ignored -> ignored)
                     .concat(Source.failed(cause))
-                    .runWith(store.write(CHUNK, WriteOrder.upload(-1)), fixture.system);
+                    .runWith(store.write(CHUNK, WriteSpec.upload(-1)), fixture.system);
             assertThatThrownBy(() -> await(result)).isSameAs(cause);
             assertNoTemporaries();
         }
@@ -254,7 +254,7 @@ class FileChunkStoreTest {
     @Test
     void aDiskThatFillsUpDuringAWriteKeepsNoPartialCopyAndDoesNotFail() {
         disk.setCapacity(500_000 + 200);
-        assertThat(kind(() -> fixture.put(store, CHUNK, new byte[700_000], WriteOrder.upload(-1))))
+        assertThat(kind(() -> fixture.put(store, CHUNK, new byte[700_000], WriteSpec.upload(-1))))
                 .isEqualTo(Kind.FULL);
         assertNoTemporaries();
         assertThat(await(store.health()).disk()).isEqualTo(DiskState.OK);
@@ -299,7 +299,7 @@ class FileChunkStoreTest {
 
     @Test
     void deletesOnlyAnOlderGenerationAndKeepsItInTheTrashForAWhile() throws Exception {
-        fixture.put(store, CHUNK, new byte[10], new WriteOrder(10, OptionalInt.empty(), 5));
+        fixture.put(store, CHUNK, new byte[10], new WriteSpec(10, OptionalInt.empty(), 5));
         assertThat(await(store.delete(CHUNK, 5))).isFalse();
         assertThat(await(store.delete(CHUNK, 6))).isTrue();
         assertThat(await(store.delete(CHUNK, 6))).isTrue();
@@ -334,7 +334,7 @@ class FileChunkStoreTest {
 
     private OpenWrite begin(ChunkId chunk, long length) {
         var run = Source.<ByteString>queue(10)
-                .toMat(store.write(chunk, WriteOrder.upload(length)), Keep.both())
+                .toMat(store.write(chunk, WriteSpec.upload(length)), Keep.both())
                 .run(fixture.system);
         run.first().offer(ByteString.fromString("abc"));
         // The element is consumed once the write has been admitted.

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flare.data.DataNode.CopyReceipt;
-import flare.data.DataNode.PullOrder;
+import flare.data.DataNode.PullRequest;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.ForgetfulDisk;
@@ -61,8 +61,8 @@ class LocalDataNodeTest {
         fixture.close();
     }
 
-    private PullOrder order(long length, int crc, long generation) {
-        return new PullOrder(source.uuid(), URI.create("http://localhost:9000"), length, crc, generation);
+    private PullRequest order(long length, int crc, long generation) {
+        return new PullRequest(source.uuid(), URI.create("http://localhost:9000"), length, crc, generation);
     }
 
     @Test
@@ -77,7 +77,7 @@ class LocalDataNodeTest {
 
     @Test
     void storesNothingIfThePulledCopyDoesNotMatchTheRecord() throws Exception {
-        for (PullOrder wrong : new PullOrder[] {
+        for (PullRequest wrong : new PullRequest[] {
             order(content.length - 1, crc32c(content), 9), order(content.length, crc32c(content) + 1, 9)
         }) {
             assertKind(wrong, Kind.CHECKSUM_MISMATCH);
@@ -90,7 +90,7 @@ class LocalDataNodeTest {
         assertKind(order(content.length, crc32c(content), 9), Kind.NOT_FOUND);
     }
 
-    private void assertKind(PullOrder order, Kind kind) throws Exception {
+    private void assertKind(PullRequest order, Kind kind) throws Exception {
         assertThatThrownBy(() -> await(target.pull(CHUNK, order)))
                 .isInstanceOfSatisfying(
                         DataNodeException.class, e -> assertThat(e.kind()).isEqualTo(kind));

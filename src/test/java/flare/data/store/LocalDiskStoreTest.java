@@ -13,7 +13,7 @@ import flare.data.DataNodeException.Kind;
 import flare.data.disk.Disk;
 import flare.data.disk.LocalDisk;
 import flare.data.disk.UnprivilegedDisk;
-import flare.data.store.ChunkStore.WriteOrder;
+import flare.data.store.ChunkStore.WriteSpec;
 import flare.model.ChunkId;
 import flare.telemetry.SyncTimes;
 import java.io.IOException;
@@ -107,7 +107,7 @@ class LocalDiskStoreTest {
         for (int i = 0; i < lengths.length; i++) {
             byte[] content = bytes(random, lengths[i]);
             await(StoreFixture.source(content, pieces[i])
-                    .runWith(store.write(chunk(i), WriteOrder.upload(content.length)), fixture.system));
+                    .runWith(store.write(chunk(i), WriteSpec.upload(content.length)), fixture.system));
 
             byte[] file = Files.readAllBytes(layout.file(chunk(i)));
             assertThat(Arrays.copyOfRange(file, ChunkFile.HEADER_BYTES, ChunkFile.HEADER_BYTES + content.length))
@@ -123,7 +123,7 @@ class LocalDiskStoreTest {
             byte[] content = bytes(random, random.nextInt(1_500_000));
             int pieceBytes = 1 + random.nextInt(200_000);
             await(StoreFixture.source(content, pieceBytes)
-                    .runWith(store.write(chunk(i), WriteOrder.upload(-1)), fixture.system));
+                    .runWith(store.write(chunk(i), WriteSpec.upload(-1)), fixture.system));
             Path twin = temporary.resolve("twin");
             await(StoreFixture.source(content, pieceBytes).runWith(FileIO.toPath(twin), fixture.system));
             byte[] file = Files.readAllBytes(layout.file(chunk(i)));
@@ -181,7 +181,7 @@ class LocalDiskStoreTest {
             byte[] content = bytes(random, random.nextInt(400_000));
             contents.add(content);
             writes.add(StoreFixture.source(content, 30_000)
-                    .runWith(store.write(chunk(i), WriteOrder.upload(content.length)), fixture.system));
+                    .runWith(store.write(chunk(i), WriteSpec.upload(content.length)), fixture.system));
         }
         writes.forEach(StoreFixture::await);
         List<CompletionStage<ByteString>> reads = new ArrayList<>();

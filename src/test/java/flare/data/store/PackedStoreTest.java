@@ -13,7 +13,7 @@ import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.disk.ForgetfulDisk;
 import flare.data.pack.PackedChunk;
-import flare.data.store.ChunkStore.WriteOrder;
+import flare.data.store.ChunkStore.WriteSpec;
 import flare.data.store.StoreIdentity.Expected;
 import flare.model.ChunkId;
 import java.io.IOException;
@@ -71,8 +71,8 @@ class PackedStoreTest {
         return catchThrowableOfType(DataNodeException.class, call).kind();
     }
 
-    private static WriteOrder pull(byte[] bytes, long generation) {
-        return new WriteOrder(bytes.length, OptionalInt.of(crc32c(bytes)), generation);
+    private static WriteSpec pull(byte[] bytes, long generation) {
+        return new WriteSpec(bytes.length, OptionalInt.of(crc32c(bytes)), generation);
     }
 
     private List<Path> packs() throws IOException {
@@ -84,7 +84,7 @@ class PackedStoreTest {
 
     private List<String> setAside(ChunkId chunk) throws IOException {
         return disk.names(LAYOUT.directory(StoreLayout.slot(chunk))).stream()
-                .filter(StoreLayout::isSetAside)
+                .filter(StoreLayout::isQuarantined)
                 .toList();
     }
 
@@ -103,7 +103,7 @@ class PackedStoreTest {
         byte[] large = bytes(new Random(2), PackedChunk.MAX_LENGTH + 1);
         assertThat(fixture.put(store, chunk(1), small)).isEqualTo(new CopyReceipt(small.length, crc32c(small)));
         fixture.put(store, chunk(2), large);
-        fixture.put(store, chunk(3), small, WriteOrder.upload(-1));
+        fixture.put(store, chunk(3), small, WriteSpec.upload(-1));
         assertThat(disk.exists(LAYOUT.file(chunk(1)))).isFalse();
         assertThat(disk.exists(LAYOUT.file(chunk(2)))).isTrue();
         assertThat(disk.exists(LAYOUT.file(chunk(3)))).isFalse();
@@ -122,10 +122,10 @@ class PackedStoreTest {
     void storesNothingOnALengthOrChecksumMismatch() {
         store.openPacks();
         byte[] content = bytes(new Random(8), 4_000);
-        for (WriteOrder order : List.of(
-                new WriteOrder(3_999, OptionalInt.empty(), 0),
-                new WriteOrder(4_001, OptionalInt.empty(), 0),
-                new WriteOrder(-1, OptionalInt.of(crc32c(content) + 1), 3))) {
+        for (WriteSpec order : List.of(
+                new WriteSpec(3_999, OptionalInt.empty(), 0),
+                new WriteSpec(4_001, OptionalInt.empty(), 0),
+                new WriteSpec(-1, OptionalInt.of(crc32c(content) + 1), 3))) {
             assertThat(kind(() -> fixture.put(store, CHUNK, content, order))).isEqualTo(Kind.CHECKSUM_MISMATCH);
         }
         assertThat(kind(() -> fixture.get(store, CHUNK))).isEqualTo(Kind.NOT_FOUND);
@@ -213,7 +213,7 @@ class PackedStoreTest {
         damage();
         assertThat(kind(() -> fixture.get(store, CHUNK))).isEqualTo(Kind.CORRUPT);
         Awaitility.await().until(() -> kind(() -> fixture.get(store, CHUNK)) == Kind.NOT_FOUND);
-        assertThat(store.setAside()).isOne();
+        assertThat(store.quarantinedCount()).isOne();
         Path aside = LAYOUT.directory(StoreLayout.slot(CHUNK))
                 .resolve(setAside(CHUNK).get(0));
         ByteBuffer file = ByteBuffer.wrap(disk.bytes(aside));

@@ -132,17 +132,17 @@ class ReadFaultsTest {
             ChunkId chunk = chunk(i);
             assertKind(Kind.CORRUPT, () -> await(store.verify(chunk)));
         }
-        assertThat(store.setAside()).isEqualTo(2);
+        assertThat(store.quarantinedCount()).isEqualTo(2);
         store.close();
         store = StoreFixture.open(disk, ROOT, SETTINGS);
-        Awaitility.await().until(() -> store.setAside() == 2);
+        Awaitility.await().until(() -> store.quarantinedCount() == 2);
 
         Path fanOut = Objects.requireNonNull(LAYOUT.file(chunk(0)).getParent());
         List<String> aside =
-                disk.names(fanOut).stream().filter(StoreLayout::isSetAside).toList();
+                disk.names(fanOut).stream().filter(StoreLayout::isQuarantined).toList();
         disk.delete(fanOut.resolve(aside.get(0)));
         await(store.inventory(Optional.empty(), 1));
-        assertThat(store.setAside()).isOne();
+        assertThat(store.quarantinedCount()).isOne();
     }
 
     private static void assertKind(Kind kind, ThrowingCallable call) {

@@ -4,7 +4,7 @@ import static flare.data.store.StoreFixture.await;
 
 import flare.data.DataNode.CopyReceipt;
 import flare.data.disk.LocalDisk;
-import flare.data.store.ChunkStore.WriteOrder;
+import flare.data.store.ChunkStore.WriteSpec;
 import flare.data.store.FileChunkStore.Packing;
 import flare.data.store.FileChunkStore.Platform;
 import flare.data.store.StoreIdentity.Expected;
@@ -107,7 +107,7 @@ final class SmallChunkBench {
     }
 
     private CompletionStage<CopyReceipt> write(FileChunkStore store, ChunkId chunk, ByteString bytes) {
-        return Source.single(bytes).runWith(store.write(chunk, WriteOrder.upload(bytes.size())), fixture.system);
+        return Source.single(bytes).runWith(store.write(chunk, WriteSpec.upload(bytes.size())), fixture.system);
     }
 
     private void measure(int round, String name, List<ChunkId> ids, int connections, Call call) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flare.data.DataNodeException;
 import flare.data.disk.Disk;
 import flare.data.disk.ForgetfulDisk;
-import flare.data.store.ChunkStore.WriteOrder;
+import flare.data.store.ChunkStore.WriteSpec;
 import flare.data.store.StoreIdentity.Expected;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -121,7 +121,7 @@ class StoreDirectoryTest {
         UUID other = UUID.randomUUID();
         try (FileChunkStore store = open(disk, Expected.ANYTHING)) {
             assertThat(StoreFixture.await(store.health()).clusterId()).isEmpty();
-            assertThatThrownBy(() -> fixture.put(store, StoreFixture.chunk(1), new byte[3], WriteOrder.upload(3)))
+            assertThatThrownBy(() -> fixture.put(store, StoreFixture.chunk(1), new byte[3], WriteSpec.upload(3)))
                     .hasMessageContaining("has not joined a cluster yet");
             store.adoptCluster(cluster);
             store.adoptCluster(cluster);
@@ -164,7 +164,7 @@ class StoreDirectoryTest {
         try (FileChunkStore store = StoreFixture.open(used, ROOT)) {
             var ignored = Source.<ByteString>maybe()
                     .prepend(Source.single(ByteString.fromArray(new byte[600_000])))
-                    .runWith(store.write(StoreFixture.chunk(1), WriteOrder.upload(-1)), fixture.system);
+                    .runWith(store.write(StoreFixture.chunk(1), WriteSpec.upload(-1)), fixture.system);
             Awaitility.await().until(() -> !used.names(LAYOUT.temporary()).isEmpty());
             assertThat(ignored.toCompletableFuture()).isNotDone();
         }

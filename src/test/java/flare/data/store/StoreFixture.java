@@ -8,7 +8,7 @@ import flare.data.disk.Disk;
 import flare.data.disk.ReadFaults;
 import flare.data.pack.ForgetfulRows;
 import flare.data.pack.PackLimits;
-import flare.data.store.ChunkStore.WriteOrder;
+import flare.data.store.ChunkStore.WriteSpec;
 import flare.data.store.FileChunkStore.Packing;
 import flare.data.store.FileChunkStore.Platform;
 import flare.data.store.StoreIdentity.Expected;
@@ -96,10 +96,10 @@ public final class StoreFixture implements AutoCloseable {
     }
 
     CopyReceipt put(ChunkStore store, ChunkId chunk, byte[] bytes) {
-        return put(store, chunk, bytes, WriteOrder.upload(bytes.length));
+        return put(store, chunk, bytes, WriteSpec.upload(bytes.length));
     }
 
-    CopyReceipt put(ChunkStore store, ChunkId chunk, byte[] bytes, WriteOrder order) {
+    CopyReceipt put(ChunkStore store, ChunkId chunk, byte[] bytes, WriteSpec order) {
         // Write half of the chunks without a stream, as small objects are written.
         return await(
                 bytes.length % 2 == 0

@@ -54,8 +54,8 @@ class TrashTest {
 
     @Test
     void removesExpiredFilesAndCountsAcrossRestarts() throws Exception {
-        at(0).take(file("a"));
-        at(5).take(file("a"));
+        at(0).add(file("a"));
+        at(5).add(file("a"));
         Trash early = at(9);
         assertThat(early.usage()).isEqualTo(new TrashUsage(2, 10));
         early.expire();
@@ -90,7 +90,7 @@ class TrashTest {
         CountDownLatch goOn = new CountDownLatch(1);
         Trash trash = at(0, slowAt("syncDirectory", reached, goOn));
         Path file = file("a");
-        CompletableFuture<Void> taking = CompletableFuture.runAsync(() -> trash.take(file));
+        CompletableFuture<Void> taking = CompletableFuture.runAsync(() -> trash.add(file));
         reached.await();
         assertThat(trash.usage()).isEqualTo(new TrashUsage(1, 5));
         goOn.countDown();
@@ -99,7 +99,7 @@ class TrashTest {
 
     @Test
     void removesFilesOnOnlyOneThread() throws Exception {
-        at(0).take(file("a"));
+        at(0).add(file("a"));
         CountDownLatch reached = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);
         Trash trash = at(20, slowAt("delete", reached, goOn));
@@ -113,7 +113,7 @@ class TrashTest {
             }
             assertThat(threads.call(() -> "read").toCompletableFuture().get(10, TimeUnit.SECONDS))
                     .isEqualTo("read");
-            trash.take(file("b"));
+            trash.add(file("b"));
             goOn.countDown();
             assertThat(emptied.toCompletableFuture().get(10, TimeUnit.SECONDS)).isEqualTo(new TrashUsage(0, 0));
         }

@@ -15,7 +15,7 @@ import flare.chunk.BlockVerifier;
 import flare.data.DataNode;
 import flare.data.DataNode.CopyContent;
 import flare.data.DataNode.CopyReceipt;
-import flare.data.DataNode.PullOrder;
+import flare.data.DataNode.PullRequest;
 import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.http.token.ClusterSecret;
@@ -79,10 +79,10 @@ class DataNodeHopTest {
     @Test
     void sendsTheFeatureLevelWithEachCall() {
         get(node.delete(CHUNK, 1));
-        assertThat(port.toldLevel).hasValue(0);
+        assertThat(port.receivedLevel).hasValue(0);
         port.level.set(4);
         get(node.delete(CHUNK, 1));
-        assertThat(port.toldLevel).hasValue(4);
+        assertThat(port.receivedLevel).hasValue(4);
     }
 
     @Test
@@ -148,7 +148,7 @@ class DataNodeHopTest {
 
         assertThat(get(node.measureSyncs())).isEqualTo(FakeDataNode.SYNCS);
 
-        PullOrder order = new PullOrder(new UUID(1, 1), URI.create("http://127.0.0.1:9001"), 77, 0x80000001, 12);
+        PullRequest order = new PullRequest(new UUID(1, 1), URI.create("http://127.0.0.1:9001"), 77, 0x80000001, 12);
         assertThat(get(node.pull(CHUNK, order))).isEqualTo(new CopyReceipt(77, 0x80000001));
         assertThat(port.fake.lastPull).isEqualTo(order);
 

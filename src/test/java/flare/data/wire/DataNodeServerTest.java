@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flare.config.ObjectSettings;
-import flare.data.DataNode.PullOrder;
+import flare.data.DataNode.PullRequest;
 import flare.http.token.ClusterSecret;
 import flare.http.token.NodeToken;
 import flare.http.token.SteadyClock;
@@ -46,7 +46,7 @@ class DataNodeServerTest {
             new NodeCall.EmptyTrash(),
             new NodeCall.MeasureSyncs(),
             new NodeCall.Pull(
-                    CHUNK, new PullOrder(new UUID(1, 1), URI.create("http://127.0.0.1:9001"), 77, 0x80000001, 12)));
+                    CHUNK, new PullRequest(new UUID(1, 1), URI.create("http://127.0.0.1:9001"), 77, 0x80000001, 12)));
 
     private final NodePort port = new NodePort();
 
@@ -60,8 +60,8 @@ class DataNodeServerTest {
     void rejectsEveryCallWithoutAMatchingToken() throws IOException {
         for (NodeCall call : CALLS) {
             for (Map.Entry<String, String> wrong : wrongTokens(call).entrySet()) {
-                String answer = exchange(call.method(), call.target(), wrong.getValue(), "");
-                assertThat(status(answer))
+                String response = exchange(call.method(), call.target(), wrong.getValue(), "");
+                assertThat(status(response))
                         .as("%s %s with %s", call.method(), call.target(), wrong.getKey())
                         .isEqualTo(wrong.getKey().equals("another cluster's") ? 403 : 401);
             }
@@ -227,13 +227,13 @@ class DataNodeServerTest {
     void rejectsABodyOnRequestsOtherThanPut() throws IOException {
         NodeCall pull = CALLS.get(5);
         String nested = "[".repeat(10_000);
-        String answer = exchange(
+        String response = exchange(
                 pull.method(),
                 pull.target(),
                 port.token(pull.method(), pull.target()),
                 "Content-Type: application/json\r\nContent-Length: " + nested.length() + "\r\n",
                 nested);
-        assertThat(status(answer)).isEqualTo(400);
+        assertThat(status(response)).isEqualTo(400);
         assertThat(port.fake.calls).hasValue(0);
     }
 
@@ -245,9 +245,9 @@ class DataNodeServerTest {
 
     @Test
     void servesHealthToAnyoneWithoutRevealingSecrets() throws IOException {
-        String answer = exchange("GET", "/health", "", "");
-        assertThat(status(answer)).isEqualTo(200);
-        assertThat(answer)
+        String response = exchange("GET", "/health", "", "");
+        assertThat(status(response)).isEqualTo(200);
+        assertThat(response)
                 .contains(port.fake.uuid.toString(), "\"disk\":\"full\"")
                 .doesNotContain("secret", System.getProperty("user.dir"));
         assertThat(status(exchange("POST", "/health", "", "Content-Length: 0\r\n")))
@@ -312,32 +312,32 @@ class DataNodeServerTest {
             if (endOfRequests) {
                 socket.shutdownOutput();
             }
-            StringBuilder answer = new StringBuilder();
-            while (!whole(answer, method)) {
+            StringBuilder response = new StringBuilder();
+            while (!whole(response, method)) {
                 int read = read(socket, endOfRequests);
                 if (read < 0) {
                     break;
                 }
-                answer.append((char) read);
+                response.append((char) read);
             }
-            return answer.toString();
+            return response.toString();
         }
     }
 
-    private static boolean whole(StringBuilder answer, String method) {
-        int end = answer.indexOf("\r\n\r\n");
+    private static boolean whole(StringBuilder response, String method) {
+        int end = response.indexOf("\r\n\r\n");
         if (end < 0) {
             return false;
         }
-        int at = answer.indexOf("Content-Length: ");
+        int at = response.indexOf("Content-Length: ");
         int length = at < 0 || method.equals("HEAD")
                 ? 0
-                : Integer.parseInt(answer.substring(at + 16, answer.indexOf("\r\n", at)));
-        return answer.length() >= end + 4 + length;
+                : Integer.parseInt(response.substring(at + 16, response.indexOf("\r\n", at)));
+        return response.length() >= end + 4 + length;
     }
 
-    private static int status(String answer) {
-        assertThat(answer).startsWith("HTTP/1.1 ");
-        return Integer.parseInt(answer.substring(9, 12));
+    private static int status(String response) {
+        assertThat(response).startsWith("HTTP/1.1 ");
+        return Integer.parseInt(response.substring(9, 12));
     }
 }

@@ -81,9 +81,9 @@ class DataNodeTlsTest {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             socket.getOutputStream()
                     .write("GET /health HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            ByteArrayOutputStream answer = new ByteArrayOutputStream();
-            socket.getInputStream().transferTo(answer);
-            assertThat(answer.toString(StandardCharsets.US_ASCII))
+            ByteArrayOutputStream response = new ByteArrayOutputStream();
+            socket.getInputStream().transferTo(response);
+            assertThat(response.toString(StandardCharsets.US_ASCII))
                     .startsWith("HTTP/1.1 400")
                     .endsWith("use https:// instead of http://\n");
         }

@@ -24,7 +24,7 @@ public final class DataTargets {
     }
 
     private static Target nodeCall() {
-        DataNode.PullOrder order = new DataNode.PullOrder(NODE, URI.create("http://127.0.0.1:9000"), 100, 1, 2);
+        DataNode.PullRequest order = new DataNode.PullRequest(NODE, URI.create("http://127.0.0.1:9000"), 100, 1, 2);
         List<String> seeds = List.of(
                 line(new NodeCall.Health()),
                 line(new NodeCall.EmptyTrash()),
@@ -35,7 +35,7 @@ public final class DataTargets {
                 line(new NodeCall.Verify(CHUNK)),
                 line(new NodeCall.Delete(CHUNK, 5)),
                 line(new NodeCall.Pull(CHUNK, order)));
-        return Target.ofText("data-node-call", Set.of(NodeRefusal.class), seeds, text -> {
+        return Target.ofText("data-node-call", Set.of(NodeRequestException.class), seeds, text -> {
             String[] lines = text.split("\n", 2);
             String[] words = lines[0].split(" ", 2);
             Optional<String> range = lines.length > 1 ? Optional.of(lines[1]) : Optional.empty();

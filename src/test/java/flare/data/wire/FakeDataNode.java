@@ -46,7 +46,7 @@ final class FakeDataNode implements DataNode {
     volatile Source<ByteString, NotUsed> appended = Source.empty();
 
     @Nullable
-    PullOrder lastPull;
+    PullRequest lastPull;
 
     record Copy(ByteString bytes, long generation) {}
 
@@ -164,7 +164,7 @@ final class FakeDataNode implements DataNode {
     }
 
     @Override
-    public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullOrder order) {
+    public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullRequest order) {
         CompletionStage<CopyReceipt> prevented = prevented();
         if (prevented != null) {
             return prevented;

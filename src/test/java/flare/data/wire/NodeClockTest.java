@@ -48,7 +48,7 @@ class NodeClockTest {
     @Test
     void measuresAgainAfterInvalidation() {
         offset(4_000);
-        clock.forget();
+        clock.invalidate();
         assertThat(offset(-9_000)).isEqualTo(-9_000);
         assertThat(measured).isEqualTo(2);
     }
@@ -66,7 +66,7 @@ class NodeClockTest {
     @Test
     void usesItsOwnMeasurementEvenIfAnotherCallInvalidatesIt() {
         long shown = NodePort.get(clock.offsetMillis(() -> measure(4_000).thenApply(offset -> {
-            clock.forget();
+            clock.invalidate();
             return offset;
         })));
         assertThat(shown).isEqualTo(4_000);

@@ -179,7 +179,7 @@ public final class NodeHopBench {
         }
 
         @Override
-        public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullOrder order) {
+        public CompletionStage<CopyReceipt> pull(ChunkId chunk, PullRequest order) {
             throw new UnsupportedOperationException();
         }
 

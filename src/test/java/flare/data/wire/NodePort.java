@@ -34,7 +34,7 @@ final class NodePort implements AutoCloseable {
     /** The feature level that the clients send. */
     final AtomicInteger level = new AtomicInteger();
 
-    final AtomicInteger toldLevel = new AtomicInteger(-1);
+    final AtomicInteger receivedLevel = new AtomicInteger(-1);
 
     NodePort() {
         this("");
@@ -68,7 +68,7 @@ final class NodePort implements AutoCloseable {
     }
 
     private void adopt(UUID cluster, int level) {
-        toldLevel.set(level);
+        receivedLevel.set(level);
         if (!cluster.equals(CLUSTER)) {
             throw new DataNodeException(
                     DataNodeException.Kind.REFUSED, "the node is of cluster " + CLUSTER + ", not of " + cluster);

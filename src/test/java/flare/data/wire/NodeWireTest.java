@@ -66,8 +66,8 @@ class NodeWireTest {
                 "{\"chunks\":[{}]}",
                 "{\"chunks\":[],\"chunks\":[]}"
             })
-    void neverTreatsAnInvalidInventoryAsEmpty(String answer) {
-        assertThatThrownBy(() -> NodeWire.inventory(answer)).isInstanceOf(IllegalArgumentException.class);
+    void neverTreatsAnInvalidInventoryAsEmpty(String response) {
+        assertThatThrownBy(() -> NodeWire.inventory(response)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @ParameterizedTest

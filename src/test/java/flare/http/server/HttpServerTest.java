@@ -63,10 +63,10 @@ final class HttpServerTest {
     }
 
     private HttpServer server(Duration headLimit, Duration linger, int maxConnections) {
-        return server(new HttpServer.Limits(maxConnections, LIMIT), new HttpServer.Patience(headLimit, linger));
+        return server(new HttpServer.Limits(maxConnections, LIMIT), new HttpServer.PortTimeouts(headLimit, linger));
     }
 
-    private HttpServer server(HttpServer.Limits limits, HttpServer.Patience patience) {
+    private HttpServer server(HttpServer.Limits limits, HttpServer.PortTimeouts timeouts) {
         return HttpServer.bind(
                         KIT.system(),
                         new HttpServer.Listening(
@@ -74,7 +74,7 @@ final class HttpServerTest {
                                 limits,
                                 HttpServer.configured(KIT.system()),
                                 Optional.empty()),
-                        patience,
+                        timeouts,
                         this::answer)
                 .toCompletableFuture()
                 .join();
@@ -187,9 +187,9 @@ final class HttpServerTest {
             Thread.sleep(200);
             assertFalse(stopped.isDone(), "ended without an answer");
             mayAnswer.complete(Done.getInstance());
-            String answer = ascii(socket.getInputStream());
-            assertTrue(answer.startsWith("HTTP/1.1 200"), answer);
-            assertTrue(answer.contains("Connection: close"), answer);
+            String response = ascii(socket.getInputStream());
+            assertTrue(response.startsWith("HTTP/1.1 200"), response);
+            assertTrue(response.contains("Connection: close"), response);
             socket.close();
             stopped.get(5, TimeUnit.SECONDS);
         }
@@ -198,7 +198,7 @@ final class HttpServerTest {
     @Test
     void rejectsConnectionsWhileMemoryIsLowAndReleasesReservations() throws Exception {
         MemoryBudget heap = new MemoryBudget(new ByteSize(Admission.LEFT_FOR_REQUESTS + Admission.IDLE_BYTES));
-        HttpServer server = server(new HttpServer.Limits(100, LIMIT).within(heap), HttpServer.Patience.DEFAULT);
+        HttpServer server = server(new HttpServer.Limits(100, LIMIT).within(heap), HttpServer.PortTimeouts.DEFAULT);
         String request = "GET /a HTTP/1.1\r\nHost: x\r\n\r\n";
         try (Socket first = connect(server, request)) {
             asked.await();
@@ -308,8 +308,8 @@ final class HttpServerTest {
         String request = "GET /a HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
         try (Socket first = connect(server, "")) {
             try (Socket second = connect(server, request)) {
-                String answer = ascii(second.getInputStream());
-                assertTrue(answer.startsWith("HTTP/1.1 503"), answer);
+                String response = ascii(second.getInputStream());
+                assertTrue(response.startsWith("HTTP/1.1 503"), response);
             }
             first.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
             assertTrue(ascii(first.getInputStream()).startsWith("HTTP/1.1 200"));
@@ -323,8 +323,8 @@ final class HttpServerTest {
         HttpServer server = server(Duration.ofMillis(300), LIMIT, 100);
         try (Socket socket = connect(server, "GET /a HTTP/1.1\r\nHo")) {
             mayAnswer.complete(Done.getInstance());
-            String answer = ascii(socket.getInputStream());
-            assertTrue(answer.contains("Connection: close"), answer);
+            String response = ascii(socket.getInputStream());
+            assertTrue(response.contains("Connection: close"), response);
             assertEquals(0, asked.getCount(), "the refusal is a request that says why");
         } finally {
             server.stop(LIMIT).toCompletableFuture().get(5, TimeUnit.SECONDS);
@@ -334,7 +334,7 @@ final class HttpServerTest {
     @Test
     void firstByteTimeoutClosesOnlySilentConnections() throws Exception {
         Duration silence = Duration.ofMillis(300);
-        HttpServer server = server(new HttpServer.Limits(100, LIMIT, silence), HttpServer.Patience.DEFAULT);
+        HttpServer server = server(new HttpServer.Limits(100, LIMIT, silence), HttpServer.PortTimeouts.DEFAULT);
         mayAnswer.complete(Done.getInstance());
         String request = "GET /a HTTP/1.1\r\nHost: x\r\n";
         try (Socket silent = connect(server, "");

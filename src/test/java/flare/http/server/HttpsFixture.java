@@ -74,7 +74,7 @@ abstract class HttpsFixture {
                                 new HttpServer.Limits(100, LIMIT),
                                 HttpServer.configured(kit.system()),
                                 Optional.of(certificate)),
-                        new HttpServer.Patience(HEAD_LIMIT, LIMIT),
+                        new HttpServer.PortTimeouts(HEAD_LIMIT, LIMIT),
                         this::answer)
                 .toCompletableFuture()
                 .join();

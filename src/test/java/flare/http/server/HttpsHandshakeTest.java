@@ -25,8 +25,8 @@ class HttpsHandshakeTest extends HttpsFixture {
     void returnsAnHttpErrorToAPlainHttpClient() throws Exception {
         try (Socket socket = connectPlainly()) {
             send(socket, "PUT /object/k HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\n\r\nabc");
-            String answer = rest(socket.getInputStream());
-            assertThat(answer).startsWith("HTTP/1.1 400").contains("This port accepts only HTTPS");
+            String response = rest(socket.getInputStream());
+            assertThat(response).startsWith("HTTP/1.1 400").contains("This port accepts only HTTPS");
         }
         assertThat(asked.getCount()).isEqualTo(1);
     }
@@ -51,8 +51,8 @@ class HttpsHandshakeTest extends HttpsFixture {
         hello[48] = 1;
         try (Socket socket = connectPlainly()) {
             socket.getOutputStream().write(hello);
-            byte[] answer = socket.getInputStream().readAllBytes();
-            assertThat(answer).hasSize(7).startsWith(0x15, 3);
+            byte[] response = socket.getInputStream().readAllBytes();
+            assertThat(response).hasSize(7).startsWith(0x15, 3);
         }
     }
 

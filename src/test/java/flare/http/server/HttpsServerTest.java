@@ -212,8 +212,8 @@ final class HttpsServerTest extends HttpsFixture {
             send(socket, "PUT /echo HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\nabc");
             raw.getOutputStream().write(forged);
             assertThatThrownBy(() -> {
-                        byte[] answer = socket.getInputStream().readAllBytes();
-                        throw new IOException("answered: " + answer.length);
+                        byte[] response = socket.getInputStream().readAllBytes();
+                        throw new IOException("answered: " + response.length);
                     })
                     .isInstanceOf(IOException.class);
         }

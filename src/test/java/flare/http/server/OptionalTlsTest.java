@@ -77,13 +77,13 @@ class OptionalTlsTest {
     private static String echoed(Socket socket) throws IOException {
         send(socket, "PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\n\r\nabc");
         InputStream in = socket.getInputStream();
-        StringBuilder answer = new StringBuilder();
-        while (!answer.toString().endsWith("\r\n\r\nabc")) {
+        StringBuilder response = new StringBuilder();
+        while (!response.toString().endsWith("\r\n\r\nabc")) {
             int c = in.read();
-            assertThat(c).as("%s", answer).isNotNegative();
-            answer.append((char) c);
+            assertThat(c).as("%s", response).isNotNegative();
+            response.append((char) c);
         }
-        return answer.toString();
+        return response.toString();
     }
 
     @Test
@@ -118,7 +118,7 @@ class OptionalTlsTest {
         byte[] body = new byte[9_000_001];
         new Random(7).nextBytes(body);
         try (Socket socket = plain()) {
-            CompletableFuture<byte[]> answer = CompletableFuture.supplyAsync(() -> {
+            CompletableFuture<byte[]> response = CompletableFuture.supplyAsync(() -> {
                 try {
                     return socket.getInputStream().readAllBytes();
                 } catch (IOException e) {
@@ -129,7 +129,7 @@ class OptionalTlsTest {
             socket.getOutputStream().write(body);
             socket.shutdownOutput();
 
-            byte[] all = answer.get(60, TimeUnit.SECONDS);
+            byte[] all = response.get(60, TimeUnit.SECONDS);
 
             assertThat(Arrays.equals(all, all.length - body.length, all.length, body, 0, body.length))
                     .isTrue();

@@ -14,7 +14,7 @@ class ReadSizesTest {
 
     private final ReadSizes sizes = new ReadSizes(ROOM);
     private final List<ReadSizes.OfSocket> crowd =
-            Stream.generate(sizes::another).limit(1000).toList();
+            Stream.generate(sizes::newSocket).limit(1000).toList();
 
     @Test
     void manySocketsHoldAtMostTheBudgetPlusOneSmallReadEach() {
@@ -27,7 +27,7 @@ class ReadSizesTest {
         allRead();
         crowd.forEach(socket -> socket.holds(0));
 
-        assertThat(sizes.another().next()).isEqualTo(LARGE_BYTES);
+        assertThat(sizes.newSocket().next()).isEqualTo(LARGE_BYTES);
     }
 
     /** Reads from all sockets and returns the total that they hold. */

@@ -50,10 +50,10 @@ class NodeCertificateTest {
                 "node.key | node.crt | node.key | node.key: no certificate found",
                 "nodes-ca.crt | ed25519.crt | ed25519.key | ed25519.crt: the key algorithm is EdDSA, but the metadata log supports only RSA",
             })
-    void rejectsFilesThatOtherNodesWouldReject(String ca, String chain, String key, String sentence) {
+    void rejectsFilesThatOtherNodesWouldReject(String ca, String chain, String key, String message) {
         assertThatThrownBy(() -> load(ca, chain, key))
                 .isInstanceOf(CertificateRefusedException.class)
-                .hasMessageContaining(sentence);
+                .hasMessageContaining(message);
     }
 
     @Test

@@ -59,10 +59,10 @@ class ServedCertificateTest {
                 "backwards.crt | ec.key | backwards.crt: invalid certificate chain: the server's certificate must come first,"
                         + " and each certificate must be followed by its issuer",
             })
-    void rejectsInvalidFilesWithAMessageThatNamesTheFile(String chain, String key, String sentence) {
+    void rejectsInvalidFilesWithAMessageThatNamesTheFile(String chain, String key, String message) {
         assertThatThrownBy(() -> ServerCertificate.load(TlsFiles.path(chain), TlsFiles.path(key)))
                 .isInstanceOf(CertificateRefusedException.class)
-                .hasMessageEndingWith("/" + sentence);
+                .hasMessageEndingWith("/" + message);
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flare.config.DataSettings;
 import flare.config.Settings;
 import flare.data.DataNode.CopyReceipt;
-import flare.data.DataNode.PullOrder;
+import flare.data.DataNode.PullRequest;
 import flare.data.store.FileChunkStore;
 import flare.data.store.LocalDataNode;
 import flare.data.wire.DataNodeClients;
@@ -83,8 +83,8 @@ class HungSourceTest {
         }
     }
 
-    private static PullOrder order(UUID source, URI url, CopyReceipt copy) {
-        return new PullOrder(source, url, copy.length(), copy.crc32c(), 5);
+    private static PullRequest order(UUID source, URI url, CopyReceipt copy) {
+        return new PullRequest(source, url, copy.length(), copy.crc32c(), 5);
     }
 
     /** @param peer a node in the same process, from which this node pulls without a connection */

@@ -1,11 +1,11 @@
 package flare.data.wire;
 
 /** Thrown by the data node's HTTP layer to reject a request with a specific {@link NodeError}. */
-final class NodeRefusal extends RuntimeException {
+final class NodeRequestException extends RuntimeException {
 
     private final NodeError error;
 
-    NodeRefusal(NodeError error, String message) {
+    NodeRequestException(NodeError error, String message) {
         super(message);
         this.error = error;
     }
