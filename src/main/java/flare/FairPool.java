@@ -13,15 +13,16 @@ import org.apache.pekko.dispatch.ThreadPoolConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads of actors and streams: Pekko's fork-join pool, but with a turn for work that comes from outside. A thread of that pool
- * looks there only when it has nothing of its own to do (apache/pekko issue 661). While all are busy with streams, timers, new
- * connections and answers of disks would wait for many seconds.
+ * The executor for actors and streams: a fork-join pool that also runs externally submitted tasks regularly. In Pekko's
+ * own pool, a thread only takes such tasks when its local queue is empty (apache/pekko issue 661). While all threads
+ * are busy with streams, timers, new connections and disk completions would wait for many seconds.
  *
- * <p>Named in {@code flare-pekko.conf} and made by Pekko. Its size is that of the dispatcher's {@code fork-join-executor}.
+ * <p>Pekko instantiates this class, which {@code flare-pekko.conf} names. The pool size comes from the dispatcher's
+ * {@code fork-join-executor} settings.
  */
 public final class FairPool extends ExecutorServiceConfigurator {
 
-    /** One in so many tasks is followed by one from outside: what is under way still goes first. */
+    /** On average, one external task runs after this many local ones, so work in flight keeps priority. */
     private static final int ONE_IN = 4;
 
     private final int parallelism;
@@ -74,7 +75,7 @@ public final class FairPool extends ExecutorServiceConfigurator {
             return true;
         }
 
-        /** The pool would keep a failure for whoever joins the task, and nobody does. The actor system ends on a fatal one. */
+        /** Reports failures itself, because nothing joins these tasks. A fatal error terminates the actor system. */
         private void run() {
             try {
                 work.run();

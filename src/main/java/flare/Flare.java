@@ -35,24 +35,25 @@ public final class Flare implements AutoCloseable {
         this.failure = failure;
     }
 
-    /** The command line. */
+    /** Runs the command line. */
     public static void main(String[] arguments) {
         System.exit(FlareCommand.create(new ServerCommand()).execute(arguments));
     }
 
     /**
-     * Starts the roles that the settings name and returns once their ports are open; an API node has a leader by then, for
-     * which it waits as long as that takes, and {@code /health/ready} tells when enough data nodes answer.
+     * Starts the configured roles and returns once their ports are open. An API node first waits for a Raft leader,
+     * without a timeout. {@code /health/ready} reports when enough data nodes are reachable.
      *
-     * <p>Throws {@link StartFailedException} with a sentence saying what is in the way: a port taken, a directory of
-     * another node. So does an interrupt, which stays set. Whatever is thrown, all that was started is closed.
+     * <p>Throws {@link StartFailedException} with the reason, such as a port in use or a directory of another node. An
+     * interrupt also causes that exception, and the interrupt flag stays set. On any exception, everything that was
+     * started is closed.
      */
     public static Flare start(Settings settings) {
         ShutdownStack closing = new ShutdownStack();
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
         Consumer<Throwable> onFailure = cause -> {
-            LOG.error("Flare can't go on; close it and start it again", cause);
-            // The thread that failed is one of those that closing waits for.
+            LOG.error("Flare has failed. Close it and start it again.", cause);
+            // Complete on a new thread: a callback may call close(), which waits for the thread that failed.
             failure.completeAsync(() -> cause, telling -> new Thread(telling, "flare-failure").start());
         };
         return new Flare(
@@ -61,31 +62,32 @@ public final class Flare implements AutoCloseable {
     }
 
     /**
-     * Completes, with the reason, when this Flare can't go on, as when its log can't be written any more: it serves nothing
-     * from then on. Close it, which what follows this stage may do, and start another. Never completes where all goes well.
+     * Returns a stage that completes with the cause if this Flare fails, for example because its Raft log cannot be
+     * written. It then serves no more requests: close it and start a new one. A callback on this stage may call
+     * {@link #close}. The stage never completes if there is no failure.
      */
     public CompletionStage<Throwable> failure() {
         return failure;
     }
 
-    /** The object port's address; empty without the API role. */
+    /** Returns the URL of the S3 endpoint, or empty if this process does not have the API role. */
     public Optional<URI> objectPort() {
         return node.objectPort();
     }
 
-    /** The object port's address of a process with the API role. */
+    /** Returns the URL of the S3 endpoint. Throws {@link IllegalStateException} without the API role. */
     public URI objects() {
-        return objectPort().orElseThrow(() -> new IllegalStateException("this process has no API role"));
+        return objectPort().orElseThrow(() -> new IllegalStateException("This process does not have the API role"));
     }
 
-    /** The admin port's address. */
+    /** Returns the URL of the admin API. */
     public URI admin() {
         return node.adminPort();
     }
 
     /**
-     * Drains and stops: no new requests, transfers under way end within the shutdown limit, everything is closed. An interrupt
-     * cuts nothing of it short, and stays set.
+     * Shuts down gracefully: stops accepting requests, waits up to the shutdown limit for transfers in flight, and
+     * closes everything. An interrupt does not shorten the shutdown, and the interrupt flag stays set.
      */
     @Override
     public void close() {

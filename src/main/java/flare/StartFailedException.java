@@ -2,7 +2,7 @@ package flare;
 
 import org.jspecify.annotations.Nullable;
 
-/** A process could not start; the message is one sentence saying what is in the way and what to do about it. */
+/** Reports that Flare could not start. The message gives the reason and what to do about it. */
 public final class StartFailedException extends RuntimeException {
 
     private final boolean misconfiguration;
@@ -21,7 +21,7 @@ public final class StartFailedException extends RuntimeException {
         this.misconfiguration = misconfiguration;
     }
 
-    /** For a failure that repeats at every start until an operator corrects a setting or a file. */
+    /** Creates a failure that repeats at every start until an operator corrects a setting or a file. */
     public static StartFailedException misconfigured(String message, @Nullable Throwable cause) {
         return new StartFailedException(message, cause, true);
     }

@@ -1,4 +1,4 @@
-/** Flare's entry points: the process and the embedding API, and the one class that wires everything. */
+/** Flare's entry point and embedding API. */
 @NullMarked
 package flare;
 

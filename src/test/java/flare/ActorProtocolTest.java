@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Each actor's table of handlers has a line for each message of its protocol: Java 17 has no pattern switch whose
- * exhaustiveness the compiler could check. Read from the byte code, so that no actor need be made.
+ * Checks that each actor has a handler for every message of its protocol, because Java 17 has no exhaustive pattern
+ * switch. The handlers are read from the bytecode, so no actor has to be created.
  */
 class ActorProtocolTest {
 
@@ -61,7 +61,7 @@ class ActorProtocolTest {
                 : Stream.of(permitted).flatMap(ActorProtocolTest::messages);
     }
 
-    /** The classes of messages that the table names; of signals it names others. */
+    /** Returns the message classes that the actor registers handlers for, not counting signals. */
     private static Set<String> handled(JavaClass actor) {
         JavaMethod table = actor.getMethod("createReceive");
         Class<?> protocol = protocol(actor.reflect());

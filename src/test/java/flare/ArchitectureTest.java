@@ -19,8 +19,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.nio.file.Path;
 
 /**
- * Holds the code to the package diagram, and libraries to the packages that may use them. Beyond the diagram's arrows
- * every package may use model, config and telemetry; the package {@code flare} wires everything and may use all.
+ * Checks the code against the package diagram, and restricts libraries to the packages that may use them. In addition
+ * to the diagram's arrows, every package may use model, config and telemetry, and the wiring code may use everything.
  */
 @AnalyzeClasses(packages = "flare", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
@@ -44,12 +44,12 @@ class ArchitectureTest {
     static final ArchRule NO_PACKAGE_CYCLES =
             slices().matching("flare.(*)..").should().beFreeOfCycles();
 
-    /** Nor between those within one of them. */
+    /** Subpackages must be free of cycles too. */
     @ArchTest
     static final ArchRule NO_CYCLES_WITHIN_PACKAGES =
             slices().matching("flare.(**)").should().beFreeOfCycles();
 
-    /** Who embeds Flare may log through something else. */
+    /** An application that embeds Flare may use another logging backend. */
     @ArchTest
     static final ArchRule ONLY_THE_SERVER_NEEDS_LOGBACK = noClasses()
             .that()
@@ -98,7 +98,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("flare..").and(resideOutsideOf(COMMON)));
 
-    /** What is public in the others is so for their neighbours. */
+    /** The other metadata subpackages have public classes only for each other. */
     @ArchTest
     static final ArchRule METADATA_IS_ITS_CONTRACT_AND_ITS_PEER = noClasses()
             .that()
@@ -118,7 +118,7 @@ class ArchitectureTest {
                     .and(resideOutsideOf("flare.s3"))
                     .and(DescribedPredicate.not(simpleName("Services"))));
 
-    /** Beside the contract only who keeps it, and what they are made with. */
+    /** Other packages use only the interfaces, their implementations, and what those are constructed with. */
     @ArchTest
     static final ArchRule OBJECT_IS_ITS_CONTRACT_AND_ITS_SERVICES = noClasses()
             .that()
@@ -128,7 +128,7 @@ class ArchitectureTest {
                     .and(resideOutsideOf("flare.object", "flare.object.service"))
                     .and(DescribedPredicate.not(simpleName("ObjectEnvironment"))));
 
-    /** Beside its door only what that hands out, and the feed of the node map. */
+    /** Other packages use only the entry point, the types that it returns, and the node map feed. */
     @ArchTest
     static final ArchRule REPAIR_IS_ITS_DOOR = noClasses()
             .that()

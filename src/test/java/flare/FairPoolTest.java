@@ -39,7 +39,7 @@ class FairPoolTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"default-dispatcher", "internal-dispatcher"})
-    void workFromOutsideIsDoneThoughEachThreadAlwaysHasMoreOfItsOwn(String name) throws InterruptedException {
+    void runsExternalTasksWhileAllThreadsHaveLocalWork(String name) throws InterruptedException {
         Executor dispatcher = system.dispatchers().lookup("pekko.actor." + name);
         CountDownLatch begun = new CountDownLatch(1);
         dispatcher.execute(() -> {

@@ -17,7 +17,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the README tells people to copy must work as it stands there. */
+/** Checks that the snippets in the README work as written. */
 class ReadmeTest {
 
     private static final String README = read("README.md");
@@ -44,7 +44,7 @@ class ReadmeTest {
     }
 
     @Test
-    void coordinatesAreThePoms() {
+    void mavenCoordinatesMatchPom() {
         String coordinates =
                 "(?s)<groupId>[^<]*</groupId>\\s*<artifactId>[^<]*</artifactId>\\s*<version>[^<]*</version>";
         String pom = Pattern.compile(coordinates)

@@ -2,7 +2,7 @@ package flare.backup;
 
 import java.io.IOException;
 
-/** The bytes are no whole backup that this version reads; the message is a sentence that says why. */
+/** Reports that a backup is damaged, incomplete or in an unsupported format. */
 public final class BackupException extends IOException {
 
     BackupException(String message) {

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What a backup is of.
+ * Describes the state that a backup contains.
  *
- * @param epoch of the cluster, raised by each restore
- * @param featureLevel a version that knows only lower ones can't read the rows
- * @param term of the log's last entry whose effects are in the backup
- * @param index of that entry
- * @param version of the Flare that wrote it
+ * @param epoch the cluster's epoch, which each restore increments
+ * @param featureLevel the feature level that a version of Flare must support to read the rows
+ * @param term the term of the last log entry included in the backup
+ * @param index the index of that entry
+ * @param version the version of Flare that wrote the backup
  */
 public record BackupHeader(
         UUID cluster, int epoch, int featureLevel, long term, long index, Instant taken, String version) {
@@ -26,8 +26,8 @@ public record BackupHeader(
 
     public BackupHeader {
         if (epoch < 0 || featureLevel < 1 || term < 0 || index < 1 || version.contains("\n")) {
-            throw new IllegalArgumentException("no backup is of epoch " + epoch + ", feature level " + featureLevel
-                    + ", term " + term + ", index " + index + ", version " + version);
+            throw new IllegalArgumentException("Invalid backup header: epoch " + epoch + ", feature level "
+                    + featureLevel + ", term " + term + ", index " + index + ", version " + version);
         }
     }
 
@@ -46,7 +46,7 @@ public record BackupHeader(
         for (int i = 0; i < NAMES.size(); i++) {
             String start = NAMES.get(i) + " ";
             if (i >= lines.size() || !lines.get(i).startsWith(start)) {
-                throw new BackupException("the backup's header does not tell its " + NAMES.get(i));
+                throw new BackupException("the backup's header lacks the field " + NAMES.get(i));
             }
             values.add(lines.get(i).substring(start.length()));
         }
@@ -63,9 +63,9 @@ public record BackupHeader(
                 return header;
             }
         } catch (IllegalArgumentException | DateTimeException e) {
-            throw new BackupException("the backup's header can't be read: " + e.getMessage());
+            throw new BackupException("the backup's header is invalid: " + e.getMessage());
         }
         throw new BackupException(
-                "the backup's header is not one that Flare writes: " + new String(bytes, StandardCharsets.UTF_8));
+                "the backup's header has an unexpected format: " + new String(bytes, StandardCharsets.UTF_8));
     }
 }

@@ -1,17 +1,17 @@
 package flare.backup;
 
-/** The files of a backup: one that says what it is, those of the state, and a list of all before it that ends it. */
+/** The layout of a backup: a header file, the state's files, and finally a list of the digests of all of them. */
 final class BackupLayout {
 
     static final String HEADER = "flare-metadata-backup";
     static final String STATE = "state/";
     static final String DIGESTS = "digests";
 
-    /** A state has a file for each 64 MiB or so. */
+    /** The state has roughly one file per 64 MiB. */
     static final int MAX_FILES = 100_000;
 
     static final int MAX_HEADER_BYTES = 16 * 1024;
-    /** A line for each file. */
+    /** Allows one line per file. */
     static final int MAX_DIGESTS_BYTES = MAX_FILES * 200;
 
     static final int END_BYTES = 2 * TarHeader.BLOCK_BYTES;

@@ -10,22 +10,22 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads a backup from its first byte to its last and believes none of it before: each bit of it is under a checksum, a
- * digest, or has to be zero. Holds a piece of it in memory, and a line for each file.
+ * Reads and verifies a backup as a stream. Every bit is covered by a checksum or a digest, or must be zero. Only one
+ * buffer and one digest per file are held in memory.
  */
 public final class BackupReader {
 
-    /** Where a backup's files go as they are read; what is written counts only once {@link #read} has returned. */
+    /** Receives the files of a backup. They are not verified until {@link #read} has returned. */
     public interface Target {
 
-        /** Told first: throws where such a backup is not wanted. */
+        /** Called first. May throw to reject the backup. */
         void header(BackupHeader header) throws IOException;
 
-        /** Closed when the file's bytes have come; its name has no directories. */
+        /** Opens the output for a file, whose name has no directory part. The reader closes the stream. */
         OutputStream file(String name) throws IOException;
     }
 
-    /** Only verifies. */
+    /** Discards the files, for verification only. */
     public static final Target NOWHERE = new Target() {
         @Override
         public void header(BackupHeader header) {}
@@ -51,7 +51,7 @@ public final class BackupReader {
         this.target = target;
     }
 
-    /** Throws {@link BackupException} with a sentence if this is no whole backup. */
+    /** Reads the whole backup. Throws {@link BackupException} if it is damaged or incomplete. */
     public static BackupReport read(InputStream in, Target target) throws IOException {
         return new BackupReader(in, target).read();
     }
@@ -77,10 +77,10 @@ public final class BackupReader {
         try {
             file = TarHeader.decode(block).orElseThrow(() -> new BackupException("it begins with zeros"));
         } catch (BackupException e) {
-            throw new BackupException("this is no backup of Flare's metadata: " + e.getMessage());
+            throw new BackupException("not a Flare metadata backup: " + e.getMessage());
         }
         if (!file.name().equals(BackupLayout.HEADER)) {
-            throw new BackupException("this is no backup of Flare's metadata: it begins with '" + file.name() + "'");
+            throw new BackupException("not a Flare metadata backup: it begins with '" + file.name() + "'");
         }
         byte[] text = small(file, BackupLayout.MAX_HEADER_BYTES);
         found.add(new FileDigest(file, BackupSource.sha256().digest(text)));
@@ -101,11 +101,11 @@ public final class BackupReader {
 
     private void state(TarHeader file) throws IOException {
         if (!file.name().startsWith(BackupLayout.STATE)) {
-            throw new BackupException("the backup has a file that is none of its own: '" + file.name() + "'");
+            throw new BackupException("the backup contains the unexpected file '" + file.name() + "'");
         }
         if (!names.add(file.name()) || names.size() > BackupLayout.MAX_FILES) {
-            throw new BackupException(
-                    "the backup has '" + file.name() + "' twice, or more than " + BackupLayout.MAX_FILES + " files");
+            throw new BackupException("the backup contains '" + file.name() + "' twice, or more than "
+                    + BackupLayout.MAX_FILES + " files");
         }
         MessageDigest digest = BackupSource.sha256();
         try (OutputStream out = target.file(file.name().substring(BackupLayout.STATE.length()))) {
@@ -139,7 +139,7 @@ public final class BackupReader {
     private byte[] small(TarHeader file, int maxBytes) throws IOException {
         if (file.size() > maxBytes) {
             throw new BackupException("the backup is damaged: '" + file.name() + "' has " + file.size()
-                    + " bytes, at most " + maxBytes + " are possible");
+                    + " bytes, but the maximum is " + maxBytes);
         }
         byte[] content = new byte[(int) file.size()];
         fill(content, content.length);
@@ -151,17 +151,17 @@ public final class BackupReader {
         byte[] padding = new byte[file.padding()];
         fill(padding, padding.length);
         if (!TarHeader.isZero(padding, 0, padding.length)) {
-            throw new BackupException("the backup is damaged behind '" + file.name() + "', before byte " + position);
+            throw new BackupException("the backup is damaged after '" + file.name() + "', before byte " + position);
         }
     }
 
-    /** Two blocks of zeros, and more of them where a tool filled up a record. */
+    /** Reads the end marker: two zero blocks, and any further zeros with which a tool padded the tar record. */
     private void readEnd() throws IOException {
         fill(piece, BackupLayout.END_BYTES);
         int length = BackupLayout.END_BYTES;
         while (length > 0) {
             if (!TarHeader.isZero(piece, 0, length)) {
-                throw new BackupException("something stands behind the backup's end, before byte " + position);
+                throw new BackupException("unexpected data after the end of the backup, before byte " + position);
             }
             length = in.readNBytes(piece, 0, piece.length);
             position += length;
@@ -172,7 +172,8 @@ public final class BackupReader {
         int read = in.readNBytes(into, 0, length);
         position += read;
         if (read < length) {
-            throw new BackupException("the backup is cut off: it ends at byte " + position + ", before its end mark");
+            throw new BackupException(
+                    "the backup is truncated: it ends at byte " + position + ", before its end marker");
         }
     }
 }

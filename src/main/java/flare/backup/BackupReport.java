@@ -1,9 +1,9 @@
 package flare.backup;
 
 /**
- * A backup that was read to its end and is what was written.
+ * The summary of a backup that was read completely and verified.
  *
- * @param files of the state
- * @param bytes of these files
+ * @param files the number of state files
+ * @param bytes their total size
  */
 public record BackupReport(BackupHeader header, int files, long bytes) {}

@@ -19,9 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a backup, a piece at a time as they are asked for, read once from files that nobody changes meanwhile. Only
- * one that was read to its end is whole. Pieces are asked for by one at a time; closing is for anyone, once it is used no
- * more.
+ * Produces the bytes of a backup piece by piece, from files that must not change meanwhile. The backup is complete only
+ * if it is read to the end. Only one thread at a time may read; any thread may close it once reading has stopped.
  */
 public final class BackupSource implements Closeable {
 
@@ -51,8 +50,8 @@ public final class BackupSource implements Closeable {
     private boolean ended;
 
     /**
-     * @param directory holds the state's files and nothing else
-     * @param afterwards called once, when nothing more is read
+     * @param directory contains only the state's files
+     * @param afterwards closed once, when this source is closed
      */
     public BackupSource(BackupHeader header, Path directory, Closeable afterwards) throws IOException {
         this.header = header;
@@ -61,8 +60,8 @@ public final class BackupSource implements Closeable {
             children.sorted().forEach(files::add);
         }
         if (files.size() > BackupLayout.MAX_FILES) {
-            throw new IOException(
-                    directory + " has " + files.size() + " files, a backup has at most " + BackupLayout.MAX_FILES);
+            throw new IOException(directory + " has " + files.size() + " files, but a backup allows at most "
+                    + BackupLayout.MAX_FILES);
         }
     }
 
@@ -70,7 +69,7 @@ public final class BackupSource implements Closeable {
         return header;
     }
 
-    /** Whether anything was asked for yet. */
+    /** Returns true if reading has started. */
     public boolean begun() {
         return begun.get();
     }
@@ -79,10 +78,10 @@ public final class BackupSource implements Closeable {
         return closed.get();
     }
 
-    /** The bytes that come next, at least one; empty at the end. */
+    /** Returns the next non-empty piece, or empty at the end. */
     public Optional<byte[]> next() throws IOException {
         if (closed.get()) {
-            throw new IOException("this backup was given up: begin another one");
+            throw new IOException("This backup was aborted; start a new one");
         }
         if (begun.compareAndSet(false, true)) {
             return Optional.of(whole(BackupLayout.HEADER, header.encode()));
@@ -105,7 +104,7 @@ public final class BackupSource implements Closeable {
         return Optional.of(end.toByteArray());
     }
 
-    /** Once it returns, the files may be gone: whoever closes second waits for the first. */
+    /** The files may be deleted once this returns, so a concurrent second call waits for the first. */
     @Override
     public synchronized void close() throws IOException {
         if (closed.compareAndSet(false, true)) {
@@ -130,12 +129,12 @@ public final class BackupSource implements Closeable {
         return block;
     }
 
-    /** With the zeros behind the last one of a file. */
+    /** Reads the next piece of a file. The last piece includes the tar padding. */
     private byte[] piece(Open file) throws IOException {
         byte[] piece = file.bytes.readNBytes((int) Math.min(PIECE_BYTES, file.left));
         if (piece.length == 0) {
-            throw new IOException(
-                    file.header.name() + " ends " + file.left + " bytes before its " + file.header.size());
+            throw new IOException(file.header.name() + " is " + file.left + " bytes shorter than its expected size of "
+                    + file.header.size());
         }
         file.digest.update(piece);
         file.left -= piece.length;
@@ -173,7 +172,7 @@ public final class BackupSource implements Closeable {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("Every JVM supports SHA-256", e);
         }
     }
 }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Lines of text that begin with a format and end with a checksum of themselves. */
+/** A text format whose first line names the format and whose last line is a checksum of all preceding lines. */
 final class ChecksummedText {
 
     private static final String SEAL = "crc32c ";
@@ -19,7 +19,7 @@ final class ChecksummedText {
         return text.append(SEAL).append(crc).append('\n').toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The lines between format and checksum. */
+    /** Verifies the text and returns the lines between the format and the checksum. */
     static List<String> open(String format, byte[] sealed, String what) throws BackupException {
         String text = new String(sealed, StandardCharsets.UTF_8);
         int end = text.lastIndexOf(SEAL);
@@ -27,12 +27,12 @@ final class ChecksummedText {
                 && text.substring(end).equals(SEAL + crc(text.substring(0, end)) + "\n")
                 && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), sealed);
         if (!whole) {
-            throw new BackupException(what + " is damaged: its checksum does not fit its text");
+            throw new BackupException(what + " is damaged: checksum mismatch");
         }
         List<String> lines = text.substring(0, end).lines().toList();
         if (!lines.get(0).equals(format)) {
-            throw new BackupException(what + " has the format '" + lines.get(0) + "', this version of Flare reads '"
-                    + format + "': use the version that wrote it, or a newer one");
+            throw new BackupException(what + " has the format '" + lines.get(0) + "', but this version of Flare reads '"
+                    + format + "'. Use the version that wrote it, or a newer one.");
         }
         return lines.subList(1, lines.size());
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a file's bytes must be, in the list that ends a backup. */
+/** One file's entry in the digest list at the end of a backup. */
 record FileDigest(String name, long size, String sha256) {
 
     private static final String FORMAT = "flare-metadata-digests 1";
@@ -29,7 +29,7 @@ record FileDigest(String name, long size, String sha256) {
         for (String line : ChecksummedText.open(FORMAT, bytes, "the backup's list of digests")) {
             Matcher parts = LINE.matcher(line);
             if (!parts.matches()) {
-                throw new BackupException("the backup's list of digests has a line that is none: " + line);
+                throw new BackupException("the backup's list of digests has an invalid line: " + line);
             }
             digests.add(new FileDigest(parts.group(3), Long.parseLong(parts.group(2)), parts.group(1)));
         }

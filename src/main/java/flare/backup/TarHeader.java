@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The block before a file in a tar, as POSIX.1-1988 (ustar) has it; sizes that eleven octal digits don't hold are in base
- * 256, as GNU tar and libarchive read and write them. Only regular files, and names without surprises.
+ * A tar header in POSIX.1-1988 (ustar) format. Sizes that exceed eleven octal digits use base 256, as in GNU tar and
+ * libarchive. Only regular files with simple relative names are supported.
  */
 record TarHeader(String name, long size) {
 
@@ -31,10 +31,10 @@ record TarHeader(String name, long size) {
 
     TarHeader {
         if (name.length() > MAX_NAME || !NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("a file in a backup can't be called '" + name + "'");
+            throw new IllegalArgumentException("invalid file name '" + name + "'");
         }
         if (size < 0) {
-            throw new IllegalArgumentException("a file can't have " + size + " bytes");
+            throw new IllegalArgumentException("invalid file size " + size);
         }
     }
 
@@ -52,17 +52,17 @@ record TarHeader(String name, long size) {
         return block;
     }
 
-    /** Empty for a block of zeros, which ends a tar. */
+    /** Returns empty for a block of zeros, which marks the end of a tar archive. */
     static Optional<TarHeader> decode(byte[] block) throws BackupException {
         if (isZero(block, 0, block.length)) {
             return Optional.empty();
         }
         if (!Arrays.equals(block, MAGIC, MAGIC + USTAR.length, USTAR, 0, USTAR.length)) {
-            throw new BackupException("no tar begins a file here");
+            throw new BackupException("no tar header found");
         }
         String sum = new String(block, SUM, SUM_END - SUM, StandardCharsets.ISO_8859_1);
         if (!sum.equals(String.format("%06o\0 ", sum(block)))) {
-            throw new BackupException("the header of a file is damaged: its checksum does not fit");
+            throw new BackupException("checksum mismatch in a tar header");
         }
         int end = 0;
         while (end < MAX_NAME && block[end] != 0) {
@@ -71,15 +71,15 @@ record TarHeader(String name, long size) {
         try {
             TarHeader header = new TarHeader(new String(block, 0, end, StandardCharsets.ISO_8859_1), size(block));
             if (block[TYPE] != '0') {
-                throw new BackupException("'" + header.name + "' is no regular file");
+                throw new BackupException("'" + header.name + "' is not a regular file");
             }
             return Optional.of(header);
         } catch (IllegalArgumentException e) {
-            throw new BackupException("the header of a file is not one that Flare writes: " + e.getMessage());
+            throw new BackupException("unexpected tar header: " + e.getMessage());
         }
     }
 
-    /** How many zeros fill the file's last block. */
+    /** Returns the number of zero bytes that pad the file's last block. */
     int padding() {
         return (int) (-size & (BLOCK_BYTES - 1));
     }
@@ -115,7 +115,7 @@ record TarHeader(String name, long size) {
         return size;
     }
 
-    /** Of all bytes, the sum's own counted as spaces. */
+    /** Computes the header checksum: the sum of all bytes, with the checksum field counted as spaces. */
     private static int sum(byte[] block) {
         int sum = 0;
         for (int i = 0; i < block.length; i++) {

@@ -1,6 +1,6 @@
 /**
- * The file that a backup of the metadata is: a tar which says what it is first and proves itself at its end. Reads and
- * writes streams, knows nothing of what the files in it mean.
+ * The file format of metadata backups: a tar archive that starts with a header and ends with a list of digests. This
+ * package reads and writes streams and does not interpret the files in them.
  */
 @NullMarked
 package flare.backup;

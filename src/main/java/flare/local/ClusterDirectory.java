@@ -22,8 +22,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a cluster keeps its plan ({@code cluster.json}), secrets, configuration ({@code conf/}), logs ({@code log/}),
- * process ids ({@code run/}) and each node's data.
+ * The directory of a local cluster: its plan ({@code cluster.json}), secrets, configuration ({@code conf/}), logs
+ * ({@code log/}), process ids ({@code run/}) and each node's data.
  */
 final class ClusterDirectory {
 
@@ -88,12 +88,12 @@ final class ClusterDirectory {
         return root.resolve("run").resolve(node.name() + ".pid");
     }
 
-    /** There since the node was ready for the first time. */
+    /** Returns the marker file that is created when the node first becomes ready. */
     Path ready(LocalNode node) {
         return root.resolve("run").resolve(node.name() + ".ready");
     }
 
-    /** There since an API node's first start; its log and votes are of no use without. */
+    /** Returns the identity file from an API node's first start. Its log and votes are unusable without it. */
     Path identity(LocalNode node) {
         return data(node).resolve("meta").resolve("identity");
     }
@@ -102,7 +102,7 @@ final class ClusterDirectory {
         return root.resolve(node.name());
     }
 
-    /** Empty where no cluster was begun. */
+    /** Returns the stored plan, or empty if the directory has no cluster. */
     Optional<ClusterPlan> plan() {
         Path file = root.resolve("cluster.json");
         if (!Files.exists(file)) {
@@ -117,7 +117,7 @@ final class ClusterDirectory {
         }
     }
 
-    /** Writes everything the nodes need; the plan last, so that an interrupted first start is begun anew. */
+    /** Writes all files that the nodes need. The plan is last, so that an interrupted first start begins again. */
     void write(ClusterPlan plan) {
         try {
             for (String name : List.of("conf", "log", "run")) {
@@ -161,12 +161,12 @@ final class ClusterDirectory {
         }
     }
 
-    /** The right to change the cluster, given up when closed. */
+    /** An exclusive lock for changing the cluster. */
     record Lock(FileChannel channel) implements AutoCloseable {
 
         void requireHeld() {
             if (!channel.isOpen()) {
-                throw new IllegalStateException("the lock was given up");
+                throw new IllegalStateException("The cluster lock has been released");
             }
         }
 
@@ -176,7 +176,7 @@ final class ClusterDirectory {
         }
     }
 
-    /** One command at a time changes the cluster. */
+    /** Locks the cluster, so that only one command changes it at a time. */
     Lock lock() {
         try {
             Files.createDirectories(root);
@@ -184,7 +184,7 @@ final class ClusterDirectory {
                     FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (tryLock(channel) == null) {
                 channel.close();
-                throw new LocalClusterException("another flare cluster command is at work in " + root);
+                throw new LocalClusterException("Another 'flare cluster' command is running in " + root);
             }
             return new Lock(channel);
         } catch (IOException e) {
@@ -200,7 +200,7 @@ final class ClusterDirectory {
         }
     }
 
-    /** The log's last lines from {@code offset} on, for a message. */
+    /** Returns the last lines of the node's log after {@code offset}, for an error message. */
     String logTail(LocalNode node, long offset) {
         try (RandomAccessFile file = new RandomAccessFile(log(node).toFile(), "r")) {
             long from = Math.max(offset, file.length() - TAIL_BYTES);
@@ -219,7 +219,7 @@ final class ClusterDirectory {
         return log(node).toFile().length();
     }
 
-    /** Those there are stay: the nodes know them. */
+    /** Creates a random secret. An existing one is kept, because the nodes already use it. */
     static void makeSecret(Path file) throws IOException {
         DurableFiles.rejectDanglingLink(file);
         if (!Files.exists(file)) {
@@ -233,7 +233,7 @@ final class ClusterDirectory {
         DurableFiles.replacePrivate(file, content.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Without symbolic links: whatever path leads to a cluster, its nodes are known by one. What is not there yet has none. */
+    /** Resolves symbolic links in the existing part of a path, so that a cluster always has the same path. */
     private static Path real(Path path) throws IOException {
         Path parent = path.getParent();
         return parent == null || Files.exists(path)
@@ -242,6 +242,6 @@ final class ClusterDirectory {
     }
 
     static LocalClusterException unusable(Path path, IOException e) {
-        return new LocalClusterException(path + " can't be used: " + IoReason.of(e), e);
+        return new LocalClusterException("Cannot use " + path + ": " + IoReason.of(e), e);
     }
 }

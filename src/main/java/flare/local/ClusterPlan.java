@@ -11,16 +11,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a cluster on this machine consists of; kept in its directory, so that it is resumed as it was begun.
+ * The definition of a local cluster. It is stored in the cluster's directory so that the cluster can be resumed.
  *
- * @param peers API nodes that vote on the metadata, an odd number; the others follow it
- * @param port of the first API node. The other ports follow from it, in blocks: see {@link #planned}
- * @param heapMebibytes of each process
- * @param settings passed to every process, by key
- * @param jvmOptions passed to every process, last
- * @param network what separates the nodes; {@link Network#LOOPBACK}: nothing but their ports
- * @param tls whether the nodes reach each other over TLS
- * @param forgotten names of nodes that have left; the others keep their names and ports
+ * @param peers the number of API nodes that are Raft voters, which must be odd; the others are listeners
+ * @param port the S3 port of the first API node; see {@link #planned} for the other ports
+ * @param heapMebibytes the heap size of each process
+ * @param settings passed to every process
+ * @param jvmOptions passed to every process after the default options
+ * @param network the nodes' network namespaces, or {@link Network#LOOPBACK}
+ * @param tls true if the nodes connect to each other over TLS
+ * @param forgotten the names of nodes that have left; the other nodes keep their names and ports
  */
 public record ClusterPlan(
         int api,
@@ -33,10 +33,10 @@ public record ClusterPlan(
         List<String> jvmOptions,
         Network network,
         boolean tls,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) // older versions know no such field
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) // older versions reject this field
         Set<String> forgotten) {
 
-    /** How many processes of a kind there may be: as many as ports of a kind. */
+    /** The maximum number of nodes per role, which is also the size of each block of ports. */
     public static final int MAX_NODES = 100;
 
     private static final int MAX_PEERS = 7;
@@ -46,7 +46,7 @@ public record ClusterPlan(
     private static final int MIN_HEAP_MEBIBYTES = 128;
     private static final String KEY = "flare(\\.[a-z0-9-]+)+";
 
-    /** Settings that follow from the plan. */
+    /** Settings that are derived from the plan and cannot be overridden. */
     private static final Set<String> PLANNED = Set.of(
             "flare.roles",
             "flare.data-dir",
@@ -74,9 +74,8 @@ public record ClusterPlan(
         between("--data", data, 1, MAX_NODES);
         between("--peers", peers, 1, Math.min(api, MAX_PEERS));
         if (peers % 2 == 0) {
-            throw new LocalClusterException(
-                    "--peers " + peers + " is not allowed: an odd number is, since one more than " + (peers - 1)
-                            + " would survive no more failures than " + (peers - 1) + " do");
+            throw new LocalClusterException("--peers " + peers + " is not allowed: expected an odd number, because "
+                    + peers + " voters tolerate no more failures than " + (peers - 1));
         }
         between("--copies", copies, 1, data);
         between("--port", port, 1, MAX_PORT - BLOCKS * BLOCK + 1);
@@ -84,10 +83,10 @@ public record ClusterPlan(
         settings = Map.copyOf(settings);
         settings.keySet().forEach(ClusterPlan::checkKey);
         jvmOptions = List.copyOf(jvmOptions);
-        forgotten = forgotten == null ? Set.of() : Set.copyOf(forgotten); // the plan of an older version names none
+        forgotten = forgotten == null ? Set.of() : Set.copyOf(forgotten); // absent in older plans
     }
 
-    /** Of nodes that are all there, without TLS between them. */
+    /** Creates a plan without TLS and without forgotten nodes. */
     public ClusterPlan(
             int api,
             int data,
@@ -101,13 +100,13 @@ public record ClusterPlan(
         this(api, data, peers, copies, port, heapMebibytes, settings, jvmOptions, network, false, Set.of());
     }
 
-    /** The same nodes, whose processes run otherwise. */
+    /** Returns a plan with the same nodes and different process options. */
     public ClusterPlan with(int heapMebibytes, Map<String, String> settings, List<String> jvmOptions) {
         return new ClusterPlan(
                 api, data, peers, copies, port, heapMebibytes, settings, jvmOptions, network, tls, forgotten);
     }
 
-    /** The plan of the nodes that stay. Throws {@link LocalClusterException} if none of a kind would. */
+    /** Returns the plan without the given nodes. Throws if no API node or no data node would remain. */
     ClusterPlan without(List<LocalNode> leaving) {
         Set<String> names = new TreeSet<>(forgotten);
         leaving.forEach(node -> names.add(node.name()));
@@ -116,24 +115,24 @@ public record ClusterPlan(
         for (boolean isApi : new boolean[] {true, false}) {
             if (rest.nodes().stream().noneMatch(node -> node.isApi() == isApi)) {
                 throw new LocalClusterException(
-                        "no " + (isApi ? "API" : "data") + " node would be left: nothing was forgotten");
+                        "Cannot forget these nodes: no " + (isApi ? "API" : "data") + " node would be left");
             }
         }
         return rest;
     }
 
-    /** What clients of the node connect to. */
+    /** Returns the URL of the node's S3 endpoint or data port. */
     URI address(LocalNode node) {
         String scheme = tls && !node.isApi() ? "https" : "http";
         return URI.create(scheme + "://" + node.host() + ":" + node.port());
     }
 
-    /** The highest odd number of peers up to three that so many API nodes give. */
+    /** Returns the default number of voters for the given number of API nodes. */
     public static int usualPeers(int api) {
         return api < 3 ? 1 : 3;
     }
 
-    /** All processes but those forgotten. */
+    /** Returns all nodes that have not been forgotten. */
     public List<LocalNode> nodes() {
         return planned().stream()
                 .filter(node -> !forgotten.contains(node.name()))
@@ -141,8 +140,8 @@ public record ClusterPlan(
     }
 
     /**
-     * All processes that the cluster began with. API nodes have {@code port}, {@code port + 1}, …; their admin ports lie 100
-     * higher, their Raft ports 200, the chunk ports of data nodes 300 and their admin ports 400.
+     * Returns all nodes, including forgotten ones. S3 ports start at {@code port}, the API nodes' admin ports 100
+     * higher, Raft ports 200 higher, data ports 300 higher, and the data nodes' admin ports 400 higher.
      */
     List<LocalNode> planned() {
         List<LocalNode> nodes = new ArrayList<>();
@@ -167,16 +166,16 @@ public record ClusterPlan(
         return nodes;
     }
 
-    /** Throws {@link LocalClusterException} naming those there are. */
+    /** Finds a node by name. Throws {@link LocalClusterException} if there is none. */
     LocalNode node(String name) {
         return nodes().stream()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new LocalClusterException(
                         forgotten.contains(name)
-                                ? name + " was forgotten: it is no node of this cluster any more"
-                                : "there is no node " + name + " in this cluster: api-1 to api-" + api
-                                        + " and data-1 to data-" + data + " are"));
+                                ? name + " was forgotten and is no longer part of this cluster"
+                                : "Unknown node " + name + ": this cluster has api-1 to api-" + api
+                                        + " and data-1 to data-" + data));
     }
 
     Map<String, String> sortedSettings() {
@@ -185,18 +184,20 @@ public record ClusterPlan(
 
     private static void between(String option, int value, int least, int most) {
         if (value < least || value > most) {
-            throw new LocalClusterException(option + " " + value + " is not allowed: " + least + " to " + most + " is");
+            throw new LocalClusterException(
+                    option + " " + value + " is not allowed: expected " + least + " to " + most);
         }
     }
 
     private static void checkKey(String key) {
         if (!key.matches(KEY)) {
-            throw new LocalClusterException("--set " + key
-                    + " is not allowed: a setting such as flare.chunk-size is (src/main/resources/reference.conf)");
+            throw new LocalClusterException(
+                    "--set " + key + " is not allowed: expected a setting such as flare.chunk-size (see "
+                            + "src/main/resources/reference.conf)");
         }
         if (PLANNED.contains(key.replaceAll("\\.[0-9]+$", ""))) {
-            throw new LocalClusterException("--set " + key
-                    + " is not allowed: it differs between nodes, or follows from the options of this command");
+            throw new LocalClusterException(
+                    "--set " + key + " is not allowed: 'flare cluster up' sets it from its own options");
         }
     }
 }

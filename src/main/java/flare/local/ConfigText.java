@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The configuration files of a planned cluster: what all nodes share, and what is each one's own. */
+/** Generates the configuration files of a local cluster: one shared file and one file per node. */
 final class ConfigText {
 
     static final String SHARED = "cluster.conf";
@@ -20,7 +20,7 @@ final class ConfigText {
         this.directory = directory;
     }
 
-    /** What every node includes. */
+    /** Returns the shared file, which every node includes. */
     String shared() {
         List<LocalNode> nodes = plan.nodes();
         StringBuilder text = new StringBuilder();
@@ -35,7 +35,7 @@ final class ConfigText {
                         .map(node -> plan.address(node).toString())
                         .toList()));
         if (plan.api() > 1) {
-            // Those forgotten, too: the group is named after all of its founders.
+            // Include forgotten peers, because the Raft group's id is derived from all initial peers.
             line(text, "flare.raft.peers", list(peers(plan.planned())));
         }
         if (plan.network().separatesNodes()) {
@@ -52,7 +52,7 @@ final class ConfigText {
         return text.toString();
     }
 
-    /** A node's own file. */
+    /** Returns a node's own file. */
     String own(LocalNode node) {
         StringBuilder text = new StringBuilder();
         text.append("include ").append(quoted(SHARED)).append('\n');

@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A cluster of processes on this machine. Its directory holds all there is to know of it, so that any later command finds
- * it again; one command at a time changes it.
+ * A cluster of processes on this machine. All of its state is in its directory, so that later commands can find it.
+ * Only one command at a time may change it.
  */
 public final class LocalCluster {
 
     private static final Duration KILL_LIMIT = Duration.ofSeconds(20);
     private static final Duration OTHERS_LIMIT = Duration.ofSeconds(10);
-    /** Beyond what a stopping node lets transfers take. */
+    /** The extra time that a node gets to stop, in addition to its shutdown limit. */
     private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
 
     private final ClusterDirectory directory;
@@ -36,26 +36,27 @@ public final class LocalCluster {
                         : Optional.empty());
     }
 
-    /** What a cluster is to be, new or resumed. Throws if the directory's cluster is another. */
+    /** Chooses the plan of a new or resumed cluster. Throws if the request conflicts with the existing cluster. */
     public interface Planner {
-        /** @param existing the plan of the directory's cluster, if it has one */
+        /** @param existing the plan stored in the directory, if any */
         ClusterPlan plan(Optional<ClusterPlan> existing);
     }
 
-    /** Hears how far a command is that waits for nodes to be ready. */
+    /** Receives progress while a command waits for nodes to become ready. */
     public interface Watcher {
         /**
-         * Called again and again.
+         * Reports progress; called repeatedly.
          *
-         * @param ready nodes, of those awaited
-         * @param next the node that is waited for now
+         * @param ready the number of awaited nodes that are ready
+         * @param next the name of the node that is currently awaited
          */
         void waits(int ready, int awaited, String next);
     }
 
     /**
-     * Begins a cluster in the directory or resumes the one that is there, and returns when all its nodes are ready. Throws
-     * {@link LocalClusterException} if nothing was started, or a node does not get ready; the others are left running.
+     * Creates or resumes the cluster in the directory and waits until all nodes are ready. Throws
+     * {@link LocalClusterException} if it cannot start, or if a node does not become ready; the other nodes then keep
+     * running.
      */
     public static LocalCluster up(Path root, Planner planner, Duration limit, Watcher watcher) {
         ClusterDirectory directory = new ClusterDirectory(root);
@@ -69,8 +70,9 @@ public final class LocalCluster {
                     .toList();
             if (missing.size() < plan.nodes().size()
                     && existing.filter(plan::equals).isEmpty()) {
-                throw new LocalClusterException("--set, --jvm and --heap can't change while nodes run: stop them first,"
-                        + " with 'flare cluster down --dir " + directory.root() + "'");
+                throw new LocalClusterException(
+                        "Cannot change --set, --jvm or --heap while nodes are running. Stop them first with"
+                                + " 'flare cluster down --dir " + directory.root() + "'.");
             }
             missing.forEach(node -> requireNotEmptied(directory, node));
             Namespaces namespaces = new Namespaces(plan);
@@ -91,13 +93,13 @@ public final class LocalCluster {
         }
     }
 
-    /** The cluster of the directory, whether it runs or not. Throws {@link LocalClusterException} if there is none. */
+    /** Opens an existing cluster, running or not. Throws {@link LocalClusterException} if there is none. */
     public static LocalCluster in(Path root) {
         ClusterDirectory directory = new ClusterDirectory(root);
         ClusterPlan plan = directory
                 .plan()
-                .orElseThrow(() -> new LocalClusterException("there is no cluster in " + directory.root()
-                        + ": begin one with 'flare cluster up --dir " + root + "', or name another --dir"));
+                .orElseThrow(() -> new LocalClusterException("No cluster found in " + directory.root()
+                        + ". Create one with 'flare cluster up --dir " + root + "', or choose another --dir."));
         return new LocalCluster(directory, plan);
     }
 
@@ -109,15 +111,15 @@ public final class LocalCluster {
         return directory.root();
     }
 
-    /** A sentence on how to sign requests; empty where nobody needs to. */
+    /** Describes the cluster's credentials, or returns empty if it needs none. */
     public Optional<String> credentials() {
         return plan.network().separatesNodes()
-                ? Optional.of("access key " + ClusterDirectory.ROOT_ACCESS_KEY + ", secret key in "
+                ? Optional.of("Access key " + ClusterDirectory.ROOT_ACCESS_KEY + ", secret key in "
                         + directory.rootSecret() + ", admin token in " + directory.adminToken())
                 : Optional.empty();
     }
 
-    /** All nodes, in the order of their names. */
+    /** Returns the state of each node. */
     public List<NodeReport> status() {
         List<NodeReport> reports = new ArrayList<>();
         for (LocalNode node : plan.nodes()) {
@@ -126,13 +128,13 @@ public final class LocalCluster {
         return reports;
     }
 
-    /** SIGKILL, as a power cut would; returns when they are gone. */
+    /** Sends SIGKILL to the nodes and waits until they have exited. */
     public void kill(List<String> names) {
         change(names, nodes -> {
             nodes.forEach(node -> requireRunning(node, true));
             for (LocalNode node : nodes) {
                 if (!process(node).kill(KILL_LIMIT)) {
-                    throw new LocalClusterException(node + " did not end within " + KILL_LIMIT.toSeconds() + " s");
+                    throw new LocalClusterException(node + " did not exit within " + KILL_LIMIT.toSeconds() + " s");
                 }
             }
         });
@@ -153,22 +155,23 @@ public final class LocalCluster {
         });
     }
 
-    /** Has the cluster do without nodes that do not run. What they stored stays in the directory. */
+    /** Removes stopped nodes from the plan. Their data stays in the directory. */
     public void forget(List<String> names) {
         change(names, nodes -> {
             for (LocalNode node : nodes) {
                 if (process(node).running().isPresent()) {
-                    throw new LocalClusterException(node + " is running: have the cluster do without it first ('flare"
-                            + " raft remove', 'flare node remove'), and end it ('flare cluster kill " + node + " --dir "
-                            + directory.root() + "')");
+                    throw new LocalClusterException(
+                            node + " is running. Remove it from the cluster first ('flare raft remove' or 'flare "
+                                    + "node remove'), then stop it with 'flare cluster kill " + node + " --dir "
+                                    + directory.root() + "'.");
                 }
             }
-            // Another command may have had some forgotten since this one read the plan.
+            // Read the plan again, because another command may have changed it before the lock was taken.
             directory.write(directory.plan().orElse(plan).without(nodes));
         });
     }
 
-    /** Stops all nodes in order, API nodes first: what they finish needs data nodes. Returns how many ran. */
+    /** Stops the API nodes first, because their last requests need the data nodes. Returns the number stopped. */
     public int down() {
         try (ClusterDirectory.Lock lock = directory.lock()) {
             lock.requireHeld();
@@ -213,11 +216,11 @@ public final class LocalCluster {
 
     private void requireRunning(LocalNode node, boolean running) {
         if (process(node).running().isPresent() != running) {
-            throw new LocalClusterException(node + (running ? " is not running" : " is running already"));
+            throw new LocalClusterException(node + (running ? " is not running" : " is already running"));
         }
     }
 
-    /** @param running nodes that are awaited as well */
+    /** @param running nodes that are already running and must also become ready */
     private void startAndAwait(List<LocalNode> nodes, List<LocalNode> running, Duration limit, Watcher watcher) {
         Map<LocalNode, Long> logOffsets = new LinkedHashMap<>();
         running.forEach(node -> logOffsets.put(node, 0L));
@@ -233,7 +236,7 @@ public final class LocalCluster {
         }
     }
 
-    /** Until they use what was started. They may be waiting for nodes that are to stay away, and then for ever. */
+    /** Waits briefly for the other nodes to become ready. They may never do so if they need nodes that are down. */
     private void awaitOthers() {
         long deadline = System.nanoTime() + OTHERS_LIMIT.toNanos();
         while (System.nanoTime() < deadline
@@ -244,14 +247,14 @@ public final class LocalCluster {
         }
     }
 
-    /** Looks after all that are awaited: one may wait in vain for another that has ended. */
+    /** Also checks that all awaited nodes are alive, because this node may be waiting for one that has exited. */
     private void awaitReady(
             LocalNode node, Map<LocalNode, Long> logOffsets, long deadline, Duration limit, Runnable waiting) {
         Optional<String> obstacle = probe.obstacle(node);
         while (obstacle.isPresent()) {
             logOffsets.forEach((awaited, logOffset) -> {
                 if (process(awaited).running().isEmpty()) {
-                    throw notReady(awaited, logOffset, "ended before all were ready");
+                    throw notReady(awaited, logOffset, "exited before all nodes were ready");
                 }
             });
             if (System.nanoTime() > deadline) {
@@ -268,35 +271,35 @@ public final class LocalCluster {
     }
 
     /**
-     * A peer that has voted and forgot it could help to elect one that misses what it acknowledged. Its own check asks the
-     * other peers, which may be starting just now, too.
+     * Rejects a voter that has lost its metadata, because it could help elect a leader that lacks acknowledged writes.
+     * The peer's own check is not enough: it asks the other peers, which may still be starting.
      */
     private static void requireNotEmptied(ClusterDirectory directory, LocalNode node) {
         if (node.role() == LocalNode.Role.PEER
                 && Files.exists(directory.ready(node))
                 && !Files.exists(directory.identity(node))) {
-            throw new LocalClusterException(node + " has run before, and has lost its metadata: there is no "
-                    + directory.identity(node)
-                    + ". With an empty directory it would vote on what it has forgotten. Put the"
-                    + " directory back, or have the others go on without it: 'flare cluster forget " + node
-                    + " --dir " + directory.root() + "', 'flare cluster up --dir " + directory.root()
-                    + "', then 'flare raft remove " + node + " --even'");
+            throw new LocalClusterException(
+                    node + " has run before but has lost its metadata: " + directory.identity(node)
+                            + " is missing. It cannot vote safely with an empty directory. Put the directory back, or"
+                            + " continue without the node: 'flare cluster forget " + node + " --dir " + directory.root()
+                            + "', 'flare cluster up --dir " + directory.root() + "', then 'flare raft remove " + node
+                            + " --even'");
         }
     }
 
     private LocalClusterException notStopped(LocalNode node, Duration limit) {
         String place = " --dir " + directory.root();
         return new LocalClusterException(node + " did not stop within " + limit.toSeconds() + " s"
-                + (node.isApi() ? ", and the data nodes still run" : "") + "; its log, " + directory.log(node)
-                + ", may say why. 'flare cluster kill " + node + place + "' ends it, then 'flare cluster down" + place
-                + "' the others");
+                + (node.isApi() ? ", and the data nodes are still running" : "") + ". Check its log, "
+                + directory.log(node) + ". Kill it with 'flare cluster kill " + node + place
+                + "', then stop the others with 'flare cluster down" + place + "'.");
     }
 
     private LocalClusterException notReady(LocalNode node, long logOffset, String what) {
-        return new LocalClusterException(node + " " + what + "; the other nodes are left as they are. If it was removed"
-                + " from the cluster, 'flare cluster forget " + node + " --dir " + directory.root()
-                + "' has 'up' do without it. Its log, "
-                + directory.log(node) + ", ends with:\n"
+        return new LocalClusterException(node + " " + what
+                + ". The other nodes were not stopped. If it was removed from the cluster, exclude it with "
+                + "'flare cluster forget " + node + " --dir " + directory.root() + "'. Its log, " + directory.log(node)
+                + ", ends with:\n"
                 + directory.logTail(node, logOffset).indent(4).stripTrailing());
     }
 

@@ -1,6 +1,6 @@
 package flare.local;
 
-/** The cluster can't do what was asked; the message is for the person who asked. */
+/** A failed operation on a local cluster, with a message for the user. */
 public final class LocalClusterException extends RuntimeException {
 
     LocalClusterException(String message) {

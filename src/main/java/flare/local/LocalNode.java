@@ -5,20 +5,19 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * One process of the cluster and where it listens.
+ * One process of a local cluster and its addresses.
  *
- * @param name {@code api-1}, {@code data-1}, …
- * @param host address of all its ports
- * @param port objects of an API node, chunks of a data node
- * @param raftPort of an API node; 0 of a data node
+ * @param name such as {@code api-1} or {@code data-1}
+ * @param host the address of all its ports
+ * @param port the S3 port of an API node, or the data port of a data node
+ * @param raftPort 0 for a data node
  */
 public record LocalNode(String name, Role role, String host, int port, int adminPort, int raftPort) {
 
-    /** What the process is. */
     public enum Role {
-        /** Takes objects, and votes on the metadata. */
+        /** An API node that is a Raft voter. */
         PEER,
-        /** Takes objects, and follows the metadata without a vote. */
+        /** An API node that follows the Raft log without voting. */
         LISTENER,
         DATA
     }
@@ -31,10 +30,10 @@ public record LocalNode(String name, Role role, String host, int port, int admin
         return URI.create("http://" + host + ":" + adminPort);
     }
 
-    /** What each of its ports is for. */
+    /** Returns the node's ports, each with a description. */
     Map<Integer, String> ports() {
         Map<Integer, String> ports = new LinkedHashMap<>();
-        ports.put(port, isApi() ? "object port" : "chunk port");
+        ports.put(port, isApi() ? "S3 port" : "data port");
         ports.put(adminPort, "admin port");
         if (isApi()) {
             ports.put(raftPort, "Raft port");

@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A network namespace for each node, all on one bridge, so that each has an address of its own and can be cut off:
+ * A network namespace for each node, all on one bridge, so that each has its own address and can be isolated:
  *
  * <pre>
  * host ── fl{tag}br (prefix.1) ──┬── fl{tag}a1 ══ eth0 in flare-{tag}-api-1 (prefix.11)
  *                                └── fl{tag}d1 ══ eth0 in flare-{tag}-data-1 (prefix.111)
  * </pre>
  *
- * Every name carries the cluster's tag, so that nothing of anybody else is touched. On loopback there is nothing to do.
+ * Every name contains the cluster's tag, so that other devices are never touched. On loopback this class does nothing.
  */
 final class Namespaces {
 
@@ -30,23 +30,26 @@ final class Namespaces {
         this.network = plan.network();
     }
 
-    /** Throws {@link LocalClusterException} where this host gives no namespaces. */
+    /** Throws {@link LocalClusterException} if network namespaces cannot be created on this host. */
     void requireAllowed() {
         if (!network.separatesNodes()) {
             return;
         }
         if (!"root".equals(System.getProperty("user.name"))) {
-            throw new LocalClusterException("--netns needs root: only it may make network namespaces");
+            throw new LocalClusterException("--netns requires root privileges to create network namespaces");
         }
         try {
             run(List.of("ip", "netns", "list"));
         } catch (LocalClusterException e) {
-            throw new LocalClusterException("--netns needs the program ip (iproute2) and a kernel with network"
-                    + " namespaces: " + e.getMessage());
+            throw new LocalClusterException(
+                    "--netns requires the ip command (iproute2) and a kernel with network namespaces: "
+                            + e.getMessage());
         }
     }
 
-    /** Makes what is missing. What it made before a failure is removed by 'down', or used by the next 'up'. */
+    /**
+     * Creates the missing devices and namespaces. After a failure, 'down' removes them or the next 'up' reuses them.
+     */
     void create() {
         if (!network.separatesNodes()) {
             return;
@@ -73,7 +76,7 @@ final class Namespaces {
         ip("-n", namespace, "link", "set", "eth0", "up");
     }
 
-    /** Removes what is there of this cluster's. */
+    /** Removes this cluster's devices and namespaces. */
     void remove() {
         if (!network.separatesNodes()) {
             return;
@@ -114,7 +117,7 @@ final class Namespaces {
             throw new LocalClusterException("'" + String.join(" ", command) + "' failed: " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new LocalClusterException("interrupted", e);
+            throw new LocalClusterException("Interrupted", e);
         }
     }
 }

@@ -12,10 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The certificates of a cluster's nodes and the authority that signs them. Java's own library can read certificates but not
- * make any; the keytool beside it can.
- */
+/** Generates a certificate authority and the nodes' certificates. Runs keytool, because the JDK has no API for it. */
 final class NodeKeyFiles {
 
     private static final String AUTHORITY = "ca";
@@ -28,7 +25,7 @@ final class NodeKeyFiles {
         this.directory = directory;
     }
 
-    /** Those there are stay. */
+    /** Creates the missing certificates and keeps the existing ones. */
     void make(List<LocalNode> nodes) throws IOException {
         Files.createDirectories(directory.tls());
         ClusterDirectory.makeSecret(password());
@@ -72,13 +69,13 @@ final class NodeKeyFiles {
         try {
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
                 process.destroyForcibly();
-                throw new LocalClusterException("the certificate of " + alias + " could not be made: "
+                throw new LocalClusterException("Cannot create the certificate for " + alias + ": "
                         + Files.readString(output).strip());
             }
         } catch (InterruptedException e) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
-            throw new LocalClusterException("interrupted", e);
+            throw new LocalClusterException("Interrupted", e);
         }
     }
 

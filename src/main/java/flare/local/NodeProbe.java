@@ -11,7 +11,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Asks nodes how they are, on their admin ports. */
+/** Queries the state of nodes through their admin ports. */
 final class NodeProbe {
 
     private static final Duration LIMIT = Duration.ofSeconds(5);
@@ -27,7 +27,7 @@ final class NodeProbe {
         this.token = token;
     }
 
-    /** Why the node is not ready; empty if it is. */
+    /** Returns the reason why the node is not ready, or empty if it is ready. */
     Optional<String> obstacle(LocalNode node) {
         try {
             HttpResponse<String> answer = get(node.admin().resolve("/health/ready"));
@@ -37,11 +37,11 @@ final class NodeProbe {
             JsonNode first = JSON.readTree(answer.body()).path("reasons").path(0);
             return Optional.of(first.isTextual() ? first.asText() : "status " + answer.statusCode());
         } catch (IOException e) {
-            return Optional.of("its admin port does not answer");
+            return Optional.of("its admin port does not respond");
         }
     }
 
-    /** Whether the node leads the metadata log. */
+    /** Returns true if the node is the Raft leader. */
     boolean leads(LocalNode node) {
         if (!node.isApi()) {
             return false;
@@ -63,7 +63,7 @@ final class NodeProbe {
             return http.send(request.build(), BodyHandlers.ofString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new LocalClusterException("interrupted", e);
+            throw new LocalClusterException("Interrupted", e);
         }
     }
 }

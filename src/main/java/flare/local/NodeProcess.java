@@ -16,21 +16,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The process of one node, found again by its pid file. A pid counts only while the process was started with the node's
- * configuration file: the number may long be another's.
+ * The process of one node, located by its pid file. Because pids are reused, a pid is trusted only if the process's
+ * command line names the node's configuration file.
  */
 final class NodeProcess {
 
-    /** PF_EXITING in Linux' sched.h. */
+    /** PF_EXITING in Linux's sched.h. */
     private static final long EXITING = 4;
 
     private static final Duration POLL = Duration.ofMillis(50);
-    /** How long a process may take to become what it was started for. */
+    /** The longest time that a new process may take to exec the JVM. */
     private static final Duration YOUNG = Duration.ofSeconds(5);
 
     private static final String OWN_VARIABLES = "FLARE_";
     private static final String COLLECTOR = "-XX:\\+Use\\w+GC";
-    /** With the node's file behind it, what tells the process from all others. */
+    /** The option that identifies a node's process when it is followed by the node's configuration file. */
     private static final String MARK = "-Dconfig.file=";
 
     private final ClusterPlan plan;
@@ -43,28 +43,28 @@ final class NodeProcess {
         this.node = node;
     }
 
-    /** The running process; empty if there is none. */
+    /** Returns the running process, if any. */
     Optional<ProcessHandle> running() {
         return recordedPid().flatMap(ProcessHandle::of).filter(this::isOurs);
     }
 
-    /** In a session of its own, so that neither the end of this command nor a Ctrl-C in its terminal reaches it. */
+    /** Starts the process in a new session, so that it survives the end of this command and a Ctrl-C. */
     void start() {
         ProcessBuilder builder = new ProcessBuilder(command())
                 .redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null")))
                 .redirectErrorStream(true)
                 .redirectOutput(
                         ProcessBuilder.Redirect.appendTo(directory.log(node).toFile()));
-        // They would outweigh the node's file.
+        // FLARE_ variables would override the node's configuration file.
         builder.environment().keySet().removeIf(name -> name.startsWith(OWN_VARIABLES));
         try {
             Files.writeString(directory.pid(node), builder.start().pid() + "\n");
         } catch (IOException e) {
-            throw new LocalClusterException(node + " can't be started: " + e.getMessage(), e);
+            throw new LocalClusterException("Cannot start " + node + ": " + e.getMessage(), e);
         }
     }
 
-    /** Whether it ended in time. */
+    /** Returns true if the process exited in time. */
     boolean kill(Duration limit) {
         running().ifPresent(ProcessHandle::destroyForcibly);
         return awaitEnd(limit);
@@ -74,10 +74,10 @@ final class NodeProcess {
         running().ifPresent(ProcessHandle::destroy);
     }
 
-    /** Whether it ended in time; its pid file is gone then, and so are its hold on files and ports. */
+    /** Returns true if the process exited in time. Its pid file, locks and ports have then been released. */
     boolean awaitEnd(Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
-        // A process loses its arguments, by which running() knows it, before it loses its locks and ports.
+        // An exiting process loses its command line, which running() relies on, before it releases locks and ports.
         Optional<ProcessHandle> process =
                 recordedPid().flatMap(ProcessHandle::of).filter(recorded -> isOurs(recorded) || isEnding(recorded));
         while (process.filter(left -> !hasEnded(left)).isPresent()) {
@@ -99,7 +99,7 @@ final class NodeProcess {
             TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new LocalClusterException("interrupted", e);
+            throw new LocalClusterException("Interrupted", e);
         }
     }
 
@@ -128,7 +128,7 @@ final class NodeProcess {
         return command;
     }
 
-    /** How the launcher had this process take its classes from an archive: the nodes have the same class path. */
+    /** Returns this JVM's class data sharing options. They also fit the nodes, which have the same class path. */
     private static List<String> sharedClasses() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.startsWith("-XX:SharedArchiveFile=") || option.startsWith("-Xlog:cds"))
@@ -153,8 +153,8 @@ final class NodeProcess {
     }
 
     /**
-     * Whether the process is gone, or waits only to be reaped by another program, which may never do it: state Z of
-     * proc(5)'s stat, with no thread left that could hold a file.
+     * Returns true if the process is gone, or is a zombie of another parent, which may never reap it. A zombie has
+     * state Z in proc(5)'s stat, and must have no other thread left that could hold a file.
      */
     private static boolean hasEnded(ProcessHandle process) {
         if (!process.isAlive()) {
@@ -169,7 +169,7 @@ final class NodeProcess {
         }
     }
 
-    /** Whether it has begun to end: a flag of proc(5)'s stat, which a kernel's thread with a pid used again has not. */
+    /** Returns true if proc(5)'s stat has the exiting flag. A kernel thread that reuses the pid does not have it. */
     private static boolean isEnding(ProcessHandle process) {
         try {
             return (Long.parseLong(stat(process)[6]) & EXITING) != 0;
@@ -178,16 +178,16 @@ final class NodeProcess {
         }
     }
 
-    /** From the state on: the flags are 6 fields after it, the number of threads 17. */
+    /** Returns the fields of proc(5)'s stat from the state on. The flags are at index 6, the thread count at 17. */
     private static String[] stat(ProcessHandle process) throws IOException {
         String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
-        // The name before the last bracket may itself have blanks.
+        // The command name, which is in parentheses, may contain spaces.
         return stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
     }
 
     /**
-     * Looks again at one that has just begun: while exec puts one program in place of another a process has no arguments, or
-     * some of each, and on a busy machine that takes a while.
+     * Retries for a process that has just started, because its command line is empty or inconsistent during exec, which
+     * can be slow on a busy machine.
      */
     private boolean isOurs(ProcessHandle process) {
         boolean ours = hasMark(process);
@@ -206,7 +206,7 @@ final class NodeProcess {
                 .isPresent();
     }
 
-    /** One that ended and is not yet reaped has no arguments any more. */
+    /** Returns false for a zombie, which has no command line. */
     private boolean hasMark(ProcessHandle process) {
         Path arguments = Path.of("/proc", Long.toString(process.pid()), "cmdline");
         try {
@@ -223,7 +223,7 @@ final class NodeProcess {
         }
     }
 
-    /** One file may have many paths: the cluster may have been begun through a symbolic link. */
+    /** Compares files instead of paths, because the cluster may have been started through a symbolic link. */
     private boolean isMark(String argument) {
         try {
             return argument.startsWith(MARK)

@@ -3,13 +3,13 @@ package flare.local;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node is.
+ * The state of a node, as {@code flare cluster status} prints it.
  *
- * @param state {@code ready}, {@code not ready}, or {@code stopped}
- * @param pid null when stopped
- * @param address of an API node's object port, a data node's chunk port
- * @param leads whether it leads the metadata log
- * @param note why it is not ready, or null
+ * @param state {@code ready}, {@code not ready} or {@code stopped}
+ * @param pid null if the node is stopped
+ * @param address the URL of an API node's S3 endpoint or of a data node's data port
+ * @param leads true if the node is the Raft leader
+ * @param note the reason why the node is not ready, or null
  */
 public record NodeReport(
         String name,

@@ -7,12 +7,12 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Whether the ports of nodes that are to be started are free, asked before the first of them starts. */
+/** Checks that the ports of all nodes are free before the first node starts. */
 final class PortCheck {
 
     private PortCheck() {}
 
-    /** Throws {@link LocalClusterException} naming each that is taken. */
+    /** Throws {@link LocalClusterException} listing every port that is in use. */
     static void requireFree(List<LocalNode> nodes) {
         List<String> taken = new ArrayList<>();
         for (LocalNode node : nodes) {
@@ -23,14 +23,14 @@ final class PortCheck {
             });
         }
         if (!taken.isEmpty()) {
-            throw new LocalClusterException(
-                    "nothing was started: " + (taken.size() == 1 ? "port " : "ports ")
-                            + String.join(", ", taken) + (taken.size() == 1 ? " is" : " are")
-                            + " in use by other programs; stop them, or begin a cluster in another directory with another --port");
+            throw new LocalClusterException("Nothing was started: " + (taken.size() == 1 ? "port " : "ports ")
+                    + String.join(", ", taken) + (taken.size() == 1 ? " is" : " are")
+                    + " in use by other programs. Stop them, or create a cluster in another directory with a "
+                    + "different --port.");
         }
     }
 
-    /** As a server would bind it: what a closed connection left behind is no obstacle. */
+    /** Binds as a server would, so that connections in TIME_WAIT do not count. */
     private static boolean isFree(String host, int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);

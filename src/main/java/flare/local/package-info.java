@@ -1,4 +1,4 @@
-/** A cluster of processes on this machine: planned, configured, started, killed and stopped by {@code flare cluster}. */
+/** Configures, starts and stops a cluster of processes on this machine for {@code flare cluster}. */
 @NullMarked
 package flare.local;
 

@@ -63,7 +63,7 @@ import org.apache.pekko.stream.Materializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The API node of this process: metadata, placement, the object port, and the coordinator while it leads. */
+/** Wires the API node of this process: metadata, placement, the S3 endpoint and the coordinator. */
 final class ApiRole {
 
     private static final Logger LOG = LoggerFactory.getLogger(ApiRole.class);
@@ -94,9 +94,9 @@ final class ApiRole {
     }
 
     /**
-     * What the rest of the process needs of a started API node.
+     * The parts of a started API node that the rest of the process uses.
      *
-     * @param level whether the cluster has the feature level that it begins with
+     * @param level returns true once a new cluster has reached its initial feature level
      */
     record Started(
             String peer,
@@ -108,7 +108,7 @@ final class ApiRole {
             Doctor doctor,
             BooleanSupplier level) {
 
-        /** Returns when writes are possible; goes on with a warning where they are not, since nodes may come later. */
+        /** Waits until writes are possible. On timeout it only warns, because data nodes may start later. */
         void awaitReady() {
             long deadline = System.nanoTime() + READY_LIMIT.toNanos();
             List<String> obstacles = obstacles();
@@ -121,9 +121,10 @@ final class ApiRole {
             }
         }
 
-        /** Of what works and is at risk: said once at the start, and in each status. */
+        /** Logs the status warnings once at startup. */
         void warn() {
-            List<String> warnings = Await.started("status", admin.status().status(), START_LIMIT)
+            List<String> warnings = Await.started(
+                            "Reading the status", admin.status().status(), START_LIMIT)
                     .warnings();
             if (warnings != null) {
                 // A single disk is the default setup, so only the status reports that risk.
@@ -134,9 +135,10 @@ final class ApiRole {
         }
 
         private List<String> obstacles() {
-            List<String> obstacles = Await.started("readiness", admin.status().notReadyReasons(), START_LIMIT);
+            List<String> obstacles =
+                    Await.started("Checking readiness", admin.status().notReadyReasons(), START_LIMIT);
             return obstacles.isEmpty() && !level.getAsBoolean()
-                    ? List.of("the new store has not got its feature level yet")
+                    ? List.of("the new cluster is still being initialized")
                     : obstacles;
         }
     }
@@ -221,7 +223,7 @@ final class ApiRole {
                 new Repair.Choices(settings.repair(), settings.session(), settings.scrub(), settings.lifecycle()),
                 metrics.registry());
         var coordinator = Adapter.toClassic(system.systemActorOf(repair.coordinator(), "coordinator", Props.empty()));
-        // Before the metadata, or each step under way would be logged as failed.
+        // Stop the workers before the metadata, or every step in flight would be logged as failed.
         closing.add("background work", () -> Await.stopped(Patterns.gracefulStop(coordinator, STOP_LIMIT), STOP_LIMIT));
         return repair;
     }
@@ -256,9 +258,9 @@ final class ApiRole {
                 Materializer.matFromSystem(system.classicSystem()));
     }
 
-    /** What was missed while this process was down: another master key, or the key that opens them. */
+    /** Loads key changes that happened while this process was down, and keeps checking for new ones. */
     private void followKeys(EncryptionKeys keys) {
-        Await.done("the encryption keys", keys.state().handle((state, failure) -> true), KEYS_LIMIT);
+        Await.done("Loading the encryption keys", keys.state().handle((state, failure) -> true), KEYS_LIMIT);
         Cancellable looks = system.scheduler()
                 .scheduleWithFixedDelay(
                         KEYS_PERIOD,
@@ -279,12 +281,12 @@ final class ApiRole {
                 () -> keys.known().memoryOnly().size());
     }
 
-    /** The object port's. */
+    /** Returns the certificate of the S3 endpoint. */
     Optional<ServedCertificate> certificate() {
         return https.certificate();
     }
 
-    /** What the start is at or waits for: the end of a sentence that begins with "it". */
+    /** Describes the current startup step, as a phrase such as "is opening its ports". */
     String step() {
         return opened.step();
     }
@@ -314,7 +316,7 @@ final class ApiRole {
                         port),
                 START_LIMIT);
         Duration limit = settings.node().shutdownLimit();
-        closing.add("object port", () -> Await.stopped(server.stop(limit), limit.plus(limit)));
+        closing.add("S3 endpoint", () -> Await.stopped(server.stop(limit), limit.plus(limit)));
         return server.port();
     }
 

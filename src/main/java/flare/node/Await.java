@@ -1,6 +1,7 @@
 package flare.node;
 
 import flare.StartFailedException;
+import flare.model.Durations;
 import flare.model.FlareException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -10,40 +11,41 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Waiting at start and stop, the only times at which Flare blocks a thread that is not its own. */
+/** Blocking waits for startup and shutdown, the only times when Flare blocks a caller's thread. */
 public final class Await {
 
     private Await() {}
 
-    /** Throws {@link StartFailedException} naming {@code what} when it fails or takes longer than the limit. */
+    /** Waits for a startup step. Throws {@link StartFailedException} if it fails or times out. */
     static <T> T started(String what, CompletionStage<T> stage, Duration limit) {
         try {
             return stage.toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw new StartFailedException(what + ": " + FlareException.rootMessage(e), e);
+            throw new StartFailedException(what + " failed: " + FlareException.rootMessage(e), e);
         } catch (TimeoutException e) {
-            throw new StartFailedException(what + ": not done within " + limit.toSeconds() + " s", e);
+            throw new StartFailedException(what + " timed out after " + Durations.format(limit), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StartFailedException(what + ": interrupted", e);
+            throw new StartFailedException(what + " was interrupted", e);
         }
     }
 
-    /** Whether it is done in time; throws {@link StartFailedException} naming {@code what} when it failed. */
+    /** Returns true if the step finishes in time. Throws {@link StartFailedException} if it fails. */
     static boolean done(String what, CompletionStage<?> stage, Duration limit) {
         CompletableFuture<Boolean> done =
                 stage.toCompletableFuture().thenApply(result -> true).copy();
         return started(what, done.completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS), limit.plus(limit));
     }
 
-    /** Waits for a stop that has its own limit. */
+    /** Waits for a shutdown step. */
     static void stopped(CompletionStage<?> stage, Duration limit) throws Exception {
         stage.toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /**
-     * Has it start on a thread of its own, where no interrupt reaches the libraries, of which some would lose what they have
-     * begun. An interrupt of this thread closes what was started instead, which ends the start, and so does a failure meanwhile.
+     * Runs the startup on a separate thread, because some libraries leak resources when they are interrupted. If the
+     * calling thread is interrupted or {@code failure} completes, closes everything started so far, which aborts the
+     * startup.
      */
     public static <T> T interruptible(Supplier<T> start, ShutdownStack closing, CompletableFuture<Throwable> failure) {
         CompletableFuture<T> started =
@@ -59,7 +61,7 @@ public final class Await {
         } catch (InterruptedException e) {
             callOff(started, closing);
             Thread.currentThread().interrupt();
-            throw new StartFailedException("interrupted", e);
+            throw new StartFailedException("Startup was interrupted", e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof Error error) {
                 throw error;
@@ -73,16 +75,13 @@ public final class Await {
         started.handle((result, failure) -> true).join();
     }
 
-    /**
-     * Runs it on a thread of its own, where no interrupt reaches what waits in it. An interrupt of this thread is kept for the
-     * caller.
-     */
+    /** Runs the action on a separate thread so that it cannot be interrupted. Preserves the caller's interrupt flag. */
     static void uninterrupted(Runnable action) {
         try {
             CompletableFuture.runAsync(action, running -> new Thread(running, "flare-close").start())
                     .join();
         } catch (OutOfMemoryError e) {
-            // The JVM gives no thread, which may be why all is closed.
+            // The JVM cannot create a thread, which may be the very reason for the shutdown.
             action.run();
         }
     }
@@ -92,7 +91,7 @@ public final class Await {
             Thread.sleep(duration.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StartFailedException("interrupted", e);
+            throw new StartFailedException("Startup was interrupted", e);
         }
     }
 }

@@ -8,7 +8,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The text that a server prints once it has started. Scripts wait for "started in". It may be logged, so it has no secret. */
+/** The text that a server prints once it has started. Scripts wait for "started in". It must not contain secrets. */
 final class Banner {
 
     private Banner() {}
@@ -16,13 +16,13 @@ final class Banner {
     static void print(PrintWriter out, Settings settings, Node node, Duration took) {
         out.printf("Flare %s, started in %.1f s%n", BuildInfo.version(), took.toMillis() / 1000.0);
         node.objectPort().ifPresent(url -> out.printf("  S3 endpoint %s  (%s)%n", url, access(settings.s3())));
-        console(settings, node).ifPresent(url -> out.printf("  console     %s  (in a browser)%n", url));
-        out.printf("  admin       %s  (/health/ready, /metrics)%n", node.adminPort());
+        console(settings, node).ifPresent(url -> out.printf("  Console     %s%n", url));
+        out.printf("  Admin API   %s  (/health/ready, /metrics)%n", node.adminPort());
         for (URI url : node.dataPorts()) {
-            out.printf("  data node   %s%n", url);
+            out.printf("  Data node   %s%n", url);
         }
         out.printf(
-                "  data        %s%n", settings.node().dataDir().toAbsolutePath().normalize());
+                "  Data dir    %s%n", settings.node().dataDir().toAbsolutePath().normalize());
         // A certificate is valid for the public name, not for the address that the port is bound to.
         node.objectPort()
                 .map(url -> settings.http().publicUrl().orElse(url))
@@ -53,7 +53,7 @@ final class Banner {
         return "region " + s3.region() + (s3.hasCredentials() ? "" : ", no credentials needed");
     }
 
-    /** From another machine it is used over HTTPS, if there is a certificate for that. */
+    /** Returns the console's URL. It uses HTTPS if there is a certificate and a specific non-loopback address. */
     private static Optional<URI> console(Settings settings, Node node) {
         if (node.objectPort().isEmpty() || !settings.console().enabled()) {
             return Optional.empty();

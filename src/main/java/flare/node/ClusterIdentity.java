@@ -6,17 +6,17 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The cluster this process belongs to, and its feature level, once it knows: from its data directories, or from the metadata. */
+/** The id and feature level of this process's cluster, learned from its data directories or from the metadata. */
 final class ClusterIdentity {
 
     private final AtomicReference<UUID> id = new AtomicReference<>();
     private final AtomicInteger level = new AtomicInteger();
 
-    /** Throws {@link StartFailedException} when another cluster was learned before. */
+    /** Records the cluster id. Throws {@link StartFailedException} if a different one is already known. */
     void learn(UUID cluster) {
         if (!id.compareAndSet(null, cluster) && !cluster.equals(id.get())) {
-            throw new StartFailedException(
-                    "a data directory of this process belongs to cluster " + id.get() + ", another to " + cluster);
+            throw new StartFailedException("The data directories of this process belong to different clusters: "
+                    + id.get() + " and " + cluster + ". Check flare.data-dir and flare.data.dirs.");
         }
     }
 
@@ -24,7 +24,7 @@ final class ClusterIdentity {
         level.accumulateAndGet(featureLevel, Math::max);
     }
 
-    /** 0 if this process has not read the metadata. */
+    /** Returns the feature level, or 0 if this process has not read the metadata. */
     int level() {
         return level.get();
     }
@@ -33,11 +33,11 @@ final class ClusterIdentity {
         return Optional.ofNullable(id.get());
     }
 
-    /** Throws {@link IllegalStateException} before it is known: then no other node can have been named either. */
+    /** Throws {@link IllegalStateException} if the id is not known yet. No other node is known before then either. */
     UUID get() {
         UUID known = id.get();
         if (known == null) {
-            throw new IllegalStateException("this process belongs to no cluster yet");
+            throw new IllegalStateException("This process does not belong to a cluster yet");
         }
         return known;
     }

@@ -9,24 +9,23 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The directory that everything is kept in, and what is missing above it: there, and durably so, before anything else. */
+/** Creates the data directory and its missing parents durably, before anything else starts. */
 final class DataDirectory {
 
     private DataDirectory() {}
 
-    /** Throws {@link StartFailedException} if it can't be. */
+    /** Throws {@link StartFailedException} if the directory cannot be created or is not writable. */
     static void create(Path directory) {
         Path absolute = directory.toAbsolutePath().normalize();
         try {
             createWithParents(absolute);
         } catch (AccessDeniedException e) {
             throw new StartFailedException(
-                    "flare.data-dir = " + absolute
-                            + " can't be created by this process's user: as root, run 'install -d -o " + user()
-                            + " -m 700 " + absolute + "'",
+                    "Cannot create flare.data-dir = " + absolute + ": permission denied. As root, run 'install -d -o "
+                            + user() + " -m 700 " + absolute + "'.",
                     e);
         } catch (IOException e) {
-            throw new StartFailedException("flare.data-dir = " + absolute + " can't be created: " + IoReason.of(e), e);
+            throw new StartFailedException("Cannot create flare.data-dir = " + absolute + ": " + IoReason.of(e), e);
         }
         requireWritable(absolute);
     }
@@ -39,16 +38,16 @@ final class DataDirectory {
             Files.delete(Files.createTempFile(directory, "writable-", null));
         } catch (AccessDeniedException e) {
             throw new StartFailedException(
-                    "flare.data-dir = " + directory
-                            + " can't be written by this process's user: as root, run 'chown -R " + user() + " "
-                            + directory + "', in a container for the folder that is mounted there",
+                    "Cannot write to flare.data-dir = " + directory + ": permission denied. As root, run 'chown -R "
+                            + user() + " " + directory
+                            + "'. For a container, run it on the host directory that is mounted there.",
                     e);
         } catch (IOException e) {
-            throw new StartFailedException("flare.data-dir = " + directory + " can't be written: " + IoReason.of(e), e);
+            throw new StartFailedException("Cannot write to flare.data-dir = " + directory + ": " + IoReason.of(e), e);
         }
     }
 
-    /** By number where there is one to be had: in containers it often has no name. */
+    /** Returns the numeric user id if possible, because the user often has no name in a container. */
     private static Object user() {
         try {
             return Files.getAttribute(Path.of("/proc/self"), "unix:uid");

@@ -30,10 +30,10 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.Materializer;
 
-/** The data nodes of this process: one store and one port for each directory. */
+/** Wires the data nodes of this process, with one chunk store and one port per directory. */
 final class DataRole {
 
-    /** The feature level of the first version that reads packs. */
+    /** The feature level that introduced packs. */
     private static final int PACKS_SINCE = 4;
 
     private static final Duration BIND_LIMIT = Duration.ofSeconds(20);
@@ -99,7 +99,7 @@ final class DataRole {
         return role;
     }
 
-    /** All at once: one after the other each could take the whole limit. */
+    /** Stops all ports in parallel, because each one could take the whole limit. */
     private void stopPorts(Duration limit) throws Exception {
         CompletableFuture<?>[] stopped = ports.stream()
                 .map(port -> port.stop(limit).toCompletableFuture())
@@ -135,7 +135,7 @@ final class DataRole {
         }
     }
 
-    /** The process's own nodes, to be reached without HTTP. */
+    /** Returns this process's data nodes, which can be called without HTTP. */
     Map<UUID, DataNode> nodes() {
         return Map.copyOf(nodes);
     }
@@ -144,7 +144,7 @@ final class DataRole {
         return List.copyOf(urls);
     }
 
-    /** The same for others, who reach this process at {@code host}. */
+    /** Returns the data nodes' URLs for other processes, which reach this one at {@code host}. */
     List<URI> urlsAt(String host) {
         return urls.stream()
                 .map(url -> URI.create(url.getScheme() + "://" + Hosts.reachable(host) + ":" + url.getPort()))
@@ -164,12 +164,12 @@ final class DataRole {
         return disks;
     }
 
-    /** Has fresh directories belong to the cluster. */
+    /** Assigns new data directories to the cluster. */
     void adoptCluster(UUID id) {
         nodes.values().forEach(node -> node.store().adoptCluster(id));
     }
 
-    /** Lets the disks have what the cluster's feature level allows: no older version is to start on them any more. */
+    /** Enables the storage formats of a feature level. Older versions of Flare may then be unable to open the disks. */
     void adoptLevel(int level) {
         nodes.values().forEach(node -> adoptLevel(node, level));
     }

@@ -2,20 +2,20 @@ package flare.node;
 
 import java.util.Set;
 
-/** Addresses as others use them. */
+/** Helpers for bind addresses. */
 final class Hosts {
 
     private static final Set<String> ANY = Set.of("0.0.0.0", "::", "[::]");
 
     private Hosts() {}
 
-    /** What to connect to for a port bound to {@code bind}; bracketed for a URL if it is an IPv6 address. */
+    /** Returns the URL host for connecting to a port bound to {@code bind}. An IPv6 address gets brackets. */
     static String reachable(String bind) {
         String host = isAny(bind) ? "127.0.0.1" : bind;
         return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
     }
 
-    /** Whether a port bound so listens on all addresses, and tells none. */
+    /** Returns true for a wildcard address. */
     static boolean isAny(String bind) {
         return ANY.contains(bind);
     }

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
-/** The object port's certificate, if it has one: loaded at the start, then kept up to date with its files. */
+/** The optional certificate of the S3 endpoint. It is loaded at startup and reloaded when its files change. */
 final class Https {
 
     private final Optional<ServedCertificate> certificate;
@@ -34,11 +34,11 @@ final class Https {
             closing.add("certificate", looks::cancel);
             metrics.gauge(
                     "flare.tls.certificate.not.after",
-                    "Unix time at which the certificate of the object port expires",
+                    "Unix time at which the certificate of the S3 endpoint expires",
                     () -> served.state().notAfter().getEpochSecond());
             metrics.gauge(
                     "flare.tls.certificate.stale",
-                    "1 while the files hold a newer certificate or key that can't be served",
+                    "1 if the certificate or key file has changed but cannot be loaded",
                     () -> served.state().problem().isPresent() ? 1 : 0);
         });
         return https;
@@ -48,7 +48,7 @@ final class Https {
         try {
             return ServedCertificate.of(tls, Clock.systemUTC());
         } catch (CertificateRefusedException e) {
-            throw Secrets.refusedCertificate("flare.http.tls.certificate and its key can't be served", e);
+            throw Secrets.refusedCertificate("Cannot load flare.http.tls.certificate and its key", e);
         }
     }
 

@@ -27,7 +27,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 
-/** The data nodes as this process knows them: which there are, how each does, and where new chunks go. */
+/** This process's view of the data nodes: membership, health and placement. */
 final class KnownNodes {
 
     private final ActorSystem<?> system;
@@ -41,7 +41,7 @@ final class KnownNodes {
     private final ActorRef<NodeMapFeed.Command> feed;
     private volatile IntConsumer levels = level -> {};
 
-    /** @param chosen what the cluster has chosen, until the metadata tell of another choice */
+    /** @param chosen the initial cluster settings, used until the metadata reports a change */
     KnownNodes(
             ActorSystem<?> system,
             Settings settings,
@@ -63,7 +63,7 @@ final class KnownNodes {
                         settings.health().interval()));
     }
 
-    /** Has the cluster's feature level told, each time that the metadata are asked. */
+    /** Sets a listener that receives the cluster's feature level after each poll of the metadata. */
     void tellLevel(IntConsumer listener) {
         levels = listener;
     }
@@ -73,7 +73,7 @@ final class KnownNodes {
         levels.accept(cluster.featureLevel());
     }
 
-    /** Asks the metadata at once, and not only when it is time to. */
+    /** Polls the metadata now instead of at the next interval. */
     void refresh() {
         feed.tell(NodeMapFeed.Refresh.NOW);
     }
@@ -102,7 +102,7 @@ final class KnownNodes {
         return writes;
     }
 
-    /** What the cluster has chosen now. */
+    /** Returns the current cluster settings. */
     ClusterSettings choices() {
         return choices;
     }
@@ -124,7 +124,7 @@ final class KnownNodes {
     private static Prober prober(ConnectedDataNodes dataNodes) {
         return node -> dataNodes
                 .findToProbe(node.id())
-                .orElseThrow(() -> new IllegalStateException("node " + node.id() + " is not connected"))
+                .orElseThrow(() -> new IllegalStateException("Node " + node.id() + " is not connected"))
                 .health()
                 .thenApply(KnownNodes::probe);
     }

@@ -10,12 +10,12 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
-/** The ports of a process, each with the settings that move it: another program may have the default one. */
+/** The ports of a process, each with the setting and the environment variable that change it. */
 enum ListenPort {
-    OBJECTS("object port", "flare.http.port", "FLARE_PORT"),
-    ADMIN("admin port", "flare.admin.port", "FLARE_ADMIN_PORT"),
-    RAFT("metadata port", "flare.raft.port", "FLARE_RAFT_PORT"),
-    DATA("data node port", "flare.data.port", "FLARE_DATA_PORT");
+    OBJECTS("S3 port", "flare.http.port", "FLARE_PORT"),
+    ADMIN("Admin port", "flare.admin.port", "FLARE_ADMIN_PORT"),
+    RAFT("Raft port", "flare.raft.port", "FLARE_RAFT_PORT"),
+    DATA("Data node port", "flare.data.port", "FLARE_DATA_PORT");
 
     private final String name;
     private final String setting;
@@ -27,7 +27,7 @@ enum ListenPort {
         this.variable = variable;
     }
 
-    /** Waits for it to be bound; throws {@link StartFailedException} saying what to set where another program has it. */
+    /** Waits for the bind. If the port is in use, the {@link StartFailedException} names the setting to change. */
     <T> T bound(int port, CompletionStage<T> binding, Duration limit) {
         try {
             return Await.started(name + " " + port, binding, limit);
@@ -36,10 +36,10 @@ enum ListenPort {
         }
     }
 
-    /** For Ratis, which ends the whole JVM where it can't bind its port. Throws {@link StartFailedException}, as above. */
+    /** Checks the port in advance, because Ratis exits the JVM if it cannot bind. Throws like {@link #bound}. */
     void requireFree(String host, int port) {
         try (ServerSocket socket = new ServerSocket()) {
-            // As a server would bind it: what a closed connection left behind is no obstacle.
+            // Bind as a server would, so that connections in TIME_WAIT do not count.
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(host, port));
         } catch (IOException e) {
@@ -50,10 +50,10 @@ enum ListenPort {
     }
 
     private StartFailedException refusal(int port, Exception failure) {
-        String several = this == DATA ? " (the first data node's; the next ones follow it)" : "";
+        String several = this == DATA ? " (the first data node uses that port, and the others the following ones)" : "";
         return new StartFailedException(
-                name + " " + port + " is in use by another program: set " + setting + ", or the variable " + variable
-                        + ", to a free port" + several,
+                name + " " + port + " is in use by another program. Set " + setting + " or " + variable
+                        + " to a free port" + several + ".",
                 failure);
     }
 

@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The disks of this process as its health and metrics show them. */
+/** Reports the state of this process's disks for health checks and metrics. */
 final class LocalDisks {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalDisks.class);
     private static final Duration HEALTH_LIMIT = Duration.ofSeconds(2);
-    /** A count reads the name of every chunk. */
+    /** Counting is expensive, because it lists every chunk. */
     private static final Duration COUNT_EVERY = Duration.ofMinutes(5);
 
     private final List<Disk> disks = new ArrayList<>();
@@ -29,7 +29,7 @@ final class LocalDisks {
         disks.add(new Disk(node));
     }
 
-    /** Why a disk can't serve, a sentence each; never fails. A full one serves: it is read and freed. */
+    /** Returns one reason for each disk that cannot serve. Never fails. A full disk still serves reads and deletes. */
     CompletionStage<List<String>> obstacles() {
         CompletionStage<List<String>> all = CompletableFuture.completedStage(packsNotReady());
         for (Disk disk : disks) {
@@ -48,7 +48,7 @@ final class LocalDisks {
                 .toList();
     }
 
-    /** Never fails. */
+    /** Returns the status of each disk. Never fails. */
     CompletionStage<List<DiskStatus>> status() {
         CompletionStage<List<DiskStatus>> all = CompletableFuture.completedStage(List.of());
         for (Disk disk : disks) {
@@ -78,7 +78,7 @@ final class LocalDisks {
         CompletionStage<Optional<String>> obstacle() {
             return health().handle((health, failure) -> {
                 if (failure != null) {
-                    return Optional.of("the disk of data node " + node.uuid() + " does not answer: " + failure);
+                    return Optional.of("the disk of data node " + node.uuid() + " does not respond: " + failure);
                 }
                 return health.disk() == DataNode.DiskState.FAILED
                         ? Optional.of("the disk of data node " + node.uuid() + " failed")
@@ -98,7 +98,7 @@ final class LocalDisks {
                             chunks(health.disk() != DataNode.DiskState.FAILED)));
         }
 
-        /** The latest count; has an old one taken anew, for the next time. */
+        /** Returns the latest chunk count, and starts a recount in the background if it is out of date. */
         private synchronized long chunks(boolean countable) {
             boolean old = chunks < 0 || System.nanoTime() - countedNanos > COUNT_EVERY.toNanos();
             if (countable && old && !counting) {
@@ -114,7 +114,7 @@ final class LocalDisks {
             if (failure == null) {
                 chunks = count;
             } else {
-                LOG.warn("The chunks of data node {} are not counted: {}", node.uuid(), failure.getMessage());
+                LOG.warn("Cannot count the chunks of data node {}: {}", node.uuid(), failure.getMessage());
             }
         }
     }

@@ -23,8 +23,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * One process's parts, wired: the only place that knows them all. Started from the disks upwards, closed in the opposite
- * order: readiness goes first, then the ports drain, the session ends, Raft and the stores close.
+ * Wires all components of one process together. They start from the disks upward and stop in reverse order: readiness
+ * is withdrawn, the ports drain, the session ends, and then Raft and the stores close.
  */
 public final class Node implements AutoCloseable {
 
@@ -50,14 +50,17 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * @param closing empty; closed from another thread it ends the start, which may wait for other processes for hours
-     * @param onFailure told when this process can't go on: nothing that it knows can be trusted from then on
+     * Starts a process's components.
+     *
+     * @param closing an empty stack. Closing it from another thread aborts the startup, which may otherwise wait hours
+     *     for other processes
+     * @param onFailure called on a fatal error, after which this process's state cannot be trusted
      */
     public static Node start(Settings settings, ShutdownStack closing, Consumer<Throwable> onFailure) {
         return start(settings, closing, onFailure, metrics -> {});
     }
 
-    /** @param warmUp of an API node, called once all is there; it is not ready before this returns */
+    /** @param warmUp called on an API node once it is wired; the node is not ready until the call returns */
     public static Node start(
             Settings settings, ShutdownStack closing, Consumer<Throwable> onFailure, Consumer<Metrics> warmUp) {
         try {
@@ -107,7 +110,7 @@ public final class Node implements AutoCloseable {
         }
         ApiRole api = new ApiRole(system, settings, metrics, tls, closing);
         AtomicBoolean warming = new AtomicBoolean();
-        LocalProcess starting = LocalProcess.starting(() -> warming.get() ? "warms up" : api.step());
+        LocalProcess starting = LocalProcess.starting(() -> warming.get() ? "is warming up" : api.step());
         URI adminPort = admin.open(
                 starting,
                 DoctorFactory.ofProcess(system, settings, secret, tls, data, starting),
@@ -126,15 +129,15 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * A fatal error in an actor ends the whole system. Told at the begin of that: the actor that failed never stops, and the system
-     * waits for it.
+     * Reports a fatal error in an actor, which terminates the actor system. It is reported at the start of the
+     * termination, because the system waits forever for the failed actor to stop.
      */
     private static void tellOfItsEnd(ActorSystem<Void> system, ShutdownStack closing, Consumer<Throwable> onFailure) {
         CoordinatedShutdown.get(system)
-                .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "tell of a fatal error", () -> {
+                .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "report-fatal-error", () -> {
                     if (!closing.hasBegun()) {
                         onFailure.accept(new IllegalStateException(
-                                "a fatal error, which is logged, ended Flare's actor system"));
+                                "A fatal error terminated Flare's actor system; see the log"));
                     }
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
-/** The certificate for connections between nodes, if there is one: loaded at the start, then kept up to date. */
+/** The optional certificate for TLS between nodes. It is loaded at startup and reloaded when its files change. */
 record NodesTls(Optional<NodeCertificate> certificate) {
 
     static NodesTls start(ActorSystem<?> system, Settings settings, Metrics metrics, ShutdownStack closing) {
@@ -32,7 +32,7 @@ record NodesTls(Optional<NodeCertificate> certificate) {
                     () -> used.state().notAfter().getEpochSecond());
             metrics.gauge(
                     "flare.nodes.tls.certificate.stale",
-                    "1 while the files of flare.nodes-tls hold what can't be used",
+                    "1 if the flare.nodes-tls files have changed but cannot be loaded",
                     () -> used.state().problem().isPresent() ? 1 : 0);
         });
         return tls;
@@ -48,7 +48,7 @@ record NodesTls(Optional<NodeCertificate> certificate) {
         try {
             return NodeCertificate.of(settings, Clock.systemUTC());
         } catch (CertificateRefusedException e) {
-            throw Secrets.refusedCertificate("flare.nodes-tls can't be used", e);
+            throw Secrets.refusedCertificate("Cannot load the flare.nodes-tls files", e);
         }
     }
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This process's part of the metadata: opened, and with a cluster in it. */
+/** Opens this process's Raft peer, and initializes the cluster if it is new. */
 final class OpenedMetadata {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenedMetadata.class);
@@ -40,13 +40,12 @@ final class OpenedMetadata {
     private final Metrics metrics;
     private final NodesTls nodesTls;
     private final ShutdownStack closing;
-    private volatile String step = "opens its metadata";
+    private volatile String step = "is opening its metadata";
     private @Nullable RaftMetadata raft;
     private @Nullable Metadata metadata;
-    /** Whether the cluster was made by this process, just now. */
+    /** True if this process has just created the cluster. */
     private boolean founded;
 
-    /** Opens nothing yet. */
     OpenedMetadata(
             ActorSystem<?> system, Settings settings, Metrics metrics, NodesTls nodesTls, ShutdownStack closing) {
         this.system = system;
@@ -56,7 +55,7 @@ final class OpenedMetadata {
         this.closing = closing;
     }
 
-    /** @param known what the data directories of this process belong to */
+    /** @param known the id of the cluster that this process's data directories belong to, if any */
     ClusterState open(Optional<UUID> known, Consumer<Throwable> onFailure) {
         known.ifPresent(this::refuseToFoundAgain);
         RaftMetadata opened = closing.interrupts(() -> start(onFailure));
@@ -85,28 +84,30 @@ final class OpenedMetadata {
         return founded;
     }
 
-    /** What the start is at or waits for: the end of a sentence that begins with "it". */
+    /** Describes the current startup step, as a phrase such as "is opening its ports". */
     String step() {
         return step;
     }
 
-    /** A new store begins with all that this version can do. With several peers that waits for the last of them. */
+    /**
+     * Returns false while a new standalone cluster is still below the supported feature level. A cluster with several
+     * peers is not awaited, because its level only rises once all of them are up.
+     */
     boolean hasItsLevel() {
         return !founded
                 || !settings.raft().peers().isEmpty()
-                || Await.started("the cluster", metadata().read(new Query.GetCluster()), START_LIMIT)
+                || Await.started("Reading the cluster state", metadata().read(new Query.GetCluster()), START_LIMIT)
                         .filter(state -> state.featureLevel() < FeatureLevel.SUPPORTED)
                         .isEmpty();
     }
 
-    /** The other peers, if any have joined, would take the empty one for the one they know. */
+    /** Refuses to bootstrap empty metadata again, because existing peers would mistake it for the lost peer. */
     private void refuseToFoundAgain(UUID cluster) {
         if (settings.raft().foundsAlone() && !RaftMetadata.isUsed(metaDirectory())) {
-            throw new StartFailedException(
-                    "the metadata of cluster " + cluster + ", which the data directories of this process"
-                            + " belong to, is not in " + metaDirectory()
-                            + ". Put it back; or bring it in from a backup ('flare metadata"
-                            + " import'); or, if other peers have it, join them (flare.raft.join = true)");
+            throw new StartFailedException("The data directories of this process belong to cluster " + cluster
+                    + ", but its metadata is not in " + metaDirectory()
+                    + ". Put it back, restore a backup with 'flare metadata import', or, if other peers still"
+                    + " have it, join them with flare.raft.join = true.");
         }
     }
 
@@ -116,11 +117,11 @@ final class OpenedMetadata {
 
     private RaftMetadata start(Consumer<Throwable> onFailure) {
         if (!settings.raft().peers().isEmpty()) {
-            step = "opens its metadata; at a first start that takes all of flare.raft.peers, "
-                    + settings.raft().peers() + ", and the log says who is missing";
+            step = "is opening its metadata. The first start waits for all of flare.raft.peers, "
+                    + settings.raft().peers() + "; the log shows which are missing";
         }
         ListenPort.RAFT.requireFree(raftBind(), settings.raft().port());
-        // Bound last, but told before the metadata's start fills the log.
+        // The S3 port is bound last, but report a conflict before the metadata's startup fills the log.
         ListenPort.OBJECTS.requireFree(settings.node().bind(), settings.http().port());
         try {
             RaftMetadata opened = RaftMetadata.start(
@@ -138,17 +139,17 @@ final class OpenedMetadata {
             opened.measure(metrics.registry());
             return opened;
         } catch (IOException e) {
-            throw new StartFailedException("the metadata can't be started: " + IoReason.of(e), e);
+            throw new StartFailedException("Cannot open the metadata: " + IoReason.of(e), e);
         }
     }
 
-    /** Any free one is not known to others. */
+    /** Returns the admin port to advertise, or empty if it is chosen dynamically. */
     private OptionalInt adminPort() {
         int port = settings.admin().port();
         return port == 0 ? OptionalInt.empty() : OptionalInt.of(port);
     }
 
-    /** A peer that is alone is reached by nobody, whatever address the other ports listen on. */
+    /** A standalone peer needs no Raft connections, so it listens on loopback regardless of the bind address. */
     private String raftBind() {
         return settings.raft().peers().isEmpty()
                 ? InetAddress.getLoopbackAddress().getHostAddress()
@@ -156,33 +157,34 @@ final class OpenedMetadata {
     }
 
     /**
-     * Waits for a leader, whoever it is and however long it takes, and has the cluster exist: after a power cut the other
-     * hosts may come back in an hour, and a process that gave up would have to be started once more then.
+     * Waits for a leader and creates the cluster if it does not exist. There is no timeout: after a power outage the
+     * other hosts may take an hour to return, and a process that had given up would need a manual restart.
      */
     private ClusterState initialise() {
         ClusterSettings seed = new ClusterSettings(
                 settings.object().copies(),
                 settings.object().chunkSize().toInt(),
                 settings.placement().strategy().spelling());
-        step = "waits for a leader of the metadata, which needs a majority of its peers "
+        step = "is waiting for a Raft leader, which requires a majority of the peers "
                 + settings.raft().peers();
         UUID proposed = UUID.randomUUID();
         CompletionStage<ClusterState> cluster = metadata().submit(new Command.InitCluster(proposed, seed));
-        while (!Await.done("the cluster", cluster, TELL_PERIOD)) {
-            LOG.warn("Not started yet: this process {}", step);
+        while (!Await.done("Initializing the cluster", cluster, TELL_PERIOD)) {
+            LOG.warn("Still starting: this process {}", step);
         }
-        ClusterState state = Await.started("the cluster", cluster, START_LIMIT);
+        ClusterState state = Await.started("Initializing the cluster", cluster, START_LIMIT);
         founded = state.clusterId().equals(proposed);
         int copies = state.settings().wantedCopies();
         if (seed.wantedCopies() > copies) {
             LOG.warn(
-                    "flare.copies = {} counts when a cluster is first made, and this one keeps {}: 'flare settings set copies={}'"
-                            + " changes that, of old objects as well",
+                    "Ignoring flare.copies = {}: it only applies when a cluster is created, and this "
+                            + "cluster keeps {}. To change that for new and existing objects, run 'flare settings set"
+                            + " copies={}'.",
                     seed.wantedCopies(),
                     copies,
                     seed.wantedCopies());
         }
-        step = "opens its ports";
+        step = "is opening its ports";
         return state;
     }
 }

@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import scala.concurrent.ExecutionContextExecutor;
 
-/** Lists the files that the next start needs, each with the code that a start reads it with, and checks them periodically. */
+/** Periodically checks the files that the next start needs, by loading them with the same code as a start. */
 final class RequiredFiles {
 
     private static final Duration PERIOD = Duration.ofMinutes(1);
@@ -27,7 +27,7 @@ final class RequiredFiles {
 
     private record Setting(String name, Function<Settings, Object> value) {}
 
-    /** With another value for one of these, a start would not find its data, or would protect it differently. */
+    /** Settings whose change would make the next start miss its data or protect it differently. */
     private static final List<Setting> CRITICAL = List.of(
             new Setting("flare.data-dir", settings -> settings.node().dataDir()),
             new Setting("flare.data.dirs", settings -> settings.data().dirs()),

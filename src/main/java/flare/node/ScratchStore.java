@@ -15,13 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The store that a server warms up on: like it in what decides a request's way, and with nothing of its own. */
+/** The temporary store for the warm-up. It uses the same request path as the server, but none of its data. */
 final class ScratchStore {
 
     private static final String FOLDER = ".warm-up-scratch";
     private static final String ACCESS_KEY = "warm-up";
 
-    /** All else is as reference.conf has it, whatever file, environment and system properties say: those name real places. */
+    /** Settings copied from the server. All others use defaults, because the server's name real paths and ports. */
     private static final List<String> AS_THE_SERVER =
             List.of("flare.etag", "flare.inline-limit", "flare.data.packs", "flare.data.direct-writes");
 
@@ -62,7 +62,7 @@ final class ScratchStore {
         return Settings.of(config.resolve());
     }
 
-    /** Empty where requests are not signed. */
+    /** Returns empty if the server does not require signed requests. */
     Optional<Signer> signer() {
         return isKeyed()
                 ? Optional.of(new Signer(
@@ -76,7 +76,7 @@ final class ScratchStore {
         return server.s3().rootAccessKey().isPresent();
     }
 
-    /** Also what a server left that was killed. */
+    /** Deletes the store, including one left behind by a killed server. */
     void remove() throws IOException {
         DurableFiles.deleteTree(directory());
     }

@@ -29,7 +29,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where a process has the cluster secret from. */
+/** Loads the cluster secret and the root credentials. */
 final class Secrets {
 
     private static final Logger LOG = LoggerFactory.getLogger(Secrets.class);
@@ -38,13 +38,13 @@ final class Secrets {
     private Secrets() {}
 
     /**
-     * The secret that a process starts with.
+     * The cluster secret at startup.
      *
-     * @param file that it is in; empty where the settings hold the secret itself
+     * @param file the file that contains it, or empty if it is given directly in the settings
      */
     record Loaded(ClusterSecret secret, Optional<ClusterSecretFile> file) {
 
-        /** Has the secret follow its file from now on. */
+        /** Starts reloading the secret when its file changes. */
         void follow(ActorSystem<?> system, Duration interval, Metrics metrics, ShutdownStack closing) {
             file.ifPresent(watched -> {
                 Cancellable looks = system.scheduler()
@@ -56,19 +56,19 @@ final class Secrets {
                 closing.add("cluster secret", looks::cancel);
                 metrics.gauge(
                         "flare.cluster.secret.stale",
-                        "1 while the file of the cluster secret holds what can't be used",
+                        "1 if the cluster secret file has changed but cannot be loaded",
                         () -> watched.problem().isPresent() ? 1 : 0);
             });
             metrics.gauge(
                     "flare.cluster.secret.accepted",
-                    "Cluster secrets that are accepted: more than one while the cluster goes from one to another",
+                    "Number of accepted cluster secrets; more than one during a rotation",
                     () -> secret.fingerprints().size());
         }
     }
 
     /**
-     * The secret of the settings, or the one this data directory made at its first start. A process that is not the whole
-     * cluster makes none: it would talk to nobody.
+     * Loads the configured secret, or else the one generated in the data directory. Only a standalone server generates
+     * a secret, because no other process would know it.
      */
     static Loaded load(Settings settings) {
         NodeSettings node = settings.node();
@@ -91,8 +91,8 @@ final class Secrets {
             if (!Files.exists(own)) {
                 if (!isWholeCluster(settings)) {
                     throw StartFailedException.misconfigured(
-                            "flare.cluster-secret is not set: every process of a cluster of several needs the same one"
-                                    + " (FLARE_CLUSTER_SECRET or FLARE_CLUSTER_SECRET_FILE)",
+                            "flare.cluster-secret is not set: all processes of a cluster need the same "
+                                    + "secret. Set FLARE_CLUSTER_SECRET or FLARE_CLUSTER_SECRET_FILE.",
                             null);
                 }
                 create(own);
@@ -125,7 +125,8 @@ final class Secrets {
             AccessKeyId accessKey = new AccessKeyId(settings.rootAccessKey().orElseThrow());
             return Optional.of(new RootAccount(accessKey, SecretKey.of(secret)));
         } catch (IllegalArgumentException e) {
-            throw StartFailedException.misconfigured("flare.s3.root-access-key and its secret: " + e.getMessage(), e);
+            throw StartFailedException.misconfigured(
+                    "Invalid flare.s3.root-access-key or root secret key: " + e.getMessage(), e);
         }
     }
 
@@ -170,7 +171,7 @@ final class Secrets {
                 : new StartFailedException(message, failure);
     }
 
-    /** Converts a refused certificate into a failed start. A supervisor retries invalid content: the clock may not be set yet. */
+    /** Converts a certificate error into a failed start. A supervisor may retry, since the clock may not be set yet. */
     static StartFailedException refusedCertificate(String setting, CertificateRefusedException refusal) {
         if (refusal.getCause() instanceof FileSystemException failure && failure.getFile() != null) {
             return unreadable(setting, Path.of(failure.getFile()), failure);
@@ -186,7 +187,7 @@ final class Secrets {
                 && settings.raft().peers().isEmpty();
     }
 
-    /** Durable before it is used: chunks are refused to whoever comes with another secret. */
+    /** Syncs the secret before its first use, because data nodes reject requests signed with any other secret. */
     private static void create(Path file) throws IOException {
         String text = ClusterSecret.randomText(new SecureRandom()) + "\n";
         DurableFiles.replacePrivate(file, text.getBytes(StandardCharsets.US_ASCII));

@@ -16,12 +16,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Runs a server until it is told to stop. */
+/** Runs a server until it receives a signal to stop. */
 @Command(
         name = "server",
         mixinStandardHelpOptions = true,
-        description =
-                "Starts the roles that the settings name: by default an API node and three data nodes on 127.0.0.1.",
+        description = "Start a server. By default it runs an API node and three data nodes on 127.0.0.1.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  flare server",
@@ -57,7 +56,7 @@ public final class ServerCommand implements Callable<Integer> {
             ShutdownStack closing = new ShutdownStack();
             CountDownLatch stopped = new CountDownLatch(1);
             Thread stop = new Thread(() -> stop(closing, stopped, err), "shutdown");
-            // Before the start, which may wait for other processes for hours.
+            // Register the hook first, because startup may wait hours for other processes.
             Runtime.getRuntime().addShutdownHook(stop);
             try {
                 Node node = Node.start(
@@ -78,19 +77,19 @@ public final class ServerCommand implements Callable<Integer> {
             err.println("flare: " + e.getMessage());
             return e.isMisconfiguration() ? MISCONFIGURED : FAILED;
         } catch (Error e) {
-            // Passed on, it would end this thread only, and others keep a process alive that serves nothing.
-            LOG.error("Flare can't start", e);
+            // Rethrowing would end only this thread, and other threads would keep a useless process alive.
+            LOG.error("Flare cannot start", e);
             return FAILED;
         }
     }
 
-    /** What this process knows can't be trusted any more: it ends at once, and a restart recovers from the log. */
+    /** Halts the JVM at once, because its state cannot be trusted. A restart recovers from the Raft log. */
     private static void halt(Throwable failure) {
-        LOG.error("Flare stops", failure);
+        LOG.error("Fatal error; Flare is exiting", failure);
         Runtime.getRuntime().halt(HALTED);
     }
 
-    /** False where the stop has begun: then it is what ended the start. Else the process ends with the failure's status. */
+    /** Removes the hook so that the failure sets the exit status. Returns false if shutdown has already begun. */
     private static boolean isCalledOff(Thread stop) {
         try {
             return Runtime.getRuntime().removeShutdownHook(stop);
@@ -100,11 +99,11 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     private static void stop(ShutdownStack closing, CountDownLatch stopped, PrintWriter err) {
-        err.println("flare: stopping, transfers under way may end");
+        err.println("flare: Stopping; waiting for transfers in flight to finish");
         err.flush();
         closing.close();
         stopped.countDown();
-        // A drained stop that was asked for is a success, not the death by signal that the JVM would report.
+        // A requested, graceful stop is a success. The JVM would otherwise report termination by a signal.
         Runtime.getRuntime().halt(0);
     }
 }

@@ -10,14 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What was started, to be closed in the opposite order; neither a failure nor an interrupt keeps the rest open. May be closed
- * while the start goes on, which that ends.
+ * Closes started components in reverse order, continuing after failures and interrupts. Closing it during startup
+ * aborts the startup.
  */
 public final class ShutdownStack implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShutdownStack.class);
 
-    /** Guarded by itself: a start must not wait for a close, which may wait for it. */
+    /** Guarded by its own lock, because a close may wait for the startup, which must not wait for the close. */
     private final Deque<Step> steps = new ArrayDeque<>();
 
     private boolean begun;
@@ -28,14 +28,14 @@ public final class ShutdownStack implements AutoCloseable {
             try {
                 action.close();
             } catch (Exception | Error e) {
-                LOG.warn("{} did not close cleanly", name, e);
+                LOG.warn("Failed to close cleanly: {}", name, e);
             }
         }
     }
 
     /**
-     * Remembers how to close what was just started. Once the close has begun that is closed at once, and {@link
-     * StartFailedException} thrown.
+     * Registers a component that has just started. If shutdown has already begun, closes the component at once and
+     * throws {@link StartFailedException}.
      */
     void add(String name, AutoCloseable action) {
         Step step = new Step(name, action);
@@ -46,12 +46,12 @@ public final class ShutdownStack implements AutoCloseable {
             }
         }
         Await.uninterrupted(step::close);
-        throw new StartFailedException("stopped before it had started");
+        throw new StartFailedException("Stopped during startup");
     }
 
     /**
-     * For what waits for other processes, maybe for hours, and has nothing to close yet: closing interrupts this thread as long as
-     * it is in there.
+     * Runs a startup step that may wait hours for other processes and has nothing to close yet. Closing the stack
+     * interrupts the calling thread while the step runs.
      */
     <T> T interrupts(Supplier<T> wait) {
         AtomicReference<@Nullable Thread> waiting = new AtomicReference<>(Thread.currentThread());
@@ -74,7 +74,7 @@ public final class ShutdownStack implements AutoCloseable {
         }
     }
 
-    /** Returns when all is closed, also where another thread does it. */
+    /** Returns once everything is closed, even if another thread is doing the closing. */
     @Override
     public void close() {
         Await.uninterrupted(this::closeAll);

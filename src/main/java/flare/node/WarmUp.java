@@ -27,30 +27,30 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Has the JVM compile the way of requests before clients need it, by requests to a scratch store in the same process. Whatever
- * goes wrong here ends the warm-up and nothing else (docs/decisions/0038-a-server-warms-itself-up.md).
+ * Sends requests to a scratch store in the same process, so that the JVM compiles the request path before clients need
+ * it. A failure ends only the warm-up (docs/decisions/0038-a-server-warms-itself-up.md).
  */
 final class WarmUp {
 
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
 
-    /** So long clients may have to share the processors with it. */
+    /** The length of one burst, which is the longest time that clients share the CPUs with the warm-up. */
     private static final Duration SLICE = Duration.ofMillis(250);
 
-    /** Clients must have been quiet for so long. */
+    /** The idle time that is required before the warm-up starts or resumes. */
     private static final Duration QUIET = Duration.ofSeconds(2);
 
-    /** A server that has had no rest by then was warmed up by its clients. */
+    /** A server that has not been idle within this time has been warmed up by its clients. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    /** Health checks and somebody who tries a command are no load. */
+    /** Up to this rate the server counts as idle, which allows for health checks and manual requests. */
     private static final int IDLE_REQUESTS_A_SECOND = 20;
 
-    /** The server's own stop waits for it. */
+    /** The longest time that shutdown waits for the warm-up thread. */
     private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
     private static final ByteSize LEAST_HEAP = ByteSize.mebibytes(600);
-    /** Above the reserve: it must never be why a client's write finds no room. */
+    /** The free space required above the reserve, so that the warm-up never makes a client's write fail. */
     private static final ByteSize LEAST_SPACE = ByteSize.mebibytes(4096);
 
     private final Settings settings;
@@ -68,7 +68,7 @@ final class WarmUp {
         this.store = new ScratchStore(settings);
     }
 
-    /** Of a server that has its data directory to itself. Returns at once unless it is to be warm before it is ready. */
+    /** Starts the warm-up; the server must already have locked its data directory. Blocks only in mode START. */
     static void begin(Settings settings, Metrics metrics, ShutdownStack closing) {
         WarmUp warmUp = new WarmUp(settings, metrics);
         Thread thread = new Thread(warmUp::run, "flare-warm-up");
@@ -84,7 +84,7 @@ final class WarmUp {
                 thread.join();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new StartFailedException("interrupted", e);
+                throw new StartFailedException("Startup was interrupted", e);
             }
         }
     }
@@ -97,23 +97,21 @@ final class WarmUp {
             }
             Optional<String> lack = lack();
             if (lack.isPresent()) {
-                LOG.atLevel(isBeforeReady() ? Level.WARN : Level.DEBUG).log("No warm-up: {}", lack.get());
+                LOG.atLevel(isBeforeReady() ? Level.WARN : Level.DEBUG).log("Skipping the warm-up: {}", lack.get());
             } else if (awaitTurn() && hasRoom()) {
-                LOG.info(
-                        "Warming up on a scratch store{}",
-                        isBeforeReady() ? "" : ", whenever clients leave time for it");
+                LOG.info("Warming up on a scratch store{}", isBeforeReady() ? "" : " while the server is idle");
                 long beganNanos = System.nanoTime();
                 Encryption.warmUp();
                 onScratchStore();
                 LOG.info(
-                        "Warm-up ended after {} s and {} requests",
+                        "Warm-up finished after {} s and {} requests",
                         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos),
                         answered);
             }
         } catch (IOException | InterruptedException | RuntimeException e) {
             if (stopping.getCount() > 0) {
                 LOG.warn(
-                        "The warm-up was given up, which costs speed in the first minutes only: {}",
+                        "Warm-up aborted; this only affects speed in the first few minutes: {}",
                         FlareException.rootMessage(e));
             }
         }
@@ -123,7 +121,7 @@ final class WarmUp {
         return settings.warmUp().when() == When.START;
     }
 
-    /** A member of a cluster has work of the others' to do, of which its own port tells nothing. */
+    /** A cluster member skips the idle warm-up, because its S3 traffic does not show the work it does for others. */
     private boolean isWanted() {
         boolean alone = settings.node().isData()
                 && settings.node().dataNodes().isEmpty()
@@ -133,10 +131,10 @@ final class WarmUp {
 
     private Optional<String> lack() throws IOException {
         if (Runtime.getRuntime().maxMemory() < LEAST_HEAP.bytes()) {
-            return Optional.of("it needs " + LEAST_HEAP + " of heap");
+            return Optional.of("it needs " + LEAST_HEAP.format() + " of heap");
         }
         if (!hasRoom()) {
-            return Optional.of("it needs " + LEAST_SPACE + " above the reserve in "
+            return Optional.of("it needs " + LEAST_SPACE.format() + " of free space above the reserve in "
                     + settings.node().dataDir());
         }
         return Optional.empty();
@@ -148,7 +146,7 @@ final class WarmUp {
         return disk.getUsableSpace() - reserve * disk.getTotalSpace() >= LEAST_SPACE.bytes();
     }
 
-    @SuppressWarnings("try") // it is there to be open
+    @SuppressWarnings("try") // the resource is only held open
     private void onScratchStore() throws IOException, InterruptedException {
         try (Unlogged unlogged = Unlogged.open();
                 scratch) {
@@ -177,7 +175,7 @@ final class WarmUp {
         }
     }
 
-    /** False if it has not come: the server stops, or its clients give it no rest. */
+    /** Waits until the server is idle. Returns false if it stops or stays busy. */
     private boolean awaitTurn() throws InterruptedException {
         while (!isBeforeReady() && System.nanoTime() - giveUpNanos < 0) {
             if (stopping.await(QUIET.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -190,7 +188,7 @@ final class WarmUp {
         return isBeforeReady();
     }
 
-    /** Of the server itself, in the time since this was last asked. */
+    /** Returns true if the real server was idle since the last call. */
     private boolean wasIdle(Duration time) {
         double before = requestsSeen;
         requestsSeen = metrics.registry().find("flare.requests").counters().stream()

@@ -15,14 +15,14 @@ import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
- * One line a request, as text or JSON, to the logger {@value #LOGGER}. Values of query parameters that authenticate are
- * left out, and what could end or forge a line is escaped.
+ * Writes one line per request, as text or JSON, to the logger {@value #LOGGER}. Secret query parameters are redacted,
+ * and characters that could end or forge a line are escaped.
  */
 public final class AccessLog implements Consumer<FinishedRequest> {
 
     static final String LOGGER = "flare.access";
 
-    /** Of query parameters whose values let in whoever has them; in lower case. */
+    /** The lower-case names of query parameters whose values are credentials. */
     private static final Set<String> SECRETS = Set.of(
             "x-amz-signature",
             "x-amz-credential",
@@ -38,7 +38,6 @@ public final class AccessLog implements Consumer<FinishedRequest> {
     private final LogSettings.Format format;
     private final Consumer<String> lines;
 
-    /** Writes to the logger. */
     public AccessLog(LogSettings.Format format) {
         this(format, LoggerFactory.getLogger(LOGGER)::info);
     }
@@ -80,7 +79,7 @@ public final class AccessLog implements Consumer<FinishedRequest> {
         try {
             return JSON.writeValueAsString(fields);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("texts and numbers always have a JSON form", e);
+            throw new IllegalStateException("Strings and numbers are always serializable as JSON", e);
         }
     }
 
@@ -99,7 +98,7 @@ public final class AccessLog implements Consumer<FinishedRequest> {
         return query.toString();
     }
 
-    /** A name that is percent-encoded without need is the same name to whoever checks the signature. */
+    /** Decodes the name first, because signature verification also accepts needlessly percent-encoded names. */
     private static boolean isSecret(String rawName) {
         try {
             return SECRETS.contains(

@@ -5,14 +5,14 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** What is known of this build. */
+/** Information about this build. */
 public final class BuildInfo {
 
     private static final String VERSION = read();
 
     private BuildInfo() {}
 
-    /** Such as {@code 0.1.0}. */
+    /** Returns the version, such as {@code 0.1.0}. */
     public static String version() {
         return VERSION;
     }
@@ -20,7 +20,7 @@ public final class BuildInfo {
     private static String read() {
         try (InputStream in = BuildInfo.class.getResourceAsStream("/flare/build.properties")) {
             if (in == null) {
-                // Classes run from an editor that does not filter resources.
+                // The classes are run from an IDE that does not filter resources.
                 return "unknown";
             }
             Properties properties = new Properties();

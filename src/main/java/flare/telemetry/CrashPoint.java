@@ -4,8 +4,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Named places where a test can have the process die as by a power cut of its CPU: {@code -Dflare-test.crash-point=NAME}
- * or {@code NAME:n} for the n-th time it is reached. Without the property, a read of a static constant.
+ * Named points at which a test can halt the process abruptly. Select one with {@code -Dflare-test.crash-point=NAME}, or
+ * with {@code NAME:n} to halt the n-th time it is reached. Without the property, a point costs only the read of a
+ * constant.
  */
 public enum CrashPoint {
     CHUNK_TEMPORARY_CREATED,

@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A request that has been answered, or was to be when its client left, as the access log and the metrics see it.
+ * A finished request, including one whose client disconnected, for the access log and the metrics.
  *
- * @param id the request id that the response carried
- * @param time of its arrival
+ * @param id the request id sent in the response
+ * @param time the time of arrival
  * @param remote the client's address
- * @param target path and query as they came; the access log leaves secrets out
- * @param operation such as {@code PutObject}; one of a small fixed set, since it labels metrics
- * @param error the code of its error document, such as {@code NoSuchKey}; empty for none
- * @param duration until the last byte of the response was handed over
+ * @param target the raw path and query; the access log redacts secrets
+ * @param operation such as {@code PutObject}; from a small fixed set, because it is a metric label
+ * @param error the S3 error code, such as {@code NoSuchKey}, or empty
+ * @param duration the time until the last byte of the response was passed to the connection
  */
 public record FinishedRequest(
         String id,

@@ -10,12 +10,13 @@ import java.util.Map;
 import org.slf4j.Marker;
 
 /**
- * Lets a library say the same thing, but for its numbers, once in a set time: while a peer is away Ratis warns of it several
- * times a second. Flare's own lines all pass but those marked {@link LogMarkers#REPEATING}.
+ * Lets a library log the same message, ignoring numbers, only once per period. Ratis, for example, warns several times
+ * per second while a peer is down. Flare's own messages are limited only if they are marked
+ * {@link LogMarkers#REPEATING}.
  */
 final class LogRateLimiter extends Filter<ILoggingEvent> {
 
-    /** What lines of one kind have in common is at their beginning. */
+    /** Messages are compared by a prefix of this length. */
     private static final int KIND_LENGTH = 80;
 
     private static final int MAX_KINDS = 256;
@@ -46,7 +47,7 @@ final class LogRateLimiter extends Filter<ILoggingEvent> {
         Long last = lastMillis.get(kind);
         if (last != null) {
             long sinceMillis = event.getTimeStamp() - last;
-            // Negative once the clock was set back: nothing is to be silent until it is where it was.
+            // The difference is negative if the clock was set back. That must not suppress messages.
             if (sinceMillis >= 0 && sinceMillis < periodMillis) {
                 return FilterReply.DENY;
             }

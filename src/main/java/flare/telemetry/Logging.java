@@ -18,12 +18,12 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /**
- * How a server process logs: to standard error, so that standard output is what a person asked for. Only the process's
- * own {@code main} configures; a JVM that embeds Flare keeps its logging untouched.
+ * Configures the logging of a server process. Logs go to standard error, which leaves standard output for command
+ * output. Only the server command calls this class; an embedding application keeps its own configuration.
  */
 public final class Logging {
 
-    /** One event, one line, whatever a message holds; the request's id stands in those written while handling one. */
+    /** Puts each event on one line, even if its message has line breaks, and includes the current request id. */
     private static final String TEXT_PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %X{" + RequestIds.MDC_KEY
             + ":--} %logger{0}: %replace(%msg){'[\\r\\n]+\\s*', ' '}%thrown%n%nopex";
 
@@ -35,7 +35,7 @@ public final class Logging {
         return logger.equals("flare") || logger.startsWith("flare.");
     }
 
-    /** Takes over the JVM's logging, if it goes through Logback. */
+    /** Replaces the JVM's logging configuration if it uses Logback. */
     public static void configure(LogSettings settings) {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             configure(context, settings, "System.err");
@@ -46,7 +46,7 @@ public final class Logging {
         context.reset();
         bridgeJavaUtilLogging(context);
         Level level = Level.valueOf(settings.level().name());
-        // Libraries speak at our own level only when someone looks for a fault.
+        // At the default level, libraries log only warnings and errors.
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(level.levelInt == Level.INFO_INT ? Level.WARN : level);
         context.getLogger("flare").setLevel(level);
         ConsoleAppender<ILoggingEvent> log = appender(context, "log", encoder(context, settings), target);
@@ -59,11 +59,11 @@ public final class Logging {
         Logger access = context.getLogger(AccessLog.LOGGER);
         access.setLevel(Level.INFO);
         access.setAdditive(false);
-        // Its lines are whole already.
+        // Access log lines are already fully formatted.
         access.addAppender(appender(context, "access", pattern(context, "%msg%n", false), target));
     }
 
-    /** Ratis' gRPC speaks through it. Its loggers get Logback's levels, so that nothing is made to be thrown away. */
+    /** Redirects java.util.logging, which Ratis's gRPC uses. Propagating the levels avoids creating unused records. */
     private static void bridgeJavaUtilLogging(LoggerContext context) {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();

@@ -13,8 +13,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The figures of several processes as one: a load balancer leads a browser to another one each time. What they did adds up; of what does
- * not, such as times, it is the mean. Each has points at times of its own, which fall into steps of the longest step.
+ * Merges the metric histories of several processes, because a load balancer may send each console request to a
+ * different one. Rates and counts are summed; latencies and CPU usage are averaged. The points of all processes are
+ * aligned to the longest step.
  */
 public final class MergedMetrics {
 
@@ -28,7 +29,7 @@ public final class MergedMetrics {
         this.end = end;
     }
 
-    /** @param all one at least */
+    /** @param all at least one history */
     public static Told of(List<Told> all) {
         List<Told> begun = all.stream().filter(told -> told.end() != null).toList();
         if (begun.size() < 2) {
@@ -71,7 +72,7 @@ public final class MergedMetrics {
         return points;
     }
 
-    /** A process's mean in each step, the newest first; NaN where it has none. */
+    /** Returns one process's mean for each step, newest first, with NaN for steps without data. */
     private double[] steps(Told told, List<@Nullable Float> points) {
         long late = Duration.between(end(told), end).toSeconds();
         long oldest = late + Math.max(0, points.size() - 1) * told.stepSeconds();

@@ -15,12 +15,12 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.function.Supplier;
 
 /**
- * One process's metrics. Flare's own are named {@code flare.…} here and {@code flare_…} when scraped; those of the JVM
- * and the process keep the names that dashboards know.
+ * The metrics of one process. Flare's own are named {@code flare.…} in code and {@code flare_…} when scraped. JVM and
+ * process metrics keep their standard names.
  */
 public final class Metrics implements AutoCloseable {
 
-    /** What {@link #scrape} returns: Prometheus' text format. */
+    /** The content type of {@link #scrape}: the Prometheus text format. */
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -37,7 +37,7 @@ public final class Metrics implements AutoCloseable {
         new UptimeMetrics().bindTo(registry);
         collections.bindTo(registry);
         Gauge.builder("flare.build.info", () -> 1)
-                .description("Always 1; its label tells the version")
+                .description("Always 1; the label contains the version")
                 .tag("version", BuildInfo.version())
                 .register(registry);
     }
@@ -47,21 +47,21 @@ public final class Metrics implements AutoCloseable {
     }
 
     /**
-     * A figure that is asked for at each scrape.
+     * Registers a gauge that is evaluated at each scrape.
      *
      * @param name with dots, such as {@code flare.repair.left}
-     * @param tags names and values in turn
+     * @param tags alternating names and values
      */
     public void gauge(String name, String description, Supplier<Number> value, String... tags) {
         Gauge.builder(name, value).description(description).tags(tags).register(registry);
     }
 
-    /** What some of them were in the last day. */
+    /** Returns the last day's history of selected metrics. */
     public MetricsHistory history() {
         return history;
     }
 
-    /** All metrics now, as {@link #CONTENT_TYPE}. */
+    /** Returns all current metrics in the Prometheus text format. */
     public String scrape() {
         return registry.scrape();
     }

@@ -20,40 +20,40 @@ import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process's own memory of its last day, for operators without monitoring: some figures, taken at a fixed pace, and lost with the
- * process. It takes 1 MB at most.
+ * Keeps a day of samples of selected metrics in memory, for operators without a monitoring system. It uses at most 1 MB
+ * and is lost on restart.
  */
 public final class MetricsHistory {
 
     public static final Duration PACE = Duration.ofSeconds(10);
     static final int MAX_SAMPLES = (int) (Duration.ofDays(1).toMillis() / PACE.toMillis());
 
-    /** As many as a chart has room for: of more, neighbours are told as their mean. */
+    /** The most points that a chart can show. If there are more samples, adjacent ones are averaged. */
     static final int MAX_POINTS = 720;
 
     private enum Kind {
-        /** As it is. */
+        /** The current value. */
         LEVEL,
-        /** How much it grew a second. */
+        /** The increase per second. */
         RATE,
-        /** How much it grew for each that was counted. */
+        /** The increase of a total divided by the increase of a count. */
         MEAN
     }
 
-    /** @param count of a MEAN */
+    /** @param count the divisor for {@link Kind#MEAN} */
     private record Figure(String name, Kind kind, DoubleSupplier value, DoubleSupplier count) {}
 
-    /** What was read, before it is compared with what was read then. */
+    /** The raw values at one time. A sample is computed from two consecutive readings. */
     private record Reading(Instant at, double[] values, double[] counts) {}
 
     private record Sample(Instant at, float[] values) {}
 
     /**
-     * The answer about the last hours.
+     * The history of a time range, as it is sent to the console.
      *
-     * @param end when the last point was taken; null where there is none yet
-     * @param stepSeconds between two points
-     * @param figures by name: a value for each point, oldest first; null where nothing was to be measured
+     * @param end the time of the last point, or null if there is none yet
+     * @param stepSeconds the interval between two points
+     * @param figures the points of each metric by name, oldest first; a point is null if there was no data
      */
     public record Told(@Nullable String end, long stepSeconds, Map<String, List<@Nullable Float>> figures) {}
 
@@ -105,7 +105,7 @@ public final class MetricsHistory {
         return registry.find(name).timers();
     }
 
-    /** @param status how it begins */
+    /** Sums the counters whose status label starts with {@code status}. */
     private double counted(String name, String status) {
         return registry.find(name).counters().stream()
                 .filter(counter -> Optional.ofNullable(counter.getId().getTag("status"))
@@ -115,7 +115,7 @@ public final class MetricsHistory {
                 .sum();
     }
 
-    /** The sum of all of that name, but for those that say -1 for unknown; NaN where there is none. */
+    /** Sums the gauges with this name, skipping those that report -1 for unknown. Returns NaN if there are none. */
     private double gauge(String name, String... tags) {
         Collection<Gauge> found = registry.find(name).tags(tags).gauges();
         return found.isEmpty()
@@ -126,7 +126,7 @@ public final class MetricsHistory {
                         .sum();
     }
 
-    /** Takes a sample. The first one only begins: rates need two. */
+    /** Takes a sample. The first call only records a baseline, because rates need two readings. */
     public synchronized void take(Instant now) {
         Reading reading = new Reading(
                 now,
@@ -158,7 +158,7 @@ public final class MetricsHistory {
         }
     }
 
-    /** @param since nothing older is told */
+    /** Returns the history after the given time. */
     public synchronized Told since(Instant since) {
         List<Sample> wanted =
                 samples.stream().filter(sample -> sample.at().isAfter(since)).toList();
@@ -171,7 +171,7 @@ public final class MetricsHistory {
                 wanted.isEmpty() ? null : wanted.get(wanted.size() - 1).at().toString(), step * PACE.toSeconds(), told);
     }
 
-    /** From the newest on, so that the last point is a whole one. */
+    /** Groups samples starting from the newest, so that the last point covers a full step. */
     private static List<@Nullable Float> points(List<Sample> wanted, int figure, int step) {
         List<@Nullable Float> points = new ArrayList<>();
         for (int end = wanted.size(); end > 0; end -= step) {

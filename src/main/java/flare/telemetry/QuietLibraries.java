@@ -9,9 +9,9 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.List;
 
 /**
- * Where Flare is embedded and nobody configured Logback, that prints everything at DEBUG, of which Flare and its libraries
- * have megabytes. Found by Logback as a service, this sets the levels of just those loggers, and leaves all else to Logback.
- * Where there is a configuration file, of whatever content, it does nothing.
+ * Sets default log levels for Flare and its libraries when Flare is embedded. Without a configuration, Logback prints
+ * everything at DEBUG, which would be megabytes. Logback loads this class as a service. It changes no other loggers,
+ * and does nothing if a configuration file exists.
  */
 @ConfiguratorRank(ConfiguratorRank.NOMINAL)
 public final class QuietLibraries extends ContextAwareBase implements Configurator {
@@ -21,12 +21,12 @@ public final class QuietLibraries extends ContextAwareBase implements Configurat
 
     private final Configurator files;
 
-    /** For Logback. */
+    /** Called by Logback's service loader. */
     public QuietLibraries() {
         this(new DefaultJoranConfigurator());
     }
 
-    /** @param files configures from a file if there is one, and then wants no further configurator */
+    /** @param files loads a configuration file if there is one, and then ends the chain of configurators */
     QuietLibraries(Configurator files) {
         this.files = files;
     }

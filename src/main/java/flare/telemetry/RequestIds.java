@@ -5,18 +5,17 @@ import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Request ids: 16 characters, no two alike in a process, and alike in two processes only by a chance of one in 2^64. A
- * counter with a random start, scrambled by a bijection, since neighbours that look alike are misread.
+ * Generates 16-character request ids. They are unique within a process, and ids of two processes collide with a
+ * probability of 2^-64. A counter with a random start is scrambled, because similar consecutive ids are easily misread.
  */
 public final class RequestIds {
 
-    /** Key under which the request being handled stands in the logging context, and so in every line. */
+    /** The MDC key of the current request's id, which appears in every log line. */
     public static final String MDC_KEY = "request";
 
     private final AtomicLong counter;
     private final String host = HexFormat.of().withUpperCase().toHexDigits(new SecureRandom().nextLong());
 
-    /** Ids with a random start. */
     public RequestIds() {
         this(new SecureRandom().nextLong());
     }
@@ -25,7 +24,7 @@ public final class RequestIds {
         counter = new AtomicLong(start);
     }
 
-    /** Names the process, for who has the logs of several. */
+    /** Returns an id of this process, which helps to find the right log in a cluster. */
     public String host() {
         return host;
     }
@@ -35,7 +34,7 @@ public final class RequestIds {
         return HexFormat.of().withUpperCase().toHexDigits(scrambled(counter.getAndIncrement()));
     }
 
-    /** The finalizer of SplitMix64: each step can be undone, so distinct inputs stay distinct. */
+    /** Applies the finalizer of SplitMix64. It is a bijection, so distinct inputs stay distinct. */
     private static long scrambled(long value) {
         long mixed = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;
         mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;

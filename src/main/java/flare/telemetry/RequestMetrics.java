@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** Counts requests, bytes and latencies by operation; keys and buckets are no labels. */
+/** Records requests, bytes and latencies by operation. Keys and buckets are not used as labels. */
 public final class RequestMetrics implements Consumer<FinishedRequest> {
 
-    /** From a cached small read to a slow upload; each bucket is one series per operation. */
+    /** Ranges from a small cached read to a slow upload. Each bucket adds one time series per operation. */
     private static final Duration[] LATENCY_BUCKETS =
             List.of(1L, 3L, 10L, 30L, 100L, 300L, 1_000L, 3_000L, 10_000L, 60_000L).stream()
                     .map(Duration::ofMillis)
@@ -43,7 +43,7 @@ public final class RequestMetrics implements Consumer<FinishedRequest> {
 
     private Counter counter(Outcome outcome) {
         return Counter.builder("flare.requests")
-                .description("Requests answered")
+                .description("Completed requests")
                 .tags("operation", outcome.operation, "status", Integer.toString(outcome.status))
                 .register(registry);
     }
@@ -52,7 +52,7 @@ public final class RequestMetrics implements Consumer<FinishedRequest> {
         Iterable<Tag> tags = Tags.of("operation", operation);
         return new Traffic(
                 Timer.builder("flare.request")
-                        .description("From the request's arrival to the last byte of its answer")
+                        .description("Time from the arrival of a request to the last byte of its response")
                         .tags(tags)
                         .serviceLevelObjectives(LATENCY_BUCKETS)
                         .register(registry),

@@ -6,14 +6,14 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 
 /**
- * An event's exception behind its message: in words where a library warns of something, since peers and leaders come and go;
- * with its stack where Flare itself or an ERROR brings it, or when someone looks for a fault.
+ * Formats the exception of a log event. A library's warning gets a one-line summary, because it usually reports a
+ * routine peer or leader change. Errors, Flare's own events and debug logging get the full stack trace.
  */
 final class ShortTraces extends ThrowableProxyConverter {
 
     private final boolean always;
 
-    /** @param always with its stack, whoever brings it */
+    /** @param always true to print the stack trace of every exception */
     ShortTraces(boolean always) {
         this.always = always;
     }

@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * How long a directory's disk takes to sync a small write, which is what every acknowledgement waits for.
+ * The time that a disk takes to sync a small write. Every acknowledged write waits for such a sync.
  *
- * @param syncs measured, at least 1
- * @param fileSystem its type, such as ext4
+ * @param syncs the number of measured syncs, at least 1
+ * @param fileSystem the file system type, such as ext4
  */
 public record SyncTimes(long medianNanos, long maxNanos, int syncs, String fileSystem) {
 
@@ -23,12 +23,12 @@ public record SyncTimes(long medianNanos, long maxNanos, int syncs, String fileS
 
     public SyncTimes {
         if (syncs < 1 || medianNanos < 0 || maxNanos < medianNanos) {
-            throw new IllegalArgumentException(
-                    syncs + " syncs, " + medianNanos + " ns in the middle, " + maxNanos + " ns at most");
+            throw new IllegalArgumentException("Invalid sync times: " + syncs + " syncs, median " + medianNanos
+                    + " ns, maximum " + maxNanos + " ns");
         }
     }
 
-    /** Takes about half a second, on the caller's thread, with a file that is deleted again. */
+    /** Measures the disk with a temporary file. Blocks for up to about half a second. */
     public static SyncTimes measure(Path directory) throws IOException {
         Path file = Files.createTempFile(directory, "doctor-", ".tmp");
         long[] nanos = new long[MAX_SYNCS];

@@ -3,14 +3,14 @@ package flare.telemetry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * While it is open, a server's log has only warnings and errors of the thread that opened it and of all threads which that starts.
- * For a second store in the process, whose news would be taken for those of the first.
+ * Suppresses log messages below WARN from the opening thread and the threads that it starts, until it is closed. This
+ * keeps the messages of the warm-up's scratch store from being mistaken for the server's.
  */
 public final class Unlogged implements AutoCloseable {
 
     private static final InheritableThreadLocal<@Nullable Unlogged> CURRENT = new InheritableThreadLocal<>();
 
-    /** Threads of pools that the whole JVM shares may be started meanwhile, and live on. */
+    /** Needed because threads of JVM-wide pools may be started while this is open, and outlive it. */
     private volatile boolean open = true;
 
     private Unlogged() {}

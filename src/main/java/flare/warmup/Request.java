@@ -3,12 +3,12 @@ package flare.warmup;
 import java.util.List;
 
 /**
- * A request as it is sent, and the status that it must get.
+ * An encoded warm-up request and its expected status.
  *
- * @param name for who has to find out why it got another
- * @param writes its bytes, cut where a client would send them apart
- * @param awaitsContinue whether what follows the first write waits for "100 Continue"
- * @param every in one of so many rounds it is sent
+ * @param name identifies the request in error messages
+ * @param writes the request's bytes, split into the socket writes that a real client would make
+ * @param awaitsContinue true if the client waits for "100 Continue" after the first write
+ * @param every the request is sent once in this many rounds
  */
 record Request(String name, List<byte[]> writes, boolean awaitsContinue, int status, int every) {
 

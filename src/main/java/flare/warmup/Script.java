@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.zip.CRC32;
 
 /**
- * What one connection sends, round after round. The JVM compiles only the branches that it has seen taken, and compiles anew at
- * the first request that takes another: so objects have sizes on both sides of each limit, and come in each way that clients
- * commonly send them.
+ * The requests that one warm-up connection repeats. The JIT compiles only branches that have been taken, and recompiles
+ * when a request takes another one. The script therefore uses object sizes on both sides of each threshold, and every
+ * common way of sending a body.
  */
 final class Script {
 
@@ -35,14 +35,14 @@ final class Script {
     private final Optional<Signer> signer;
     private final Instant now;
 
-    /** How a body follows its head. */
+    /** The ways to send a body after the headers. */
     private enum Sent {
         WITH_IT,
         APART,
         AFTER_CONTINUE
     }
 
-    /** @param signer empty for a server that asks nobody who they are */
+    /** @param signer empty if the server does not require authentication */
     Script(String host, Optional<Signer> signer, Instant now) {
         this.host = host;
         this.signer = signer;
@@ -53,7 +53,7 @@ final class Script {
         return request("PUT", BUCKET, "", Map.of("content-length", "0"), Payload.UNSIGNED, OK);
     }
 
-    /** @param folder that no other connection uses */
+    /** @param folder a key prefix that no other connection uses */
     List<Request> round(String folder) {
         String keys = BUCKET + "/" + folder + "/";
         return List.of(
@@ -94,14 +94,14 @@ final class Script {
         return put(path, Map.of(), Payload.UNSIGNED, new byte[length], sent);
     }
 
-    /** As boto3 sends it without TLS. */
+    /** Builds a PUT with a hashed payload, as boto3 sends it without TLS. */
     private Request hashed(String path, int length) {
         byte[] body = new byte[length];
         Map<String, String> headers = Map.of(CRC32_HEADER, crc32(body), "content-type", "text/plain");
         return put(path, headers, Payload.of(body), body, Sent.AFTER_CONTINUE);
     }
 
-    /** As SDKs send it with a checksum behind the bytes. */
+    /** Builds an aws-chunked PUT with a trailing checksum, as the AWS SDKs send it. */
     private Request inFrames(String path, int length) {
         byte[] content = new byte[length];
         ByteArrayOutputStream body = new ByteArrayOutputStream();

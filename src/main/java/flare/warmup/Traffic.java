@@ -12,10 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Clients of a store that is empty at first and thrown away afterwards. They send only when they are told to, and for how long. */
+/** Generates warm-up traffic against a scratch store, in bursts whose length the caller controls. */
 public final class Traffic {
 
-    /** Enough that requests wait for one another and share syncs, as those of a loaded server do. */
+    /** Enough connections for requests to queue and share syncs, as on a loaded server. */
     private static final int CONNECTIONS = 6;
 
     private final URI server;
@@ -23,7 +23,7 @@ public final class Traffic {
     private final AtomicLong answered = new AtomicLong();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
-    /** Makes the bucket. */
+    /** Creates the bucket and the clients. */
     public Traffic(URI server, Optional<Signer> signer) throws IOException {
         this.server = server;
         Script script = new Script(server.getRawAuthority(), signer, Instant.now());
@@ -35,7 +35,7 @@ public final class Traffic {
         }
     }
 
-    /** Sends for about so long, on new connections. Throws if a request does not get the answer that it must. */
+    /** Sends requests on new connections for about the given time. Throws if a response has an unexpected status. */
     public void send(Duration time) throws IOException, InterruptedException {
         long untilNanos = System.nanoTime() + time.toNanos();
         List<Thread> threads = new ArrayList<>();
@@ -54,12 +54,12 @@ public final class Traffic {
         }
     }
 
-    /** Requests so far. */
+    /** Returns the number of completed requests. */
     public long answered() {
         return answered.get();
     }
 
-    /** Goes on where it stopped. */
+    /** Runs the script, continuing where the previous burst stopped. */
     private final class Client {
 
         private final List<Request> requests;

@@ -9,10 +9,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.util.List;
 
-/**
- * One connection, and as little of HTTP as Flare's own answers need. A library's client would take the compiler's time from the
- * server's code.
- */
+/** A minimal HTTP client for one connection. A full client library would compete with the server's code for the JIT. */
 final class WarmUpClient implements Closeable {
 
     private static final int ANSWER_MILLIS = 30_000;
@@ -32,7 +29,7 @@ final class WarmUpClient implements Closeable {
         in = new BufferedInputStream(socket.getInputStream());
     }
 
-    /** Throws unless it gets the status that it must. */
+    /** Sends a request. Throws if the response has an unexpected status. */
     void call(Request request) throws IOException {
         List<byte[]> writes = request.writes();
         for (int i = 0; i < writes.size(); i++) {
@@ -45,17 +42,17 @@ final class WarmUpClient implements Closeable {
         while (left > 0 && !request.isAnsweredWithoutBody()) {
             int count = in.read(discarded, 0, (int) Math.min(left, discarded.length));
             if (count < 0) {
-                throw new EOFException("the answer to " + request.name() + " broke off");
+                throw new EOFException("The response to " + request.name() + " ended early");
             }
             left -= count;
         }
     }
 
-    /** Reads a head; answers the length that it announces. */
+    /** Reads the response headers, checks the status, and returns the content length. */
     private long expect(Request request, int status) throws IOException {
         String first = line();
         if (!first.startsWith(Integer.toString(status), STATUS_AT)) {
-            throw new IOException(request.name() + " was answered " + first + ", and not " + status);
+            throw new IOException(request.name() + " returned " + first + " instead of " + status);
         }
         long length = 0;
         for (String line = line(); !line.isEmpty(); line = line()) {
@@ -70,7 +67,7 @@ final class WarmUpClient implements Closeable {
         StringBuilder line = new StringBuilder();
         for (int next = in.read(); next != '\n'; next = in.read()) {
             if (next < 0) {
-                throw new EOFException("the connection was closed");
+                throw new EOFException("The connection was closed");
             }
             if (next != '\r') {
                 line.append((char) next);

@@ -2,13 +2,13 @@ package flare.warmup;
 
 import java.time.Duration;
 
-/** Says when a warm-up has done what it can: the compiler has come to rest, or time or requests are used up. */
+/** Decides when the warm-up ends: when the JIT compiler is idle, or the time or request limit is reached. */
 public final class WarmUpProgress {
 
-    /** They write some 5 KB each. */
+    /** Limits disk usage, because each request writes about 5 KB. */
     static final long MOST_REQUESTS = 150_000;
 
-    /** The JVM optimises a method once it has run some thousand times: before, a compiler at rest says nothing. */
+    /** The JIT optimizes a method only after thousands of calls, so an idle compiler means nothing before this. */
     static final long FEWEST_REQUESTS = 30_000;
 
     private static final Duration WINDOW = Duration.ofSeconds(3);
@@ -21,15 +21,17 @@ public final class WarmUpProgress {
     private boolean rests;
     private long requests;
 
-    /** @param limit of the time spent sending */
+    /** @param limit the maximum time spent sending */
     public WarmUpProgress(Duration limit) {
         this.limit = limit;
     }
 
     /**
-     * @param time that was spent sending since the last call
-     * @param requestsSoFar since the first
-     * @param compiledMillis by the JVM since it started
+     * Records a burst of requests.
+     *
+     * @param time the time spent sending since the last call
+     * @param requestsSoFar the total number of requests
+     * @param compiledMillis the JVM's total compilation time
      */
     public void add(Duration time, long requestsSoFar, long compiledMillis) {
         sent = sent.plus(time);

@@ -1,4 +1,4 @@
-/** Requests like those of S3 clients, with which a new server has the JVM compile what real ones will need. */
+/** Generates S3 requests that make the JVM of a new server compile the request path before real clients need it. */
 @NullMarked
 package flare.warmup;
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup is read back as it was written, or refused: whatever bit is another one, wherever it ends. */
+/** Checks that a backup is read back unchanged, and that any flipped bit or truncation is detected. */
 class BackupReaderTest {
 
     private static final BackupHeader HEADER =
@@ -98,7 +98,7 @@ class BackupReaderTest {
     }
 
     @Test
-    void refusesEachBitThatIsAnother() {
+    void rejectsEveryFlippedBit() {
         Random random = new Random(2);
         for (int at = 0; at < backup.length; at++) {
             byte[] damaged = backup.clone();
@@ -108,25 +108,25 @@ class BackupReaderTest {
     }
 
     @Test
-    void refusesOneThatEndsEarly() {
+    void rejectsTruncatedBackup() {
         for (int length = 0; length < backup.length; length += length < 600 ? 1 : 37) {
             byte[] cut = Arrays.copyOf(backup, length);
             assertThatThrownBy(() -> read(cut)).as("%d bytes", length).isInstanceOf(BackupException.class);
         }
         assertThatThrownBy(() -> read(Arrays.copyOf(backup, backup.length - 1)))
-                .hasMessageContaining("the backup is cut off: it ends at byte " + (backup.length - 1));
+                .hasMessageContaining("the backup is truncated: it ends at byte " + (backup.length - 1));
     }
 
     @Test
-    void takesZerosBehindTheEndAndNothingElse() throws IOException {
+    void acceptsOnlyZerosAfterTheEnd() throws IOException {
         assertThat(read(Arrays.copyOf(backup, backup.length + 9_000)).files()).isEqualTo(4);
         byte[] longer = Arrays.copyOf(backup, backup.length + 9_000);
         longer[longer.length - 1] = 1;
-        assertThatThrownBy(() -> read(longer)).hasMessageContaining("something stands behind the backup's end");
+        assertThatThrownBy(() -> read(longer)).hasMessageContaining("unexpected data after the end of the backup");
     }
 
     @Test
-    void refusesAnotherFormat() {
+    void rejectsOtherFormats() {
         byte[] text = "flare-metadata-backup 2\n".getBytes(StandardCharsets.UTF_8);
         ByteArrayOutputStream newer = new ByteArrayOutputStream();
         newer.writeBytes(new TarHeader(BackupLayout.HEADER, text.length).encode(0));
@@ -135,7 +135,7 @@ class BackupReaderTest {
                 .isInstanceOf(BackupException.class)
                 .hasMessageContaining("header");
         assertThatThrownBy(() -> read("#!/bin/sh\n".repeat(100).getBytes(StandardCharsets.UTF_8)))
-                .hasMessageContaining("this is no backup of Flare's metadata");
+                .hasMessageContaining("not a Flare metadata backup");
     }
 
     private static BackupReport read(byte[] bytes) throws IOException {

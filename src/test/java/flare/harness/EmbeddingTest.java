@@ -130,7 +130,7 @@ class EmbeddingTest {
                 .findAny()
                 .orElseThrow();
         actors.getUncaughtExceptionHandler().uncaughtException(actors, new LinkageError("planted"));
-        assertThat(closedAfter.get(60, TimeUnit.SECONDS)).hasMessageContaining("a fatal error");
+        assertThat(closedAfter.get(60, TimeUnit.SECONDS)).hasMessageContaining("A fatal error");
         assertStartsAgain();
     }
 

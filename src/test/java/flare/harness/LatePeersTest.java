@@ -36,7 +36,7 @@ class LatePeersTest {
             topology.data(1).start().awaitLive();
             Awaitility.await()
                     .atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(reason(first)).contains("takes all of flare.raft.peers"));
+                    .untilAsserted(() -> assertThat(reason(first)).contains("waits for all of flare.raft.peers"));
             topology.api(2).start();
             topology.api(3).start();
             topology.awaitReady();
@@ -48,8 +48,8 @@ class LatePeersTest {
             long begun = System.nanoTime();
             Thread.sleep(LATE.toMillis());
             assertThat(first.isAlive()).as(first.logTail()).isTrue();
-            assertThat(reason(first)).contains("waits for a leader of the metadata");
-            assertThat(Admin.status(first).path("problem").asText()).contains("waits for a leader");
+            assertThat(reason(first)).contains("is waiting for a Raft leader");
+            assertThat(Admin.status(first).path("problem").asText()).contains("is waiting for a Raft leader");
             assertThat(first.stop()).as(first.logTail()).isZero();
             first.start().awaitLive();
 

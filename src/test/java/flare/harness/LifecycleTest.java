@@ -168,7 +168,7 @@ class LifecycleTest {
             alone.set("flare.raft.peers.1", "b@127.0.0.1:" + FreePorts.one());
             alone.start().awaitLive();
             assertThat(alone.stop()).isZero();
-            assertThat(alone.logTail()).contains("flare: stopping").doesNotContain("stopped before", "ERROR");
+            assertThat(alone.logTail()).contains("flare: Stopping").doesNotContain("Stopped during startup", "ERROR");
         }
     }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class WarmUpTest {
 
-    private static final Pattern ENDED = Pattern.compile("Warm-up ended after \\d+ s and [1-9]\\d+ requests");
+    private static final Pattern ENDED = Pattern.compile("Warm-up finished after \\d+ s and [1-9]\\d+ requests");
     private static final Duration SOON = Duration.ofSeconds(90);
 
     private final HttpClient http = HttpClient.newHttpClient();
@@ -61,7 +61,7 @@ class WarmUpTest {
                     .start();
             await().atMost(SOON)
                     .ignoreExceptions()
-                    .until(() -> get(server.admin("/health/ready")).contains("it warms up"));
+                    .until(() -> get(server.admin("/health/ready")).contains("is warming up"));
             server.awaitReady();
 
             String log = server.log();
@@ -90,7 +90,7 @@ class WarmUpTest {
 
             assertThat(server.stop()).isZero();
             assertThat(scratch).doesNotExist();
-            assertThat(server.log()).doesNotContain("given up", "ERROR");
+            assertThat(server.log()).doesNotContain("Warm-up aborted", "ERROR");
 
             server.start().awaitReady();
             await().atMost(SOON).until(() -> Files.exists(scratch.resolve("meta")));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class IoReasonTest {
 
     @Test
-    void saysMoreOfAFileThanItsPath() {
+    void includesExceptionTypeForFileErrors() {
         assertThat(IoReason.of(new AccessDeniedException("/srv/flare"))).isEqualTo("AccessDeniedException: /srv/flare");
         assertThat(IoReason.of(new EOFException())).isEqualTo("EOFException");
         assertThat(IoReason.of(new IOException("the log ends early"))).isEqualTo("the log ends early");

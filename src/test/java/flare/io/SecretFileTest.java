@@ -32,7 +32,7 @@ class SecretFileTest {
     }
 
     @Test
-    void refusesAnotherEncodingWithoutQuotingTheSecret() throws IOException {
+    void rejectsOtherEncodingWithoutQuotingSecret() throws IOException {
         Path file = Files.writeString(directory.resolve("secret"), "geheimnis-ü\n", StandardCharsets.ISO_8859_1);
 
         assertThatThrownBy(() -> SecretFile.read(file))
@@ -42,7 +42,7 @@ class SecretFileTest {
     }
 
     @Test
-    void refusesAHugeFile() {
+    void rejectsHugeFile() {
         assertThatThrownBy(() -> SecretFile.read(new ByteArrayInputStream(new byte[2 << 20])))
                 .hasMessageContaining("longer than");
     }

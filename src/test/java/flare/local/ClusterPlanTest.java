@@ -25,7 +25,7 @@ class ClusterPlanTest {
     Path root;
 
     @Test
-    void givesEachNodePortsOfItsOwnWithTheObjectPortsFromTheBase() {
+    void assignsDistinctPortsStartingAtBase() {
         List<LocalNode> nodes =
                 plan(ClusterPlan.MAX_NODES, ClusterPlan.MAX_NODES, 3, 3, 20_000).nodes();
 
@@ -47,7 +47,7 @@ class ClusterPlanTest {
     }
 
     @Test
-    void makesCertificatesThatTheNodesAcceptOfEachOther() throws Exception {
+    void generatesCertificatesThatNodesAccept() throws Exception {
         ClusterPlan plan =
                 new ClusterPlan(1, 1, 1, 1, 20_000, 256, Map.of(), List.of(), Network.LOOPBACK, true, Set.of());
         ClusterDirectory directory = new ClusterDirectory(root);
@@ -68,7 +68,7 @@ class ClusterPlanTest {
     }
 
     @Test
-    void writesConfigurationThatTheServerTakes() throws Exception {
+    void writesValidConfiguration() throws Exception {
         ClusterPlan plan = new ClusterPlan(
                 3, 2, 3, 2, 20_000, 256, Map.of("flare.chunk-size", "1MiB"), List.of(), Network.LOOPBACK);
         ClusterDirectory directory = new ClusterDirectory(root.resolve("a \"b\""));
@@ -91,7 +91,7 @@ class ClusterPlanTest {
     }
 
     @Test
-    void separateNodesHaveAddressesOfTheirOwnAndCredentials() throws Exception {
+    void namespacedNodesHaveOwnAddressesAndCredentials() throws Exception {
         Network network = Network.separate(root);
         ClusterPlan plan = new ClusterPlan(2, 2, 1, 2, 8000, 256, Map.of(), List.of(), network);
         ClusterDirectory directory = new ClusterDirectory(root);
@@ -118,7 +118,7 @@ class ClusterPlanTest {
         "3, 3, 3, 4, 8000, --copies 4",
         "3, 3, 3, 3, 65100, --port 65100"
     })
-    void refusesWhatCannotBe(int api, int data, int peers, int copies, int port, String named) {
+    void rejectsInvalidOptions(int api, int data, int peers, int copies, int port, String named) {
         assertThatThrownBy(() -> plan(api, data, peers, copies, port))
                 .isInstanceOf(LocalClusterException.class)
                 .hasMessageStartingWith(named + " is not allowed");
@@ -128,20 +128,20 @@ class ClusterPlanTest {
     @ValueSource(
             strings = {"flare", "pekko.loglevel", "flare.http.port", "flare.data-nodes.0", "flare.Copies", "flare.a\nb"
             })
-    void refusesSettingsThatAreNoneOrFollowFromThePlan(String key) {
+    void rejectsInvalidAndDerivedSettings(String key) {
         assertThatThrownBy(() -> new ClusterPlan(1, 1, 1, 1, 8000, 256, Map.of(key, "1"), List.of(), Network.LOOPBACK))
                 .isInstanceOf(LocalClusterException.class)
                 .hasMessageContaining("--set " + key + " is not allowed");
     }
 
     @Test
-    void namesTheNodesThereAre() {
+    void unknownNodeErrorListsNodes() {
         assertThatThrownBy(() -> plan(2, 1, 1, 1, 8000).node("data-2"))
-                .hasMessage("there is no node data-2 in this cluster: api-1 to api-2 and data-1 to data-1 are");
+                .hasMessage("Unknown node data-2: this cluster has api-1 to api-2 and data-1 to data-1");
     }
 
     @Test
-    void theOthersStayWhoTheyAreWhenOneIsForgotten() throws Exception {
+    void forgettingNodeKeepsOtherNodesUnchanged() throws Exception {
         ClusterPlan plan = plan(3, 3, 3, 2, 20_000);
         ClusterPlan rest = plan.without(List.of(plan.node("api-3"), plan.node("data-1")));
         ClusterDirectory directory = new ClusterDirectory(root);
@@ -151,16 +151,16 @@ class ClusterPlanTest {
                 .containsExactly(plan.node("data-2"), plan.node("data-3"), plan.node("api-1"), plan.node("api-2"));
         assertThat(directory.plan()).contains(rest);
         Settings api = settings(directory.config(plan.node("api-1")));
-        assertThat(api.raft().peers()).as("the group is named after them").hasSize(3);
+        assertThat(api.raft().peers()).as("the group id is derived from them").hasSize(3);
         assertThat(api.node().dataNodes()).hasSize(2);
         assertThatThrownBy(() -> rest.node("api-3"))
-                .hasMessage("api-3 was forgotten: it is no node of this cluster any more");
+                .hasMessage("api-3 was forgotten and is no longer part of this cluster");
         assertThatThrownBy(() -> rest.without(List.of(plan.node("api-1"), plan.node("api-2"))))
-                .hasMessage("no API node would be left: nothing was forgotten");
+                .hasMessage("Cannot forget these nodes: no API node would be left");
     }
 
     @Test
-    void readsThePlanOfAVersionThatForgotNone() throws Exception {
+    void readsPlanWithoutForgottenField() throws Exception {
         ClusterPlan plan = plan(1, 1, 1, 1, 20_000);
         ClusterDirectory directory = new ClusterDirectory(root);
         directory.write(plan);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code flare cluster} as it is typed. */
+/** Tests {@code flare cluster} through the command line. */
 class LocalClusterTest {
 
     private static final String[] SMALL = {
@@ -53,13 +53,13 @@ class LocalClusterTest {
     }
 
     @Test
-    void saysWhereNoClusterIs() {
+    void reportsMissingCluster() {
         assertThat(run("status")).isEqualTo(1);
-        assertThat(err.toString()).startsWith("flare: there is no cluster in " + directory);
+        assertThat(err.toString()).startsWith("flare: No cluster found in " + directory);
     }
 
     @Test
-    void tellsOfPortsInUseBeforeAnythingStarts() throws IOException {
+    void reportsPortsInUseBeforeStartingAnything() throws IOException {
         try (ServerSocket taken = new ServerSocket(freeBase() + 100, 1, InetAddress.getLoopbackAddress())) {
             int base = taken.getLocalPort() - 100;
 
@@ -67,7 +67,7 @@ class LocalClusterTest {
                     .isEqualTo(1);
 
             assertThat(err.toString())
-                    .startsWith("flare: nothing was started: port " + (base + 100)
+                    .startsWith("flare: Nothing was started: port " + (base + 100)
                             + " (admin port of api-1) is in use by other programs");
             assertThat(directory.resolve("cluster.json")).doesNotExist();
         }
@@ -79,13 +79,13 @@ class LocalClusterTest {
                 .isEqualTo(1);
 
         assertThat(err.toString())
-                .containsPattern("^flare: (data|api)-1 ended before all were ready")
+                .containsPattern("^flare: (data|api)-1 exited before all nodes were ready")
                 .containsPattern(directory.resolve("log") + "/(data|api)-1.log")
                 .contains("flare.chunk-size = \"7\" is not allowed");
     }
 
     @Test
-    void tellsOfTheNodeThatEndedAndNotOfThoseThatWaitForIt() throws IOException {
+    void reportsExitedNodeInsteadOfNodesWaitingForIt() throws IOException {
         ClusterPlan plan = new ClusterPlan(
                 3, 1, 3, 1, freeBase(), 160, Map.of(), List.of("-XX:TieredStopAtLevel=1"), Network.LOOPBACK);
         ClusterDirectory cluster = new ClusterDirectory(directory);
@@ -94,7 +94,7 @@ class LocalClusterTest {
 
         assertThat(run("start", "api-1", "api-2")).isEqualTo(1);
         assertThat(err.toString())
-                .startsWith("flare: api-2 ended before all were ready")
+                .startsWith("flare: api-2 exited before all nodes were ready")
                 .contains(cluster.log(plan.node("api-2")).toString());
     }
 
@@ -115,13 +115,13 @@ class LocalClusterTest {
     }
 
     @Test
-    void takesOtherSettingsWhileNoNodeRuns() throws IOException {
+    void acceptsNewSettingsWhileStopped() throws IOException {
         ClusterPlan plan = new ClusterPlan(
                 1, 1, 1, 1, freeBase(), 160, Map.of("flare.typo", "1"), List.of("-XX:Typo=1"), Network.LOOPBACK);
         ClusterDirectory cluster = new ClusterDirectory(directory);
         cluster.write(plan);
 
-        // No JVM takes such an option: the nodes end at once.
+        // The JVM rejects this option, so the nodes exit immediately.
         assertThat(run("up", "--set", "flare.chunk-size=1MiB", "--jvm", "-XX:Typo=2", "--heap", "170"))
                 .isEqualTo(1);
         assertThat(err.toString()).contains("Typo=2").doesNotContain("Typo=1");
@@ -136,14 +136,14 @@ class LocalClusterTest {
         try {
             Files.writeString(cluster.pid(node), running.pid() + "\n");
             assertThat(run("up", "--heap", "180")).isEqualTo(1);
-            assertThat(err.toString()).contains("--heap can't change while nodes run");
+            assertThat(err.toString()).contains("Cannot change --set, --jvm or --heap while nodes are running");
         } finally {
             running.destroyForcibly();
         }
     }
 
     @Test
-    void startsNoPeerThatHasLostItsMetadata() throws IOException {
+    void doesNotStartPeerThatLostItsMetadata() throws IOException {
         ClusterPlan plan = new ClusterPlan(3, 1, 3, 1, freeBase(), 160, Map.of(), List.of(), Network.LOOPBACK);
         ClusterDirectory cluster = new ClusterDirectory(directory);
         cluster.write(plan);
@@ -158,7 +158,7 @@ class LocalClusterTest {
 
         for (String[] start : new String[][] {{"up"}, {"start", "api-2"}}) {
             assertThat(run(start)).isEqualTo(1);
-            assertThat(err.toString()).contains("flare: api-2 has run before, and has lost its metadata");
+            assertThat(err.toString()).contains("flare: api-2 has run before but has lost its metadata");
         }
         assertThat(cluster.pid(plan.node("api-1"))).doesNotExist();
         assertThat(err.toString())
@@ -173,7 +173,7 @@ class LocalClusterTest {
     }
 
     @Test
-    void forgetsNoNodeThatRuns() throws IOException {
+    void doesNotForgetRunningNode() throws IOException {
         ClusterPlan plan = new ClusterPlan(1, 2, 1, 1, 21_000, 160, Map.of(), List.of(), Network.LOOPBACK);
         ClusterDirectory cluster = new ClusterDirectory(directory);
         cluster.write(plan);
@@ -182,7 +182,7 @@ class LocalClusterTest {
         try {
             Files.writeString(cluster.pid(node), running.pid() + "\n");
             assertThat(run("forget", "data-2")).isEqualTo(1);
-            assertThat(err.toString()).contains("data-2 is running: have the cluster do without it first");
+            assertThat(err.toString()).contains("data-2 is running. Remove it from the cluster first");
             assertThat(run("kill", "data-2", "--json")).isZero();
             assertThat(out.toString()).startsWith("[ {").contains("\"state\" : \"stopped\"");
         } finally {
@@ -202,7 +202,7 @@ class LocalClusterTest {
     }
 
     @Test
-    void knowsItsNodesByEveryPathToTheirDirectory() throws IOException {
+    void findsNodesThroughSymbolicLinks() throws IOException {
         Path real = Files.createDirectory(directory.resolve("real"));
         Path link = Files.createSymbolicLink(directory.resolve("link"), real);
         assertThat(new ClusterDirectory(link.resolve("new/one")).root()).isEqualTo(real.resolve("new/one"));
@@ -229,7 +229,7 @@ class LocalClusterTest {
 
     @Tag("long")
     @Test
-    void oneOfEachIsKilledAndTheOthersGoOn() throws Exception {
+    void survivesKillingOneApiNodeAndOneDataNode() throws Exception {
         int base = freeBase();
         byte[] body = new byte[300_000];
         new SplittableRandom(7).nextBytes(body);
@@ -291,7 +291,7 @@ class LocalClusterTest {
         return URI.create("http://127.0.0.1:" + port + "/object/key");
     }
 
-    /** Below the kernel's ephemeral range, in blocks that no other test uses. */
+    /** Finds a base port below the kernel's ephemeral range, in blocks that no other test uses. */
     private static int freeBase() {
         // Not seeded: test processes that run at the same time should try different ports.
         Random random = new SecureRandom();

@@ -16,9 +16,9 @@ class NodeProcessTest {
     @TempDir
     Path root;
 
-    /** For a moment after each exec a process has no arguments, which are what tells it from others. */
+    /** A process is identified by its command line, which is briefly empty after each exec. */
     @Test
-    void isFoundFromItsFirstMoment() throws Exception {
+    void findsProcessImmediatelyAfterStart() throws Exception {
         ClusterPlan plan = new ClusterPlan(1, 1, 1, 1, 20_000, 256, Map.of(), List.of(), Network.LOOPBACK);
         ClusterDirectory directory = new ClusterDirectory(root);
         directory.write(plan);

@@ -29,7 +29,7 @@ class AddressBlockTest {
         "2001:db8::/33, 2001:db8:8000::1, false",
         "::ffff:10.0.0.0/8, 10.1.1.1, true",
     })
-    void containsAddressesOfTheSameBeginning(String block, String address, boolean contains) {
+    void containsAddressesWithSamePrefix(String block, String address, boolean contains) {
         assertThat(AddressBlock.parse(block)
                         .contains(AddressBlock.parseAddress(address).orElseThrow()))
                 .isEqualTo(contains);
@@ -41,12 +41,12 @@ class AddressBlockTest {
                 "", "/", "10.0.0.0/", "10.0.0.0/33", "10.0.0.0/-1", "10.0.0/8", "010.0.0.1", "10.0.0.1.", "localhost",
                 "example.com/8", "::1/129", "fe80::1%lo", "[::1]", "1:2", ":", ":::", "10.0.0.0/8/8", " 10.0.0.1"
             })
-    void refusesWhatIsNoBlock(String text) {
+    void rejectsInvalidBlocks(String text) {
         assertThatThrownBy(() -> AddressBlock.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void containsWhatItsDumbTwinContains() throws UnknownHostException {
+    void matchesReferenceImplementation() throws UnknownHostException {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int round = 0; round < 5_000; round++) {

@@ -18,7 +18,7 @@ class DataDirectoryTest {
     private Path root;
 
     @Test
-    void isMadeWithAllThatIsMissingAboveIt() {
+    void createsMissingParentDirectories() {
         Path deep = root.resolve("flare-data/several/data-1");
         DataDirectory.create(deep);
         DataDirectory.create(deep);
@@ -26,16 +26,16 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aFileInItsPlaceIsRefusedWithASentence() throws IOException {
+    void failsIfPathContainsRegularFile() throws IOException {
         Path file = Files.createFile(root.resolve("file"));
         assertThatThrownBy(() -> DataDirectory.create(file.resolve("data")))
                 .isInstanceOf(StartFailedException.class)
-                .hasMessageContaining("flare.data-dir = " + file.resolve("data") + " can't be created");
+                .hasMessageContaining("Cannot create flare.data-dir = " + file.resolve("data"));
     }
 
-    /** Root may write everywhere, so that this is tried with the container image, too. */
+    /** Skipped for root, which can write everywhere. The container image test covers this case too. */
     @Test
-    void oneOfAnotherUserIsRefusedWithTheCommandThatMendsIt() throws IOException {
+    void suggestsCommandToFixOwnership() throws IOException {
         Path foreign = Files.createDirectory(root.resolve("foreign"));
         Files.setPosixFilePermissions(foreign, PosixFilePermissions.fromString("r-x------"));
         assumeFalse(Files.isWritable(foreign), "this user may write everywhere");

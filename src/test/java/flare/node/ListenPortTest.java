@@ -20,21 +20,20 @@ class ListenPortTest {
 
     @ParameterizedTest
     @CsvSource({
-        "http,  object port,    FLARE_PORT",
-        "admin, admin port,     FLARE_ADMIN_PORT",
-        "raft,  metadata port,  FLARE_RAFT_PORT",
-        "data,  data node port, FLARE_DATA_PORT",
+        "http,  S3 port,    FLARE_PORT",
+        "admin, Admin port,     FLARE_ADMIN_PORT",
+        "raft,  Raft port,  FLARE_RAFT_PORT",
+        "data,  Data node port, FLARE_DATA_PORT",
     })
-    void oneThatAnotherProgramHasIsRefusedWithWhatMovesIt(String section, String name, String variable)
-            throws IOException {
+    void portInUseErrorNamesTheSetting(String section, String name, String variable) throws IOException {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Settings settings = Settings.load("flare { data-dir = \"" + directory + "\", http.port = 0, admin.port = 0,"
                     + " raft.port = 0, data.port = 0, " + section + ".port = " + other.getLocalPort() + " }");
             assertThatThrownBy(() -> Flare.start(settings).close())
                     .isInstanceOf(StartFailedException.class)
                     .hasMessageStartingWith(
-                            name + " " + other.getLocalPort() + " is in use by another program: set flare." + section
-                                    + ".port, or the variable " + variable + ", to a free port");
+                            name + " " + other.getLocalPort() + " is in use by another program. Set flare." + section
+                                    + ".port or " + variable + " to a free port");
         }
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The settings file changes while the server runs. */
+/** Tests changes to the settings file while the server is running. */
 class RequiredSettingsFileTest {
 
     private static final String SETTINGS = "flare { data-dir = /srv/flare, admin.token = first-token }\n";
@@ -56,7 +56,7 @@ class RequiredSettingsFileTest {
     }
 
     @Test
-    void failsForAFileThatAStartWouldRefuse() throws IOException {
+    void failsForFileThatWouldPreventStartup() throws IOException {
         assertThat(after(SETTINGS + "flare.copys = 3").severity()).isEqualTo(Severity.FAIL);
         assertThat(after("flare {").severity()).isEqualTo(Severity.FAIL);
         Files.delete(file());

@@ -18,16 +18,16 @@ class SecretsTest {
     @TempDir
     Path directory;
 
-    /** As the first process of a cluster does whose peer was replaced. */
+    /** This happens to the first process of a cluster after its Raft peer was replaced. */
     @Test
-    void aServerThatIsOnlyADataNodeNowKeepsItsSecret() {
+    void serverRestartedAsDataNodeKeepsItsSecret() {
         Secrets.Loaded made = load("");
         assertThat(load("flare.roles = [data]").secret().fingerprints())
                 .isEqualTo(made.secret().fingerprints());
     }
 
     @Test
-    void aDataNodeThatNeverHadOneMustBeToldTheSecret() {
+    void newDataNodeRequiresConfiguredSecret() {
         assertThatThrownBy(() -> load("flare.roles = [data]"))
                 .isInstanceOf(StartFailedException.class)
                 .hasMessageStartingWith("flare.cluster-secret is not set: ");

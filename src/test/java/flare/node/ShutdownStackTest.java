@@ -23,7 +23,7 @@ class ShutdownStackTest {
     }
 
     @Test
-    void closesInTheOppositeOrderWhateverFails() {
+    void closesInReverseOrderDespiteFailures() {
         closing.add("first", () -> closed.add("first"));
         closing.add("second", () -> {
             throw new IllegalStateException("planted");
@@ -37,7 +37,7 @@ class ShutdownStackTest {
     }
 
     @Test
-    void anInterruptBeforeOrMeanwhileCutsNothingShortAndIsKept() {
+    void interruptDoesNotAbortCloseAndIsPreserved() {
         Thread caller = Thread.currentThread();
         CompletableFuture<Void> drained = new CompletableFuture<>();
         closing.add("port", () -> {
@@ -53,7 +53,7 @@ class ShutdownStackTest {
     }
 
     @Test
-    void whatStartsTooLateIsClosedAtOnce() {
+    void closesComponentAddedAfterShutdownImmediately() {
         closing.close();
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> closing.add("late", () -> {

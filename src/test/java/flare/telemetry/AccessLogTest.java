@@ -37,7 +37,7 @@ class AccessLogTest {
     }
 
     @Test
-    void leavesOutWhatAuthenticates() {
+    void redactsCredentials() {
         for (Format format : Format.values()) {
             new AccessLog(format, lines::add)
                     .accept(request(
@@ -54,7 +54,7 @@ class AccessLogTest {
     }
 
     @Test
-    void leavesItOutUnderANameThatIsEncodedWithoutNeedToo() {
+    void redactsCredentialsWithPercentEncodedName() {
         new AccessLog(Format.TEXT, lines::add)
                 .accept(request("/b/k?X%2DAmz-%53ignature=deadbeef&x=%&Signature=beef&%zz=1&&a"));
         assertThat(lines)
@@ -65,7 +65,7 @@ class AccessLogTest {
     }
 
     @Test
-    void letsNoTargetForgeALine() {
+    void preventsLogInjectionThroughRequestTarget() {
         new AccessLog(Format.TEXT, lines::add).accept(request("/b/k\r\n\"2026"));
 
         assertThat(lines).singleElement().asString().contains("/b/k%0D%0A%222026\"");

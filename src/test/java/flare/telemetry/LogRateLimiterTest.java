@@ -26,7 +26,7 @@ class LogRateLimiterTest {
     }
 
     @Test
-    void aLibrarySaysTheSameOnceInAPeriod() {
+    void logsRepeatedLibraryMessageOncePerPeriod() {
         assertThat(passes("org.library", "peer 1 is away", NOW)).isTrue();
         assertThat(passes("org.library", "peer 2 is away", NOW.plusSeconds(1))).isFalse();
         assertThat(passes("org.library", "disk 1 is full", NOW.plusSeconds(1))).isTrue();
@@ -36,7 +36,7 @@ class LogRateLimiterTest {
     }
 
     @Test
-    void flareSaysOnceInAPeriodWhatItMarksAsRepeating() {
+    void logsOwnRepeatingMessageOncePerPeriod() {
         for (int i = 0; i < 2; i++) {
             LoggingEvent event = new LoggingEvent();
             event.setLoggerName("flare.repair");
@@ -49,7 +49,7 @@ class LogRateLimiterTest {
     }
 
     @Test
-    void aClockSetBackSilencesNobody() {
+    void clockSetBackDoesNotSuppressMessages() {
         assertThat(passes("org.library", "peer 1 is away", NOW)).isTrue();
         Instant setBack = NOW.minus(Duration.ofDays(1));
         assertThat(passes("org.library", "peer 1 is away", setBack)).isTrue();

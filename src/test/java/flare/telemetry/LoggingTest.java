@@ -52,7 +52,7 @@ class LoggingTest {
     }
 
     @Test
-    void keepsLibrariesQuietUntilSomeoneLooksForAFault() {
+    void keepsLibrariesQuietUnlessDebugging() {
         Consumer<LoggerContext> talk = context -> {
             context.getLogger("org.apache.ratis.server").info("chatter");
             context.getLogger("flare.data.disk.Disk").debug("detail");
@@ -65,7 +65,7 @@ class LoggingTest {
     }
 
     @Test
-    void tellsALibrarysWarningInOneLineAndItsErrorsAndOurFailuresWithTheirStack() {
+    void omitsStackTraceOnlyForLibraryWarnings() {
         Throwable failure = new IllegalStateException("stepped down", new java.io.IOException("refused\nat length"));
         Consumer<LoggerContext> talk = context -> {
             context.getLogger("org.apache.ratis.server").warn("leader lost", failure);
@@ -88,7 +88,7 @@ class LoggingTest {
     }
 
     @Test
-    void letsALibraryRepeatItselfOnceAMinuteAndUsAlways() {
+    void rateLimitsLibraryMessagesButNotOwn() {
         Consumer<LoggerContext> talk = context -> {
             for (int i = 0; i < 20; i++) {
                 context.getLogger("org.apache.ratis.server").warn("a->b: Follower failed (errorCount={})", i);
@@ -104,7 +104,7 @@ class LoggingTest {
     }
 
     @Test
-    void writesOneLineWhateverAMessageHolds() {
+    void writesMultilineMessageOnOneLine() {
         List<String> lines = logged(
                 LogSettings.Format.TEXT,
                 LogSettings.Level.INFO,
@@ -115,7 +115,7 @@ class LoggingTest {
     }
 
     @Test
-    void givesJavaUtilLoggersTheirLevels() {
+    void propagatesLevelsToJavaUtilLogging() {
         logged(LogSettings.Format.TEXT, LogSettings.Level.INFO, context -> {});
         assertThat(org.slf4j.bridge.SLF4JBridgeHandler.isInstalled()).isTrue();
         assertThat(java.util.logging.Logger.getLogger("io.grpc").isLoggable(java.util.logging.Level.INFO))
@@ -123,7 +123,7 @@ class LoggingTest {
     }
 
     @Test
-    void quietensLibrariesOnlyWhereNothingIsConfigured() {
+    void quietsLibrariesOnlyWithoutConfiguration() {
         LoggerContext bare = new LoggerContext();
         Files none = new Files(Configurator.ExecutionStatus.INVOKE_NEXT_IF_ANY);
         assertThat(new QuietLibraries(none).configure(bare)).isEqualTo(Configurator.ExecutionStatus.INVOKE_NEXT_IF_ANY);
@@ -154,7 +154,7 @@ class LoggingTest {
     }
 
     @Test
-    void writesTheAccessLogAsItIsAlsoWhenTheLevelIsHigher() {
+    void writesAccessLogRegardlessOfLevel() {
         LoggerContext context = new LoggerContext();
         List<String> lines = logged(context, LogSettings.Format.TEXT, LogSettings.Level.ERROR, ignored -> {
             FinishedRequest request = new FinishedRequest(
@@ -170,7 +170,7 @@ class LoggingTest {
         return logged(new LoggerContext(), format, level, talk);
     }
 
-    /** A logging context of its own: the test JVM's is left alone, as an embedding one's would be. */
+    /** Uses a separate logging context, so that the test JVM's logging is not changed. */
     private static List<String> logged(
             LoggerContext context, LogSettings.Format format, LogSettings.Level level, Consumer<LoggerContext> talk) {
         PrintStream before = System.err;

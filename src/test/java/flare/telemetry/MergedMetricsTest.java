@@ -16,7 +16,7 @@ class MergedMetricsTest {
     }
 
     @Test
-    void addWhatProcessesDidAtTheSameTime() {
+    void sumsSimultaneousPoints() {
         Told joined = MergedMetrics.of(List.of(
                 told("00:37", 10, "requestsPerSecond", 1f, 2f, 3f),
                 told("00:41", 10, "requestsPerSecond", 10f, null, 30f, 40f)));
@@ -27,7 +27,7 @@ class MergedMetricsTest {
     }
 
     @Test
-    void takeTheMeanOfTimes() {
+    void averagesLatencies() {
         Told joined = MergedMetrics.of(List.of(
                 told("00:40", 10, "requestMillis", null, null, 4f), told("00:40", 10, "requestMillis", null, 7f, 8f)));
 
@@ -35,7 +35,7 @@ class MergedMetricsTest {
     }
 
     @Test
-    void haveTheLongestStep() {
+    void usesLongestStep() {
         Told joined = MergedMetrics.of(List.of(
                 told("01:00", 30, "uploads", 5f, 6f), told("00:59", 10, "uploads", 1f, 1f, 1f, 2f, 2f, 2f, 3f)));
 
@@ -47,7 +47,7 @@ class MergedMetricsTest {
     }
 
     @Test
-    void areThoseOfTheOnlyOneThatHasAny() {
+    void returnsOnlyNonEmptyHistory() {
         Told young = new Told(null, 10, Map.of("uploads", List.of()));
         Told old = told("00:40", 10, "uploads", 1f);
 

@@ -36,7 +36,7 @@ class MetricsHistoryTest {
     }
 
     @Test
-    void tellsRatesAndMeansOfTheTimeBetweenSamples() {
+    void computesRatesAndMeansBetweenSamples() {
         pass(1);
         for (int i = 0; i < 20; i++) {
             answer(i == 0 ? 503 : 200, 1_000, Duration.ofMillis(50));
@@ -57,7 +57,7 @@ class MetricsHistoryTest {
     }
 
     @Test
-    void keepsADayAndTellsItInAsManyPointsAsAChartHasRoomFor() {
+    void keepsOneDayAndLimitsNumberOfPoints() {
         MetricsHistory history = new MetricsHistory(new SimpleMeterRegistry());
         for (int i = 0; i < MetricsHistory.MAX_SAMPLES + 500; i++) {
             history.take(now);
@@ -73,7 +73,7 @@ class MetricsHistoryTest {
     }
 
     @Test
-    void tellsNothingBeforeThereIsAnything() {
+    void isEmptyBeforeFirstSample() {
         pass(1);
 
         assertThat(metrics.history().since(Instant.MIN).end()).isNull();

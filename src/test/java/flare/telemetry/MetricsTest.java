@@ -38,7 +38,7 @@ class MetricsTest {
     }
 
     @Test
-    void asksGaugesAtEachScrape() {
+    void evaluatesGaugesAtEachScrape() {
         try (Metrics metrics = new Metrics()) {
             long[] left = {3};
             metrics.gauge("flare.repair.left", "Chunks that lack copies", () -> left[0]);

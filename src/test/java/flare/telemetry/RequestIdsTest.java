@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class RequestIdsTest {
 
     @Test
-    void givesSixteenCharactersAndNeverTheSameTwice() {
+    void generatesUniqueSixteenCharacterIds() {
         RequestIds ids = new RequestIds(-5_000);
         Set<String> seen = new HashSet<>();
 
@@ -20,7 +20,7 @@ class RequestIdsTest {
     }
 
     @Test
-    void startsElsewhereInEachProcess() {
+    void startsAtRandomValueInEachProcess() {
         assertThat(new RequestIds().next()).isNotEqualTo(new RequestIds().next());
     }
 }

@@ -15,7 +15,8 @@ class WarmUpProgressTest {
         "rest says nothing before methods have run enough,  1000,    0, 30",
         "a quick machine writes no more than a slow one,   10000, 1000, 15"
     })
-    void ends(String what, int requestsASecond, int compilingSeconds, int expectedSeconds) {
+    void endsWhenCompilerIsIdleOrLimitIsReached(
+            String what, int requestsASecond, int compilingSeconds, int expectedSeconds) {
         WarmUpProgress progress = new WarmUpProgress(Duration.ofSeconds(60));
         int seconds = 0;
         while (!progress.isDone()) {

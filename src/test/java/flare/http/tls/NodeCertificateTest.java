@@ -128,7 +128,8 @@ class NodeCertificateTest {
     void rejectsIncompleteSettings(String given, String missing) {
         assertThatThrownBy(() -> Settings.load("flare.nodes-tls." + given + " = a.pem"))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessageStartingWith("flare.nodes-tls." + missing + " = null is not allowed: with one of ca,");
+                .hasMessageStartingWith("flare.nodes-tls." + missing + " = null is not allowed: expected ")
+                .hasMessageEndingWith("ca, certificate and key must be set together");
     }
 
     @Test

@@ -66,7 +66,7 @@ class ExportsTest {
 
         exports.close();
 
-        assertThatThrownBy(first::next).isInstanceOf(IOException.class).hasMessageContaining("given up");
+        assertThatThrownBy(first::next).isInstanceOf(IOException.class).hasMessageContaining("aborted");
     }
 
     /** Both exports use the same directory. */

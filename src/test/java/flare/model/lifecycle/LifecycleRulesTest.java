@@ -27,7 +27,7 @@ class LifecycleRulesTest {
     private static final ObjectKey KEY = ObjectKey.of("logs/a");
     private static final Filter ALL = Filter.prefix("");
 
-    /** The example of S3's documentation. */
+    /** Uses the example from the S3 documentation. */
     @Test
     void daysAreRoundedUpToTheNextMidnight() {
         assertThat(current(expiring(ALL, 1), version())).contains(Instant.parse("2026-01-17T00:00:00Z"));
@@ -36,7 +36,7 @@ class LifecycleRulesTest {
     }
 
     @Test
-    void aDateCountsAlsoForWhatIsWrittenAfterIt() {
+    void pastDateAppliesToLaterWrites() {
         Instant date = Instant.parse("2026-02-01T00:00:00Z");
         LifecycleRule rule = rule(ALL, new Expiration(Optional.empty(), Optional.of(date), false));
         assertThat(current(rule, version())).contains(date);
@@ -45,7 +45,7 @@ class LifecycleRulesTest {
     }
 
     @Test
-    void allThatStandsInAFilterMustFit() {
+    void allFilterConditionsMustMatch() {
         Filter filter = new Filter(
                 Form.AND, Optional.of("logs/"), Map.of("a", "1", "b", "2"), Optional.of(10L), Optional.of(20L));
         Map<String, String> tags = Map.of("a", "1", "b", "2", "c", "3");
@@ -62,7 +62,7 @@ class LifecycleRulesTest {
     }
 
     @Test
-    void theEarliestOfSeveralRulesCountsAndNoneThatIsOff() {
+    void earliestEnabledRuleWins() {
         LifecycleRule off = new LifecycleRule(
                 "off", false, ALL, Optional.of(Expiration.afterDays(1)), Optional.empty(), Optional.empty());
         LifecycleRules rules = new LifecycleRules(
@@ -78,7 +78,7 @@ class LifecycleRulesTest {
     }
 
     @Test
-    void noncurrentVersionsCountFromTheirSuccessorAndTheNewestOfThemStay() {
+    void noncurrentAgeStartsAtSuccessorAndNewestVersionsAreKept() {
         LifecycleRules rules = new LifecycleRules(List.of(new LifecycleRule(
                 "r",
                 true,
@@ -95,7 +95,7 @@ class LifecycleRulesTest {
     }
 
     @Test
-    void aLoneMarkerGoesByItsOwnActionOrByDaysAndByNoRuleWithTagsOrSizes() {
+    void expiredMarkerIsRemovedOnlyByRulesWithoutTagOrSizeFilter() {
         LifecycleRule markers = rule(ALL, new Expiration(Optional.empty(), Optional.empty(), true));
         assertThat(marker(markers)).contains(Instant.parse("2026-01-16T00:00:00Z"));
         assertThat(current(markers, version())).isEmpty();
@@ -107,7 +107,7 @@ class LifecycleRulesTest {
     }
 
     @Test
-    void rulesThatSayNothingOrTwoThingsAreNone() {
+    void rejectsRulesWithMissingOrConflictingActions() {
         assertThatThrownBy(
                         () -> new LifecycleRule("r", true, ALL, Optional.empty(), Optional.empty(), Optional.empty()))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -121,9 +121,9 @@ class LifecycleRulesTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** One day's versions for each number of days, however long the bucket has been there. */
+    /** The amount of work does not depend on the age of the bucket. */
     @Test
-    void aMidnightLooksAtADayForEachNumberOfDays() {
+    void eachRunScansOneDayPerDayCount() {
         LifecycleRules rules = new LifecycleRules(
                 List.of(named("a", expiring(ALL, 30)), named("b", expiring(ALL, 7)), named("c", expiring(ALL, 7))));
         Instant midnight = Instant.parse("2026-06-30T00:00:00Z");
@@ -139,9 +139,9 @@ class LifecycleRulesTest {
                 .isEmpty();
     }
 
-    /** The dumb twin asks of every version whether it is due now and was not before. */
+    /** The reference implementation checks for every version whether it has just become due. */
     @Test
-    void windowsHoldAllThatBecameDueBetweenTwoMidnights() {
+    void windowsCoverEverythingDueBetweenTwoMidnights() {
         Random random = new Random(7);
         LifecycleDays days = new LifecycleDays(Duration.ofMillis(10));
         for (int run = 0; run < 3_000; run++) {
