@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class FairPool extends ExecutorServiceConfigurator {
 
     /** On average, one external task runs after this many local ones, so work in flight keeps priority. */
-    private static final int ONE_IN = 4;
+    private static final int EXTERNAL_TASK_INTERVAL = 4;
 
     private final int parallelism;
 
@@ -36,8 +36,8 @@ public final class FairPool extends ExecutorServiceConfigurator {
 
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
-        MonitorableThreadFactory pekkos = (MonitorableThreadFactory) threads;
-        return () -> new Pool(parallelism, pekkos.withName(pekkos.name() + "-" + id));
+        MonitorableThreadFactory pekkoThreads = (MonitorableThreadFactory) threads;
+        return () -> new Pool(parallelism, pekkoThreads.withName(pekkoThreads.name() + "-" + id));
     }
 
     private static final class Pool extends ForkJoinPool {
@@ -48,26 +48,26 @@ public final class FairPool extends ExecutorServiceConfigurator {
 
         @Override
         public void execute(Runnable work) {
-            super.execute(new Turn(work));
+            super.execute(new Task(work));
         }
     }
 
     @SuppressWarnings("serial") // never serialized
-    private static final class Turn extends ForkJoinTask<@Nullable Void> {
+    private static final class Task extends ForkJoinTask<@Nullable Void> {
 
         private final Runnable work;
 
-        Turn(Runnable work) {
+        Task(Runnable work) {
             this.work = work;
         }
 
         @Override
         protected boolean exec() {
             run();
-            if (ThreadLocalRandom.current().nextInt(ONE_IN) == 0) {
+            if (ThreadLocalRandom.current().nextInt(EXTERNAL_TASK_INTERVAL) == 0) {
                 ForkJoinTask<?> waiting = pollSubmission();
-                if (waiting instanceof Turn turn) {
-                    turn.run();
+                if (waiting instanceof Task task) {
+                    task.run();
                 } else if (waiting != null) {
                     waiting.quietlyInvoke();
                 }

@@ -49,15 +49,15 @@ public final class Flare implements AutoCloseable {
      * started is closed.
      */
     public static Flare start(Settings settings) {
-        ShutdownStack closing = new ShutdownStack();
+        ShutdownStack shutdown = new ShutdownStack();
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
         Consumer<Throwable> onFailure = cause -> {
             LOG.error("Flare has failed. Close it and start it again.", cause);
             // Complete on a new thread: a callback may call close(), which waits for the thread that failed.
-            failure.completeAsync(() -> cause, telling -> new Thread(telling, "flare-failure").start());
+            failure.completeAsync(() -> cause, task -> new Thread(task, "flare-failure").start());
         };
         return new Flare(
-                Await.interruptible(() -> Node.start(settings, closing, onFailure), closing, failure),
+                Await.interruptible(() -> Node.start(settings, shutdown, onFailure), shutdown, failure),
                 failure.minimalCompletionStage());
     }
 

@@ -37,12 +37,12 @@ public record BackupHeader(
         for (int i = 0; i < NAMES.size(); i++) {
             lines.add(NAMES.get(i) + " " + values.get(i));
         }
-        return ChecksummedText.seal(FORMAT, lines);
+        return ChecksummedText.encode(FORMAT, lines);
     }
 
     static BackupHeader decode(byte[] bytes) throws BackupException {
         List<String> values = new ArrayList<>();
-        List<String> lines = ChecksummedText.open(FORMAT, bytes, "the backup's header");
+        List<String> lines = ChecksummedText.decode(FORMAT, bytes, "the backup's header");
         for (int i = 0; i < NAMES.size(); i++) {
             String start = NAMES.get(i) + " ";
             if (i >= lines.size() || !lines.get(i).startsWith(start)) {

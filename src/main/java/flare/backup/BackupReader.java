@@ -26,7 +26,7 @@ public final class BackupReader {
     }
 
     /** Discards the files, for verification only. */
-    public static final Target NOWHERE = new Target() {
+    public static final Target DISCARD = new Target() {
         @Override
         public void header(BackupHeader header) {}
 
@@ -62,11 +62,11 @@ public final class BackupReader {
         while (true) {
             TarHeader file = nextFile();
             if (file.name().equals(BackupLayout.DIGESTS)) {
-                compare(FileDigest.decode(small(file, BackupLayout.MAX_DIGESTS_BYTES)));
+                compare(FileDigest.decode(readSmallFile(file, BackupLayout.MAX_DIGESTS_BYTES)));
                 readEnd();
                 return new BackupReport(header, found.size() - 1, stateBytes);
             }
-            state(file);
+            readStateFile(file);
         }
     }
 
@@ -82,7 +82,7 @@ public final class BackupReader {
         if (!file.name().equals(BackupLayout.HEADER)) {
             throw new BackupException("not a Flare metadata backup: it begins with '" + file.name() + "'");
         }
-        byte[] text = small(file, BackupLayout.MAX_HEADER_BYTES);
+        byte[] text = readSmallFile(file, BackupLayout.MAX_HEADER_BYTES);
         found.add(new FileDigest(file, BackupSource.sha256().digest(text)));
         return BackupHeader.decode(text);
     }
@@ -99,7 +99,7 @@ public final class BackupReader {
         }
     }
 
-    private void state(TarHeader file) throws IOException {
+    private void readStateFile(TarHeader file) throws IOException {
         if (!file.name().startsWith(BackupLayout.STATE)) {
             throw new BackupException("the backup contains the unexpected file '" + file.name() + "'");
         }
@@ -123,20 +123,20 @@ public final class BackupReader {
         found.add(new FileDigest(file, digest.digest()));
     }
 
-    private void compare(List<FileDigest> wanted) throws BackupException {
-        for (int i = 0; i < Math.min(wanted.size(), found.size()); i++) {
-            if (!wanted.get(i).equals(found.get(i))) {
+    private void compare(List<FileDigest> expected) throws BackupException {
+        for (int i = 0; i < Math.min(expected.size(), found.size()); i++) {
+            if (!expected.get(i).equals(found.get(i))) {
                 throw new BackupException(
-                        "the backup is damaged: expected " + wanted.get(i) + ", found " + found.get(i));
+                        "the backup is damaged: expected " + expected.get(i) + ", found " + found.get(i));
             }
         }
-        if (wanted.size() != found.size()) {
+        if (expected.size() != found.size()) {
             throw new BackupException(
-                    "the backup is damaged: expected " + wanted.size() + " files, found " + found.size());
+                    "the backup is damaged: expected " + expected.size() + " files, found " + found.size());
         }
     }
 
-    private byte[] small(TarHeader file, int maxBytes) throws IOException {
+    private byte[] readSmallFile(TarHeader file, int maxBytes) throws IOException {
         if (file.size() > maxBytes) {
             throw new BackupException("the backup is damaged: '" + file.name() + "' has " + file.size()
                     + " bytes, but the maximum is " + maxBytes);

@@ -27,13 +27,13 @@ public final class BackupSource implements Closeable {
     private static final int PIECE_BYTES = 256 * 1024;
 
     /** A file that is being read. */
-    private static final class Open {
+    private static final class OpenFile {
         private final TarHeader header;
         private final InputStream bytes;
         private final MessageDigest digest = sha256();
         private long left;
 
-        private Open(TarHeader header, InputStream bytes) {
+        private OpenFile(TarHeader header, InputStream bytes) {
             this.header = header;
             this.bytes = bytes;
             this.left = header.size();
@@ -42,20 +42,20 @@ public final class BackupSource implements Closeable {
 
     private final BackupHeader header;
     private final Deque<Path> files = new ArrayDeque<>();
-    private final Closeable afterwards;
+    private final Closeable onClose;
     private final AtomicBoolean begun = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final List<FileDigest> digests = new ArrayList<>();
-    private @Nullable Open open;
+    private @Nullable OpenFile open;
     private boolean ended;
 
     /**
      * @param directory contains only the state's files
-     * @param afterwards closed once, when this source is closed
+     * @param onClose closed once, when this source is closed
      */
-    public BackupSource(BackupHeader header, Path directory, Closeable afterwards) throws IOException {
+    public BackupSource(BackupHeader header, Path directory, Closeable onClose) throws IOException {
         this.header = header;
-        this.afterwards = afterwards;
+        this.onClose = onClose;
         try (Stream<Path> children = Files.list(directory)) {
             children.sorted().forEach(files::add);
         }
@@ -84,9 +84,9 @@ public final class BackupSource implements Closeable {
             throw new IOException("This backup was aborted; start a new one");
         }
         if (begun.compareAndSet(false, true)) {
-            return Optional.of(whole(BackupLayout.HEADER, header.encode()));
+            return Optional.of(encodeFile(BackupLayout.HEADER, header.encode()));
         }
-        Open file = open;
+        OpenFile file = open;
         if (file != null) {
             return Optional.of(piece(file));
         }
@@ -99,7 +99,7 @@ public final class BackupSource implements Closeable {
         }
         ended = true;
         ByteArrayOutputStream end = new ByteArrayOutputStream();
-        end.writeBytes(whole(BackupLayout.DIGESTS, FileDigest.encode(digests)));
+        end.writeBytes(encodeFile(BackupLayout.DIGESTS, FileDigest.encode(digests)));
         end.writeBytes(new byte[BackupLayout.END_BYTES]);
         return Optional.of(end.toByteArray());
     }
@@ -108,8 +108,8 @@ public final class BackupSource implements Closeable {
     @Override
     public synchronized void close() throws IOException {
         if (closed.compareAndSet(false, true)) {
-            Open file = open;
-            try (afterwards) {
+            OpenFile file = open;
+            try (onClose) {
                 if (file != null) {
                     file.bytes.close();
                 }
@@ -119,7 +119,7 @@ public final class BackupSource implements Closeable {
 
     private byte[] begin(Path path) throws IOException {
         String name = BackupLayout.STATE + Objects.requireNonNull(path.getFileName());
-        Open file = new Open(new TarHeader(name, Files.size(path)), Files.newInputStream(path));
+        OpenFile file = new OpenFile(new TarHeader(name, Files.size(path)), Files.newInputStream(path));
         open = file;
         byte[] block = file.header.encode(modifiedSeconds());
         if (file.left > 0) {
@@ -130,7 +130,7 @@ public final class BackupSource implements Closeable {
     }
 
     /** Reads the next piece of a file. The last piece includes the tar padding. */
-    private byte[] piece(Open file) throws IOException {
+    private byte[] piece(OpenFile file) throws IOException {
         byte[] piece = file.bytes.readNBytes((int) Math.min(PIECE_BYTES, file.left));
         if (piece.length == 0) {
             throw new IOException(file.header.name() + " is " + file.left + " bytes shorter than its expected size of "
@@ -148,13 +148,13 @@ public final class BackupSource implements Closeable {
         return last.toByteArray();
     }
 
-    private void finish(Open file) throws IOException {
+    private void finish(OpenFile file) throws IOException {
         open = null;
         file.bytes.close();
         digests.add(new FileDigest(file.header, file.digest.digest()));
     }
 
-    private byte[] whole(String name, byte[] content) {
+    private byte[] encodeFile(String name, byte[] content) {
         TarHeader file = new TarHeader(name, content.length);
         digests.add(new FileDigest(file, sha256().digest(content)));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -17,7 +17,7 @@ record FileDigest(String name, long size, String sha256) {
     }
 
     static byte[] encode(List<FileDigest> digests) {
-        return ChecksummedText.seal(
+        return ChecksummedText.encode(
                 FORMAT,
                 digests.stream()
                         .map(digest -> digest.sha256 + " " + digest.size + " " + digest.name)
@@ -26,7 +26,7 @@ record FileDigest(String name, long size, String sha256) {
 
     static List<FileDigest> decode(byte[] bytes) throws BackupException {
         List<FileDigest> digests = new ArrayList<>();
-        for (String line : ChecksummedText.open(FORMAT, bytes, "the backup's list of digests")) {
+        for (String line : ChecksummedText.decode(FORMAT, bytes, "the backup's list of digests")) {
             Matcher parts = LINE.matcher(line);
             if (!parts.matches()) {
                 throw new BackupException("the backup's list of digests has an invalid line: " + line);

@@ -29,18 +29,18 @@ import picocli.CommandLine.Spec;
 /** A client of the admin API, and the options shared by all commands that talk to a server. */
 final class AdminConnection {
 
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
-    private static final Duration QUESTION_LIMIT = Duration.ofSeconds(30);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     /** The timeout for requests to other servers of the cluster, such as the leader. */
-    private static final Duration OTHERS_LIMIT = Duration.ofSeconds(3);
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(3);
 
     /** The timeout for operations such as reclaim, which respond only when their work is done. */
-    private static final Duration ORDER_LIMIT = Duration.ofHours(1);
+    private static final Duration OPERATION_TIMEOUT = Duration.ofHours(1);
 
     /** The longest pause within a response body. A busy server sends keep-alive white space much more often. */
-    private static final Duration SILENCE_LIMIT = Duration.ofMinutes(2);
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
-    private static final int MAX_REFUSAL_BYTES = 64 * 1024;
+    private static final int MAX_ERROR_BYTES = 64 * 1024;
 
     private static final Pattern LOOPBACK =
             Pattern.compile("http://(127\\.[0-9.]+|localhost|\\[::1])([:/]|$)", Pattern.CASE_INSENSITIVE);
@@ -69,14 +69,14 @@ final class AdminConnection {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec command;
 
-    private Duration questionLimit = QUESTION_LIMIT;
+    private Duration requestTimeout = REQUEST_TIMEOUT;
 
     /**
      * Returns a connection to the leader, which runs the cluster's background work, or this connection if the leader is
      * unknown or unreachable. Fails if following the leader would expose the token.
      */
     AdminConnection toLeader() {
-        Status.Raft raft = ask("/admin/status", Status.class).raft();
+        Status.Raft raft = fetch("/admin/status", Status.class).raft();
         if (raft == null || raft.leading() || raft.leaderUrl() == null) {
             return this;
         }
@@ -86,7 +86,7 @@ final class AdminConnection {
                         "Only the leader can handle this command, and the token is not sent to it "
                                 + "automatically over an unencrypted connection. Run the command on the leader's "
                                 + "machine, or add --admin " + raft.leaderUrl()));
-        return leader.answers() ? leader : this;
+        return leader.isReachable() ? leader : this;
     }
 
     /**
@@ -103,7 +103,7 @@ final class AdminConnection {
         other.token = token;
         other.json = json;
         other.command = command;
-        other.questionLimit = OTHERS_LIMIT;
+        other.requestTimeout = PEER_TIMEOUT;
         return Optional.of(other);
     }
 
@@ -112,138 +112,138 @@ final class AdminConnection {
                 || LOOPBACK.matcher(url).lookingAt();
     }
 
-    private boolean answers() {
+    private boolean isReachable() {
         try {
-            return ask("/admin/status", Status.class).raft() != null;
+            return fetch("/admin/status", Status.class).raft() != null;
         } catch (CommandFailedException e) {
             return false;
         }
     }
 
     /** Prints a response as text. */
-    interface Look<T> {
+    interface Printer<T> {
         void print(T answer, PrintWriter out);
     }
 
     /** Sends a GET request and prints the response as text or JSON. */
-    <T> T get(String path, Class<T> type, Look<T> look) {
-        return show(send(path, HttpRequest.newBuilder().GET().timeout(questionLimit)), type, look);
+    <T> T get(String path, Class<T> type, Printer<T> printer) {
+        return show(send(path, HttpRequest.newBuilder().GET().timeout(requestTimeout)), type, printer);
     }
 
     /** Sends a GET request and returns the raw JSON without printing it. */
-    byte[] ask(String path) {
-        return send(path, HttpRequest.newBuilder().GET().timeout(questionLimit));
+    byte[] fetch(String path) {
+        return send(path, HttpRequest.newBuilder().GET().timeout(requestTimeout));
     }
 
     /** Sends a GET request and returns the parsed response without printing it. */
-    <T> T ask(String path, Class<T> type) {
-        return ask(path, type, questionLimit);
+    <T> T fetch(String path, Class<T> type) {
+        return fetch(path, type, requestTimeout);
     }
 
-    <T> T ask(String path, Class<T> type, Duration limit) {
-        return read(send(path, HttpRequest.newBuilder().GET().timeout(limit)), type);
+    <T> T fetch(String path, Class<T> type, Duration timeout) {
+        return read(send(path, HttpRequest.newBuilder().GET().timeout(timeout)), type);
     }
 
     /** Sends a POST request and prints the response. */
-    <T> T post(String path, Class<T> type, Look<T> look) {
-        return show(post(path), type, look);
+    <T> T post(String path, Class<T> type, Printer<T> printer) {
+        return show(post(path), type, printer);
     }
 
     /** Like {@link #post}, for slow operations. They send status 200 early, so the body may still be an error. */
-    <T> T postAndWait(String path, Class<T> type, Look<T> look) {
+    <T> T postAndWait(String path, Class<T> type, Printer<T> printer) {
         byte[] answer = post(path);
-        String refusal = read(answer, Refusal.class).error();
-        if (refusal != null) {
-            throw new CommandFailedException(ExitCode.FAILURE, refusal);
+        String error = read(answer, Refusal.class).error();
+        if (error != null) {
+            throw new CommandFailedException(ExitCode.FAILURE, error);
         }
-        return show(answer, type, look);
+        return show(answer, type, printer);
     }
 
     private byte[] post(String path) {
-        return send(path, HttpRequest.newBuilder().POST(BodyPublishers.noBody()).timeout(ORDER_LIMIT));
+        return send(path, HttpRequest.newBuilder().POST(BodyPublishers.noBody()).timeout(OPERATION_TIMEOUT));
     }
 
     /** Sends a request with any method and an optional JSON body, and prints the response. */
-    <T> T order(String method, String path, Order body, Class<T> type, Look<T> look) {
+    <T> T request(String method, String path, Body body, Class<T> type, Printer<T> printer) {
         HttpRequest.Builder request = HttpRequest.newBuilder()
                 .method(method, BodyPublishers.ofByteArray(body.bytes))
-                .timeout(questionLimit);
+                .timeout(requestTimeout);
         if (body.bytes.length > 0) {
             request.header("Content-Type", "application/json");
         }
-        return show(send(path, request), type, look);
+        return show(send(path, request), type, printer);
     }
 
-    record Order(byte[] bytes) {
+    record Body(byte[] bytes) {
 
-        static final Order NOTHING = new Order(new byte[0]);
+        static final Body NOTHING = new Body(new byte[0]);
 
-        static Order json(Object value) {
-            return new Order(AdminJson.bytes(value));
+        static Body json(Object value) {
+            return new Body(AdminJson.bytes(value));
         }
     }
 
     /** Sends a request and prints nothing unless it fails. */
-    void quietly(String method, String path) {
+    void sendQuietly(String method, String path) {
         send(
                 path,
-                HttpRequest.newBuilder().method(method, BodyPublishers.noBody()).timeout(questionLimit));
+                HttpRequest.newBuilder().method(method, BodyPublishers.noBody()).timeout(requestTimeout));
     }
 
     /** Prints text unless {@code --json} is set. */
-    void say(Consumer<PrintWriter> words) {
+    void printText(Consumer<PrintWriter> text) {
         if (!json) {
             PrintWriter out = command.commandLine().getOut();
-            words.accept(out);
+            text.accept(out);
             out.flush();
         }
     }
 
     /** Prints a message to standard error only if {@code --json} is set. */
-    void sayBesideJson(String words) {
+    void printToErrorIfJson(String text) {
         if (json) {
             PrintWriter err = command.commandLine().getErr();
-            err.println("flare: " + words);
+            err.println("flare: " + text);
             err.flush();
         }
     }
 
     /** Fetches a JSON document and prints it. */
-    void document(String path) {
+    void printDocument(String path) {
         PrintWriter out = command.commandLine().getOut();
-        Text.json(out, send(path, HttpRequest.newBuilder().GET().timeout(questionLimit)));
+        Text.json(out, send(path, HttpRequest.newBuilder().GET().timeout(requestTimeout)));
         out.flush();
     }
 
     /** Prints a response that has already been received. */
-    <T> T show(byte[] answer, Class<T> type, Look<T> look) {
+    <T> T show(byte[] answer, Class<T> type, Printer<T> printer) {
         T read = read(answer, type);
         PrintWriter out = command.commandLine().getOut();
         if (json) {
             Text.json(out, answer);
         } else {
-            look.print(read, out);
+            printer.print(read, out);
         }
         out.flush();
         return read;
     }
 
     /** Prints a response after replacing some of its fields with values from another server. */
-    <T> T show(byte[] answer, Map<String, Object> fields, Class<T> type, Look<T> look) {
+    <T> T show(byte[] answer, Map<String, Object> fields, Class<T> type, Printer<T> printer) {
         try {
-            return show(AdminJson.with(answer, fields), type, look);
+            return show(AdminJson.with(answer, fields), type, printer);
         } catch (IOException e) {
-            throw noAdminPort();
+            throw notAdminApi();
         }
     }
 
     /** Prints a value that was assembled from several responses. */
-    <T> void show(T value, Look<T> look) {
+    <T> void show(T value, Printer<T> printer) {
         PrintWriter out = command.commandLine().getOut();
         if (json) {
             Text.json(out, value);
         } else {
-            look.print(value, out);
+            printer.print(value, out);
         }
         out.flush();
     }
@@ -252,7 +252,7 @@ final class AdminConnection {
     InputStream stream(String method, String path) throws IOException {
         return open(
                 path,
-                HttpRequest.newBuilder().method(method, BodyPublishers.noBody()).timeout(ORDER_LIMIT));
+                HttpRequest.newBuilder().method(method, BodyPublishers.noBody()).timeout(OPERATION_TIMEOUT));
     }
 
     boolean json() {
@@ -260,8 +260,8 @@ final class AdminConnection {
     }
 
     private byte[] send(String path, HttpRequest.Builder request) {
-        ShownProgress shown = new ShownProgress(
-                        command.commandLine().getErr(), "Waiting for the server", !json && ShownProgress.onTerminal())
+        ProgressLine shown = new ProgressLine(
+                        command.commandLine().getErr(), "Waiting for the server", !json && ProgressLine.onTerminal())
                 .ticking();
         try (shown;
                 InputStream answer = open(path, request)) {
@@ -276,11 +276,11 @@ final class AdminConnection {
     private InputStream open(String path, HttpRequest.Builder request) throws IOException {
         HttpClient client = client();
         HttpResponse<InputStream> response = exchange(client, path, request);
-        InputStream answer = new AnswerStream(response.body(), client, admin, SILENCE_LIMIT);
+        InputStream answer = new ResponseStream(response.body(), client, admin, IDLE_TIMEOUT);
         if (response.statusCode() != 200) {
             try (answer) {
                 throw new CommandFailedException(
-                        ExitCode.FAILURE, refusal(response.statusCode(), answer.readNBytes(MAX_REFUSAL_BYTES)));
+                        ExitCode.FAILURE, errorMessage(response.statusCode(), answer.readNBytes(MAX_ERROR_BYTES)));
             }
         }
         return answer;
@@ -288,7 +288,7 @@ final class AdminConnection {
 
     private HttpClient client() {
         return HttpClient.newBuilder()
-                .connectTimeout(questionLimit.compareTo(CONNECT_LIMIT) < 0 ? questionLimit : CONNECT_LIMIT)
+                .connectTimeout(requestTimeout.compareTo(CONNECT_TIMEOUT) < 0 ? requestTimeout : CONNECT_TIMEOUT)
                 .build();
     }
 
@@ -296,29 +296,29 @@ final class AdminConnection {
         if (token != null && !token.isEmpty()) {
             authorize(request, token);
         }
-        HttpRequest asked = request.uri(target(path)).build();
+        HttpRequest built = request.uri(target(path)).build();
         try {
-            return client.send(asked, BodyHandlers.ofInputStream());
+            return client.send(built, BodyHandlers.ofInputStream());
         } catch (HttpConnectTimeoutException e) {
-            throw unreached(e);
+            throw unreachable(e);
         } catch (HttpTimeoutException e) {
             throw new CommandFailedException(
                     ExitCode.UNREACHABLE,
                     admin + " accepted the connection but did not respond within "
-                            + Text.span(asked.timeout().orElseThrow().toSeconds()) + ". Check the server's log.");
+                            + Text.duration(built.timeout().orElseThrow().toSeconds()) + ". Check the server's log.");
         } catch (IOException e) {
-            throw unreached(e);
+            throw unreachable(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailedException(ExitCode.UNREACHABLE, "Interrupted while waiting for " + admin);
         }
     }
 
-    private CommandFailedException unreached(IOException failure) {
-        String why = failure.getMessage() == null ? "connection failed" : failure.getMessage();
+    private CommandFailedException unreachable(IOException failure) {
+        String reason = failure.getMessage() == null ? "connection failed" : failure.getMessage();
         return new CommandFailedException(
                 ExitCode.UNREACHABLE,
-                "Cannot reach a server at " + admin + " (" + why
+                "Cannot reach a server at " + admin + " (" + reason
                         + "). Start one with 'flare server', or give its admin URL with --admin.");
     }
 
@@ -345,7 +345,7 @@ final class AdminConnection {
         }
     }
 
-    private String refusal(int status, byte[] body) {
+    private String errorMessage(int status, byte[] body) {
         try {
             return AdminJson.read(body, Refusal.class).error();
         } catch (IOException e) {
@@ -358,11 +358,11 @@ final class AdminConnection {
         try {
             return AdminJson.read(answer, type);
         } catch (IOException e) {
-            throw noAdminPort();
+            throw notAdminApi();
         }
     }
 
-    private CommandFailedException noAdminPort() {
+    private CommandFailedException notAdminApi() {
         return new CommandFailedException(ExitCode.FAILURE, admin + " is not a Flare admin API.");
     }
 }

@@ -19,18 +19,18 @@ import java.util.Objects;
  */
 final class BackupFile implements Closeable {
 
-    private static final String UNFINISHED = ".partial";
+    private static final String PARTIAL_SUFFIX = ".partial";
 
     private final Path file;
     private final Path partial;
     private final FileChannel channel;
     /** Deletes the temporary file on Ctrl-C, which ends the process without calling {@link #close}. */
-    private final Thread brokenOff = new Thread(this::clear, "backup-file");
+    private final Thread cleanupHook = new Thread(this::deletePartial, "backup-file");
 
     private BackupFile(Path file, Path partial) throws IOException {
         this.file = file;
         this.partial = partial;
-        Runtime.getRuntime().addShutdownHook(brokenOff);
+        Runtime.getRuntime().addShutdownHook(cleanupHook);
         this.channel = FileChannel.open(partial, StandardOpenOption.WRITE);
     }
 
@@ -45,7 +45,7 @@ final class BackupFile implements Closeable {
             throw new CommandFailedException(ExitCode.USAGE, path + " is not a valid file name.");
         }
         // The temporary name is unique, in case two commands write the same file. Temporary files are owner-only.
-        return new BackupFile(file, Files.createTempFile(file.getParent(), file.getFileName() + ".", UNFINISHED));
+        return new BackupFile(file, Files.createTempFile(file.getParent(), file.getFileName() + ".", PARTIAL_SUFFIX));
     }
 
     OutputStream output() {
@@ -53,7 +53,7 @@ final class BackupFile implements Closeable {
     }
 
     /** Gives the file its final name. Throws {@link CommandFailedException} if that name now exists. */
-    void keep() throws IOException {
+    void commit() throws IOException {
         channel.force(true);
         try {
             publish();
@@ -81,13 +81,13 @@ final class BackupFile implements Closeable {
         channel.close();
         Files.deleteIfExists(partial);
         try {
-            Runtime.getRuntime().removeShutdownHook(brokenOff);
+            Runtime.getRuntime().removeShutdownHook(cleanupHook);
         } catch (IllegalStateException e) {
             // The JVM is already shutting down and runs the hook itself.
         }
     }
 
-    private void clear() {
+    private void deletePartial() {
         try {
             Files.deleteIfExists(partial);
         } catch (IOException e) {

@@ -32,7 +32,7 @@ enum BucketSetting {
     }
 
     /** Returns the setting's name on the command line. */
-    String spelling() {
+    String cliName() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
@@ -42,7 +42,7 @@ enum BucketSetting {
     }
 
     /** Returns true if the value is a file name. */
-    boolean isInFile(String value) {
+    boolean isFileName(String value) {
         return switch (this) {
             case POLICY, CORS -> true;
             case LIFECYCLE -> !DAYS.matcher(value).matches();
@@ -78,17 +78,17 @@ enum BucketSetting {
     }
 
     /** Summarizes the document, if possible as a value that {@code flare bucket set} accepts. */
-    String shown(String s3Document) {
+    String summarize(String s3Document) {
         return switch (this) {
-            case VERSIONING -> wordOf(s3Document, "Status", "off");
-            case ENCRYPTION -> shownEncryption(s3Document);
+            case VERSIONING -> firstValue(s3Document, "Status", "off");
+            case ENCRYPTION -> summarizeEncryption(s3Document);
             case LIFECYCLE -> rules(s3Document, "Rule");
-            case OBJECT_LOCK -> shownLock(s3Document);
+            case OBJECT_LOCK -> summarizeLock(s3Document);
             case POLICY -> "set";
             case CORS -> rules(s3Document, "CORSRule");
-            case TAGS -> shownTags(s3Document);
-            case OWNERSHIP -> wordOf(s3Document, "ObjectOwnership", "?");
-            case PUBLIC_ACCESS_BLOCK -> shownPublicAccess(s3Document);
+            case TAGS -> summarizeTags(s3Document);
+            case OWNERSHIP -> firstValue(s3Document, "ObjectOwnership", "?");
+            case PUBLIC_ACCESS_BLOCK -> summarizePublicAccess(s3Document);
         };
     }
 
@@ -105,9 +105,9 @@ enum BucketSetting {
                 + "</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule></ServerSideEncryptionConfiguration>";
     }
 
-    private static String shownEncryption(String document) {
-        boolean blocksCustomerKeys = all(document, "EncryptionType").contains("SSE-C");
-        return wordOf(document, "SSEAlgorithm", "?") + (blocksCustomerKeys ? " (SSE-C is blocked)" : "");
+    private static String summarizeEncryption(String document) {
+        boolean blocksCustomerKeys = elements(document, "EncryptionType").contains("SSE-C");
+        return firstValue(document, "SSEAlgorithm", "?") + (blocksCustomerKeys ? " (SSE-C is blocked)" : "");
     }
 
     private static String lifecycle(String value) {
@@ -133,13 +133,13 @@ enum BucketSetting {
                 + "</ObjectLockConfiguration>";
     }
 
-    private static String shownLock(String document) {
-        List<String> mode = all(document, "Mode");
-        List<String> days = all(document, "Days");
+    private static String summarizeLock(String document) {
+        List<String> mode = elements(document, "Mode");
+        List<String> days = elements(document, "Days");
         return mode.isEmpty()
                 ? "on"
                 : mode.get(0).toLowerCase(Locale.ROOT) + ":"
-                        + (days.isEmpty() ? all(document, "Years").get(0) + "y" : days.get(0) + "d");
+                        + (days.isEmpty() ? elements(document, "Years").get(0) + "y" : days.get(0) + "d");
     }
 
     private static String tags(String value) {
@@ -155,9 +155,9 @@ enum BucketSetting {
                 .collect(Collectors.joining("", "<Tagging><TagSet>", "</TagSet></Tagging>"));
     }
 
-    private static String shownTags(String document) {
-        List<String> keys = all(document, "Key");
-        List<String> values = all(document, "Value");
+    private static String summarizeTags(String document) {
+        List<String> keys = elements(document, "Key");
+        List<String> values = elements(document, "Value");
         List<String> pairs = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             pairs.add(keys.get(i) + "=" + values.get(i));
@@ -175,15 +175,15 @@ enum BucketSetting {
                         "", "<PublicAccessBlockConfiguration>", "</PublicAccessBlockConfiguration>"));
     }
 
-    private static String shownPublicAccess(String document) {
+    private static String summarizePublicAccess(String document) {
         List<String> on = PUBLIC_ACCESS.stream()
-                .filter(name -> all(document, name).contains("true"))
+                .filter(name -> elements(document, name).contains("true"))
                 .toList();
         return on.size() == PUBLIC_ACCESS.size() ? "on" : on.isEmpty() ? "off" : String.join(", ", on);
     }
 
     private static String rules(String document, String element) {
-        int count = all(document, element).size();
+        int count = elements(document, element).size();
         return count + (count == 1 ? " rule" : " rules");
     }
 
@@ -200,15 +200,15 @@ enum BucketSetting {
         return text.stripLeading().startsWith("<") ? text : AwsJson.toXml(root, text);
     }
 
-    private static String wordOf(String document, String element, String otherwise) {
-        return all(document, element).stream()
+    private static String firstValue(String document, String element, String otherwise) {
+        return elements(document, element).stream()
                 .findFirst()
                 .map(word -> word.equals("Enabled") ? "on" : word.equals("Suspended") ? "off" : word)
                 .orElse(otherwise);
     }
 
     /** Returns the text of all such elements. A regex suffices: the server writes no comments or CDATA. */
-    private static List<String> all(String document, String element) {
+    private static List<String> elements(String document, String element) {
         Pattern pattern = Pattern.compile("<" + element + ">(.*?)</" + element + ">", Pattern.DOTALL);
         return pattern.matcher(document)
                 .results()

@@ -57,8 +57,9 @@ final class BucketSettingCommands {
                 server.get(path, BucketSettings.class, BucketSettingCommands::print);
                 return;
             }
-            String name = find(spec, setting).spelling();
-            String document = server.ask(path, BucketSettings.class).documents().get(name);
+            String name = find(spec, setting).cliName();
+            String document =
+                    server.fetch(path, BucketSettings.class).documents().get(name);
             if (document == null) {
                 throw new CommandFailedException(
                         ExitCode.FAILURE, "Bucket " + bucket + " has no " + name + " setting.");
@@ -103,34 +104,34 @@ final class BucketSettingCommands {
         @Override
         public void run() {
             BucketSetting changed = find(spec, setting);
-            String path = PATH + Text.encoded(bucket) + "&setting=" + changed.spelling();
+            String path = PATH + Text.encoded(bucket) + "&setting=" + changed.cliName();
             if (changed.isRemovedBy(value)) {
-                server.order(
+                server.request(
                         "DELETE",
                         path,
-                        AdminConnection.Order.NOTHING,
+                        AdminConnection.Body.NOTHING,
                         BucketSettings.class,
                         BucketSettingCommands::print);
                 return;
             }
             byte[] document = document(changed).getBytes(StandardCharsets.UTF_8);
-            server.order(
+            server.request(
                     "PUT",
                     path,
-                    new AdminConnection.Order(document),
+                    new AdminConnection.Body(document),
                     BucketSettings.class,
                     BucketSettingCommands::print);
         }
 
         private String document(BucketSetting changed) {
             try {
-                return changed.document(changed.isInFile(value) ? DocumentFile.decode(read(spec, value)) : value);
+                return changed.document(changed.isFileName(value) ? DocumentFile.decode(read(spec, value)) : value);
             } catch (IllegalArgumentException e) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        changed.isInFile(value)
+                        changed.isFileName(value)
                                 ? "Cannot parse " + value + ": " + e.getMessage()
-                                : "Invalid value '" + value + "' for " + changed.spelling() + ": expected "
+                                : "Invalid value '" + value + "' for " + changed.cliName() + ": expected "
                                         + changed.allowed(),
                         e);
             }
@@ -140,7 +141,7 @@ final class BucketSettingCommands {
     /** Returns the footer of the help for {@code set}. */
     private static String[] values() {
         return Arrays.stream(BucketSetting.values())
-                .map(each -> String.format("  %-20s %s", each.spelling(), each.allowed()))
+                .map(each -> String.format("  %-20s %s", each.cliName(), each.allowed()))
                 .toArray(String[]::new);
     }
 
@@ -150,21 +151,21 @@ final class BucketSettingCommands {
                 List.of("SETTING", "VALUE"),
                 Arrays.stream(BucketSetting.values())
                         .map(each -> {
-                            String document = settings.documents().get(each.spelling());
-                            return List.of(each.spelling(), document == null ? "-" : each.shown(document));
+                            String document = settings.documents().get(each.cliName());
+                            return List.of(each.cliName(), document == null ? "-" : each.summarize(document));
                         })
                         .toList());
     }
 
     private static BucketSetting find(CommandSpec spec, String name) {
         return Arrays.stream(BucketSetting.values())
-                .filter(each -> each.spelling().equalsIgnoreCase(name))
+                .filter(each -> each.cliName().equalsIgnoreCase(name))
                 .findFirst()
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(),
                         "Unknown setting '" + name + "': expected one of "
                                 + Arrays.stream(BucketSetting.values())
-                                        .map(BucketSetting::spelling)
+                                        .map(BucketSetting::cliName)
                                         .collect(Collectors.joining(", "))
                                 + ". To set a quota, use 'flare bucket quota'."));
     }

@@ -84,8 +84,8 @@ final class ClientConfigCommand implements Callable<Integer> {
     public Integer call() {
         Settings settings = settings();
         S3Settings s3 = settings.s3();
-        URI where = endpoint == null ? ownEndpoint(settings) : parsed(endpoint);
-        boolean below = virtualHost == null ? s3.domain().contains(where.getHost()) : virtualHost;
+        URI url = endpoint == null ? ownEndpoint(settings) : parsed(endpoint);
+        boolean virtualHosted = virtualHost == null ? s3.domain().contains(url.getHost()) : virtualHost;
         String key = accessKey != null ? accessKey : s3.rootAccessKey().orElse(ANY);
         String secret = secret(s3);
         PrintWriter out = command.commandLine().getOut();
@@ -94,7 +94,7 @@ final class ClientConfigCommand implements Callable<Integer> {
                     + (accessKey == null ? " (--show-secret prints it)" : ""));
         }
         out.print(client.text(
-                new ClientTool.Server(where, below, region == null ? s3.region() : region, key, secret, bucket)));
+                new ClientTool.Server(url, virtualHosted, region == null ? s3.region() : region, key, secret, bucket)));
         out.flush();
         return 0;
     }
@@ -115,8 +115,8 @@ final class ClientConfigCommand implements Callable<Integer> {
                 : settings.s3().domain().get(0);
         String scheme = settings.http().tls().isOn() ? "https" : "http";
         int port = settings.http().port();
-        boolean usual = port == (settings.http().tls().isOn() ? 443 : 80);
-        return URI.create(scheme + "://" + host + (usual ? "" : ":" + port));
+        boolean defaultPort = port == (settings.http().tls().isOn() ? 443 : 80);
+        return URI.create(scheme + "://" + host + (defaultPort ? "" : ":" + port));
     }
 
     private URI parsed(String text) {

@@ -47,11 +47,11 @@ final class ClientCredentials {
     @Nullable
     String secretKey() {
         if (secret != null && secretFile != null) {
-            throw wrong("--secret-key and --secret-key-file cannot be used together.");
+            throw usageError("--secret-key and --secret-key-file cannot be used together.");
         }
         boolean given = secret != null || secretFile != null;
         if (given != (accessKey != null)) {
-            throw wrong(
+            throw usageError(
                     given
                             ? "A secret key requires --access-key."
                             : "--access-key " + accessKey
@@ -64,16 +64,16 @@ final class ClientCredentials {
         try {
             String text = file.equals(STDIN) ? SecretFile.read(System.in) : SecretFile.read(Path.of(file));
             if (text.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
-                throw wrong("--secret-key-file " + file + " is too long for a secret key: more than " + MAX_BYTES
+                throw usageError("--secret-key-file " + file + " is too long for a secret key: more than " + MAX_BYTES
                         + " bytes.");
             }
             return text;
         } catch (IOException e) {
-            throw wrong("Cannot read --secret-key-file " + file + ": " + IoReason.of(e));
+            throw usageError("Cannot read --secret-key-file " + file + ": " + IoReason.of(e));
         }
     }
 
-    private ParameterException wrong(String sentence) {
-        return new ParameterException(command.commandLine(), sentence);
+    private ParameterException usageError(String message) {
+        return new ParameterException(command.commandLine(), message);
     }
 }

@@ -51,7 +51,7 @@ final class ClusterCommand implements Runnable {
     private CommandSpec spec;
 
     /** Options shared by all cluster commands. */
-    static final class Place {
+    static final class CommonOptions {
         @Option(
                 names = "--dir",
                 paramLabel = "DIR",
@@ -64,7 +64,7 @@ final class ClusterCommand implements Runnable {
     }
 
     /** Options that define a new cluster. Omit them all to resume an existing cluster unchanged. */
-    static final class Shape {
+    static final class PlanOptions {
         @Option(names = "--api", paramLabel = "N", description = "Number of API nodes (default: 3).")
         private @Nullable Integer api;
 
@@ -125,7 +125,7 @@ final class ClusterCommand implements Runnable {
             return new ClusterPlan(
                     apis,
                     datas,
-                    or(peers, ClusterPlan.usualPeers(apis)),
+                    or(peers, ClusterPlan.defaultPeers(apis)),
                     or(copies, Math.min(datas, DEFAULT_NODES)),
                     or(port, DEFAULT_PORT),
                     or(heap, DEFAULT_HEAP_MEBIBYTES),
@@ -153,10 +153,10 @@ final class ClusterCommand implements Runnable {
                     .toList();
         }
 
-        private static Optional<String> difference(String option, @Nullable Object given, Object there) {
-            return given == null || given.equals(there)
+        private static Optional<String> difference(String option, @Nullable Object given, Object existing) {
+            return given == null || given.equals(existing)
                     ? Optional.empty()
-                    : Optional.of(option + " " + there + ", not " + given);
+                    : Optional.of(option + " " + existing + ", not " + given);
         }
 
         /** Returns the plan with the heap size, settings and JVM options replaced by those given. */
@@ -182,57 +182,57 @@ final class ClusterCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Create or resume the cluster in DIR, and wait until it is ready.")
     int up(
-            @Mixin Place place,
-            @Mixin Shape shape,
+            @Mixin CommonOptions common,
+            @Mixin PlanOptions options,
             @Option(
                             names = "--wait",
                             paramLabel = "SECONDS",
                             defaultValue = DEFAULT_WAIT_SECONDS,
                             description = "Maximum time to wait (default: ${DEFAULT-VALUE}).")
                     int waitSeconds) {
-        return told(() -> {
+        return execute(() -> {
             LocalCluster cluster;
-            try (ShownProgress shown = waiting(place)) {
+            try (ProgressLine progress = progressLine(common)) {
                 cluster = LocalCluster.up(
-                        place.directory,
-                        existing -> existing.map(plan -> resumed(plan, shape, place))
-                                .orElseGet(() -> shape.fresh(
-                                        shape.netns ? Network.separate(place.directory) : Network.LOOPBACK)),
+                        common.directory,
+                        existing -> existing.map(plan -> resumed(plan, options, common))
+                                .orElseGet(() -> options.fresh(
+                                        options.netns ? Network.separate(common.directory) : Network.LOOPBACK)),
                         Duration.ofSeconds(waitSeconds),
-                        watcher(shown));
+                        watcher(progress));
             }
-            return show(place, cluster);
+            return show(common, cluster);
         });
     }
 
-    private static ClusterPlan resumed(ClusterPlan plan, Shape shape, Place place) {
-        List<String> differences = shape.differences(plan);
+    private static ClusterPlan resumed(ClusterPlan plan, PlanOptions options, CommonOptions common) {
+        List<String> differences = options.differences(plan);
         if (!differences.isEmpty()) {
             throw new CommandFailedException(
                     ExitCode.FAILURE,
-                    "A different cluster already exists in " + place.directory + ": it has "
+                    "A different cluster already exists in " + common.directory + ": it has "
                             + String.join("; ", differences) + ". Resume it with 'flare cluster up --dir "
-                            + place.directory + "', or choose another --dir.");
+                            + common.directory + "', or choose another --dir.");
         }
-        return shape.over(plan);
+        return options.over(plan);
     }
 
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
             description = "Show the nodes. Exit with status 1 unless all are ready.")
-    int status(@Mixin Place place) {
-        return told(() -> show(place, LocalCluster.in(place.directory)));
+    int status(@Mixin CommonOptions common) {
+        return execute(() -> show(common, LocalCluster.in(common.directory)));
     }
 
     @Command(name = "kill", mixinStandardHelpOptions = true, description = "Kill nodes with SIGKILL.")
     int kill(
-            @Mixin Place place,
+            @Mixin CommonOptions common,
             @Parameters(paramLabel = "NODE", arity = "1..*", description = NODES) List<String> nodes) {
-        return told(() -> {
-            LocalCluster cluster = LocalCluster.in(place.directory);
+        return execute(() -> {
+            LocalCluster cluster = LocalCluster.in(common.directory);
             cluster.kill(nodes);
-            return done(place, cluster);
+            return done(common, cluster);
         });
     }
 
@@ -241,7 +241,7 @@ final class ClusterCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Start stopped nodes and wait until they are ready.")
     int start(
-            @Mixin Place place,
+            @Mixin CommonOptions common,
             @Parameters(paramLabel = "NODE", arity = "1..*", description = NODES) List<String> nodes,
             @Option(
                             names = "--wait",
@@ -249,12 +249,12 @@ final class ClusterCommand implements Runnable {
                             defaultValue = DEFAULT_WAIT_SECONDS,
                             description = "Maximum time to wait (default: ${DEFAULT-VALUE}).")
                     int waitSeconds) {
-        return told(() -> {
-            LocalCluster cluster = LocalCluster.in(place.directory);
-            try (ShownProgress shown = waiting(place)) {
-                cluster.start(nodes, Duration.ofSeconds(waitSeconds), watcher(shown));
+        return execute(() -> {
+            LocalCluster cluster = LocalCluster.in(common.directory);
+            try (ProgressLine progress = progressLine(common)) {
+                cluster.start(nodes, Duration.ofSeconds(waitSeconds), watcher(progress));
             }
-            return done(place, cluster);
+            return done(common, cluster);
         });
     }
 
@@ -270,15 +270,15 @@ final class ClusterCommand implements Runnable {
             footerHeading = "%nExample for an API node whose disk was wiped:%n",
             footer = {"  flare cluster forget api-3", "  flare cluster up", "  flare raft remove api-3 --even"})
     int forget(
-            @Mixin Place place,
+            @Mixin CommonOptions common,
             @Parameters(paramLabel = "NODE", arity = "1..*", description = NODES) List<String> nodes) {
-        return told(() -> {
-            LocalCluster.in(place.directory).forget(nodes);
+        return execute(() -> {
+            LocalCluster.in(common.directory).forget(nodes);
             PrintWriter out = spec.commandLine().getOut();
-            if (place.json) {
+            if (common.json) {
                 Text.json(out, Map.of("forgotten", nodes));
             } else {
-                out.println("Forgot " + String.join(", ", nodes) + ". 'flare cluster up --dir " + place.directory
+                out.println("Forgot " + String.join(", ", nodes) + ". 'flare cluster up --dir " + common.directory
                         + "' now starts only the other nodes.");
             }
             out.flush();
@@ -290,42 +290,42 @@ final class ClusterCommand implements Runnable {
             name = "down",
             mixinStandardHelpOptions = true,
             description = "Stop all nodes gracefully and keep their data.")
-    int down(@Mixin Place place) {
-        return told(() -> {
-            int stopped = LocalCluster.in(place.directory).down();
+    int down(@Mixin CommonOptions common) {
+        return execute(() -> {
+            int stopped = LocalCluster.in(common.directory).down();
             PrintWriter out = spec.commandLine().getOut();
-            if (place.json) {
+            if (common.json) {
                 Text.json(out, ("{\"stopped\":" + stopped + "}").getBytes(java.nio.charset.StandardCharsets.UTF_8));
             } else {
                 out.println("Stopped " + stopped + " nodes. To resume the cluster, run 'flare cluster up --dir "
-                        + place.directory + "'.");
+                        + common.directory + "'.");
             }
             out.flush();
             return 0;
         });
     }
 
-    private ShownProgress waiting(Place place) {
-        return new ShownProgress(spec.commandLine().getErr(), "Starting", !place.json && ShownProgress.onTerminal());
+    private ProgressLine progressLine(CommonOptions common) {
+        return new ProgressLine(spec.commandLine().getErr(), "Starting", !common.json && ProgressLine.onTerminal());
     }
 
-    private static LocalCluster.Watcher watcher(ShownProgress shown) {
+    private static LocalCluster.Watcher watcher(ProgressLine progress) {
         return (ready, awaited, next) ->
-                shown.show(ready, awaited, () -> ready + " of " + awaited + " nodes are ready, waiting for " + next);
+                progress.show(ready, awaited, () -> ready + " of " + awaited + " nodes are ready, waiting for " + next);
     }
 
     /** Prints the state of the nodes with {@code --json}, and nothing otherwise. */
-    private int done(Place place, LocalCluster cluster) {
-        if (place.json) {
-            show(place, cluster);
+    private int done(CommonOptions common, LocalCluster cluster) {
+        if (common.json) {
+            show(common, cluster);
         }
         return 0;
     }
 
-    private int show(Place place, LocalCluster cluster) {
+    private int show(CommonOptions common, LocalCluster cluster) {
         List<NodeReport> nodes = cluster.status();
         PrintWriter out = spec.commandLine().getOut();
-        if (place.json) {
+        if (common.json) {
             Text.json(out, nodes);
         } else {
             Optional<NodeReport> api = nodes.stream()
@@ -356,7 +356,7 @@ final class ClusterCommand implements Runnable {
                 node.note() == null ? "" : node.note());
     }
 
-    private static int told(Supplier<Integer> action) {
+    private static int execute(Supplier<Integer> action) {
         try {
             return action.get();
         } catch (LocalClusterException e) {

@@ -42,13 +42,13 @@ final class DoctorCommand implements Callable<Integer> {
     }
 
     private void print(DoctorReport report, PrintWriter out) {
-        long sound = report.findings().stream()
+        long passed = report.findings().stream()
                 .filter(finding -> finding.severity() == Severity.OK)
                 .count();
         report.findings().stream()
                 .filter(finding -> all || finding.severity() != Severity.OK)
                 .forEach(finding -> print(finding, out));
-        out.println(report.findings().size() + " checks, " + sound + " passed");
+        out.println(report.findings().size() + " checks, " + passed + " passed");
     }
 
     private static void print(Finding finding, PrintWriter out) {

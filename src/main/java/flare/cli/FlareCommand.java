@@ -57,12 +57,12 @@ public final class FlareCommand implements Runnable {
     /**
      * Builds the command line parser.
      *
-     * @param more additional picocli {@link Command} objects, which are listed first. The server command is passed this
+     * @param extraCommands additional picocli {@link Command} objects, which are listed first. The server command is passed this
      *     way because this package must not depend on it
      */
-    public static CommandLine create(Object... more) {
+    public static CommandLine create(Object... extraCommands) {
         CommandLine line = new CommandLine(new FlareCommand());
-        for (Object command : more) {
+        for (Object command : extraCommands) {
             line.addSubcommand(command);
         }
         line.addSubcommand(StatusCommand.class)
@@ -88,7 +88,7 @@ public final class FlareCommand implements Runnable {
                 .addSubcommand(VersionCommand.class)
                 .addSubcommand(HelpCommand.class);
         everyCommand(line).forEach(command -> command.getCommandSpec().versionProvider(new Version()));
-        line.setParameterExceptionHandler((wrong, words) -> report(wrong));
+        line.setParameterExceptionHandler((error, words) -> report(error));
         line.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command.getErr()));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         return line;
@@ -100,11 +100,11 @@ public final class FlareCommand implements Runnable {
     }
 
     /** Prints the error, suggestions and a pointer to the help. The full usage would push the error off the screen. */
-    private static int report(ParameterException wrong) {
-        CommandLine command = wrong.getCommandLine();
+    private static int report(ParameterException error) {
+        CommandLine command = error.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println("flare: " + wrong.getMessage());
-        UnmatchedArgumentException.printSuggestions(wrong, err);
+        err.println("flare: " + error.getMessage());
+        UnmatchedArgumentException.printSuggestions(error, err);
         err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
         err.flush();
         return ExitCode.USAGE;

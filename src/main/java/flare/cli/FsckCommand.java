@@ -95,8 +95,8 @@ final class FsckCommand implements Callable<Integer> {
         PrintWriter terminal = spec.commandLine().getErr();
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(
                         server.stream("POST", repair ? DISKS + "/repair" : DISKS), StandardCharsets.UTF_8));
-                ShownProgress progress =
-                        new ShownProgress(terminal, "Comparing", !server.json() && ShownProgress.onTerminal())) {
+                ProgressLine progress =
+                        new ProgressLine(terminal, "Comparing", !server.json() && ProgressLine.onTerminal())) {
             for (String line = next(lines); line != null; line = next(lines)) {
                 byte[] json = line.getBytes(StandardCharsets.UTF_8);
                 DiskComparison soFar = server.read(json, DiskComparison.class);

@@ -46,13 +46,13 @@ import picocli.CommandLine.Spec;
 final class MetadataCommand implements Runnable {
 
     private static final String EXPORT = "/admin/metadata/export";
-    private static final String STANDARD = "-";
+    private static final String STDIO = "-";
 
     @Spec
     private CommandSpec spec;
 
     /** The summary of a backup, which is also printed as JSON. */
-    record Shown(
+    record BackupSummary(
             String cluster,
             int epoch,
             int featureLevel,
@@ -63,8 +63,8 @@ final class MetadataCommand implements Runnable {
             int files,
             long bytes) {
 
-        static Shown of(BackupReport report) {
-            return new Shown(
+        static BackupSummary of(BackupReport report) {
+            return new BackupSummary(
                     report.header().cluster().toString(),
                     report.header().epoch(),
                     report.header().featureLevel(),
@@ -93,11 +93,11 @@ final class MetadataCommand implements Runnable {
     void export(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "FILE", description = "Output file, or - for standard output.") String file) {
-        boolean standard = file.equals(STANDARD);
+        boolean standard = file.equals(STDIO);
         CommandSpec command = subcommand("export");
         BackupReport report;
-        try (ShownProgress progress = new ShownProgress(
-                command.commandLine().getErr(), "Exporting", !server.json() && ShownProgress.onTerminal())) {
+        try (ProgressLine progress = new ProgressLine(
+                command.commandLine().getErr(), "Exporting", !server.json() && ProgressLine.onTerminal())) {
             report = standard ? exportToOutput(server, progress) : exportTo(server, Path.of(file), progress);
         }
         PrintWriter out = standard
@@ -135,10 +135,10 @@ final class MetadataCommand implements Runnable {
 
     private static boolean hasEncrypted(AdminConnection server) {
         try {
-            return !server.ask(KeyAdministration.STATUS, EncryptionStatus.class)
+            return !server.fetch(KeyAdministration.STATUS, EncryptionStatus.class)
                     .masterKeys()
                     .isEmpty();
-        } catch (CommandFailedException older) {
+        } catch (CommandFailedException unsupported) {
             return false;
         }
     }
@@ -152,8 +152,8 @@ final class MetadataCommand implements Runnable {
             @Parameters(paramLabel = "FILE", description = "Backup file, or - for standard input.") String file) {
         CommandSpec command = subcommand("verify");
         try (InputStream in =
-                file.equals(STANDARD) ? new FileInputStream(FileDescriptor.in) : Files.newInputStream(Path.of(file))) {
-            print(command.commandLine().getOut(), json, BackupReader.read(in, BackupReader.NOWHERE), file);
+                file.equals(STDIO) ? new FileInputStream(FileDescriptor.in) : Files.newInputStream(Path.of(file))) {
+            print(command.commandLine().getOut(), json, BackupReader.read(in, BackupReader.DISCARD), file);
         } catch (BackupException e) {
             throw new CommandFailedException(ExitCode.FAILURE, file + ": " + e.getMessage());
         } catch (IOException e) {
@@ -243,22 +243,22 @@ final class MetadataCommand implements Runnable {
         out.flush();
     }
 
-    private static BackupReport exportTo(AdminConnection server, Path file, ShownProgress progress) {
+    private static BackupReport exportTo(AdminConnection server, Path file, ProgressLine progress) {
         try (BackupFile target = BackupFile.create(file);
                 InputStream in = server.stream("GET", EXPORT)) {
             BackupReport report =
-                    BackupReader.read(new CopyingInput(in, target.output(), progress), BackupReader.NOWHERE);
-            target.keep();
+                    BackupReader.read(new CopyingInput(in, target.output(), progress), BackupReader.DISCARD);
+            target.commit();
             return report;
         } catch (IOException e) {
             throw failed(file + " was not written", e);
         }
     }
 
-    private static BackupReport exportToOutput(AdminConnection server, ShownProgress progress) {
+    private static BackupReport exportToOutput(AdminConnection server, ProgressLine progress) {
         try (InputStream in = server.stream("GET", EXPORT);
                 FileOutputStream out = new FileOutputStream(FileDescriptor.out)) {
-            return BackupReader.read(new CopyingInput(in, out, progress), BackupReader.NOWHERE);
+            return BackupReader.read(new CopyingInput(in, out, progress), BackupReader.DISCARD);
         } catch (IOException e) {
             throw failed("The output is not a valid backup", e);
         }
@@ -275,15 +275,15 @@ final class MetadataCommand implements Runnable {
     }
 
     private static void print(PrintWriter out, boolean json, BackupReport report, String name) {
-        Shown shown = Shown.of(report);
+        BackupSummary summary = BackupSummary.of(report);
         if (json) {
-            Text.json(out, shown);
+            Text.json(out, summary);
         } else {
-            out.println(name + " is valid: " + shown.files() + " files, " + Text.bytes(shown.bytes()));
-            out.println("cluster   " + shown.cluster() + ", epoch " + shown.epoch() + ", feature level "
-                    + shown.featureLevel());
-            out.println("state     up to log entry " + shown.index() + " of term " + shown.term());
-            out.println("created   " + shown.taken() + " by Flare " + shown.version());
+            out.println(name + " is valid: " + summary.files() + " files, " + Text.bytes(summary.bytes()));
+            out.println("cluster   " + summary.cluster() + ", epoch " + summary.epoch() + ", feature level "
+                    + summary.featureLevel());
+            out.println("state     up to log entry " + summary.index() + " of term " + summary.term());
+            out.println("created   " + summary.taken() + " by Flare " + summary.version());
         }
         out.flush();
     }

@@ -72,8 +72,8 @@ final class NodeCommand implements Runnable {
         server.post(
                 "/admin/nodes/add?url=" + Text.encoded(url) + "&zone=" + Text.encoded(zone) + "&weight=" + weight,
                 NodeStatus.class,
-                (node, out) ->
-                        out.println("Node " + node.id() + " at " + node.url() + " is " + node.state() + place(node)));
+                (node, out) -> out.println(
+                        "Node " + node.id() + " at " + node.url() + " is " + node.state() + describePlacement(node)));
     }
 
     @Command(
@@ -96,12 +96,12 @@ final class NodeCommand implements Runnable {
             query.add("weight=" + weight);
         }
         server.post(
-                "/admin/nodes/" + allowed(id) + "/place?" + String.join("&", query),
+                "/admin/nodes/" + checkId(id) + "/place?" + String.join("&", query),
                 NodeStatus.class,
-                (node, out) -> out.println("Node " + node.id() + " is" + place(node)));
+                (node, out) -> out.println("Node " + node.id() + " is" + describePlacement(node)));
     }
 
-    private static String place(NodeStatus node) {
+    private static String describePlacement(NodeStatus node) {
         return (node.zone().isEmpty() ? " in no zone" : " in zone " + node.zone()) + ", weight " + node.weight();
     }
 
@@ -122,7 +122,7 @@ final class NodeCommand implements Runnable {
                                     "Wait until the node has no copies. Exit with status 1 if they cannot be moved.")
                     boolean wait) {
         if (wait) {
-            server.quietly("POST", path(id, NodeState.DRAINING, force));
+            server.sendQuietly("POST", path(id, NodeState.DRAINING, force));
             new ProgressPoller(server, spec.commandLine().getErr())
                     .until(
                             "/admin/nodes",
@@ -130,7 +130,7 @@ final class NodeCommand implements Runnable {
                             nodes -> node(nodes, id).copies(),
                             nodes -> node(nodes, id).copies() + " copies are left on node " + id);
         }
-        move(server, id, NodeState.DRAINING, force);
+        setState(server, id, NodeState.DRAINING, force);
     }
 
     /** Finds the node that is being drained. Throws if the drain cannot finish. */
@@ -154,7 +154,7 @@ final class NodeCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Make a node accept new copies again.")
     void undrain(@Mixin AdminConnection server, @Parameters(paramLabel = "ID", description = NUMBER) int id) {
-        move(server, id, NodeState.ACTIVE, false);
+        setState(server, id, NodeState.ACTIVE, false);
     }
 
     @Command(
@@ -172,7 +172,7 @@ final class NodeCommand implements Runnable {
                                     + "would be lost. Repair still waits until at most a third of the nodes "
                                     + "are lost.")
                     boolean force) {
-        move(server, id, NodeState.LOST, force);
+        setState(server, id, NodeState.LOST, force);
     }
 
     @Command(
@@ -180,13 +180,13 @@ final class NodeCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Remove a node permanently. Fails while it has copies, including copies that await deletion.")
     void remove(@Mixin AdminConnection server, @Parameters(paramLabel = "ID", description = NUMBER) int id) {
-        move(server, id, NodeState.REMOVED, false);
+        setState(server, id, NodeState.REMOVED, false);
     }
 
-    private void move(AdminConnection server, int id, NodeState state, boolean force) {
+    private void setState(AdminConnection server, int id, NodeState state, boolean force) {
         server.post(path(id, state, force), NodeStatus.class, (node, out) -> {
             out.println("Node " + node.id() + " is " + node.state() + " and holds " + node.copies() + " copies"
-                    + next(node));
+                    + nextStep(node));
             if (node.stuck() != null) {
                 out.println("WARNING   " + node.stuck());
             }
@@ -194,18 +194,18 @@ final class NodeCommand implements Runnable {
     }
 
     private String path(int id, NodeState state, boolean force) {
-        return "/admin/nodes/" + allowed(id) + "/" + state.name().toLowerCase(Locale.ROOT)
+        return "/admin/nodes/" + checkId(id) + "/" + state.name().toLowerCase(Locale.ROOT)
                 + (force ? "?force=true" : "");
     }
 
-    private static String next(NodeStatus node) {
+    private static String nextStep(NodeStatus node) {
         return node.state().equals(NodeState.DRAINING.name().toLowerCase(Locale.ROOT))
                 ? ". Follow the progress with 'flare status', and run 'flare node remove " + node.id()
                         + "' when it has none."
                 : "";
     }
 
-    private int allowed(int id) {
+    private int checkId(int id) {
         if (id < 1 || id > MAX_ID) {
             throw new ParameterException(
                     spec.commandLine(), "Invalid node id " + id + ". See 'flare node list' for the ids.");

@@ -36,7 +36,7 @@ final class ObjectCommand implements Runnable {
     private static final int VERIFIED_PAGE = 16;
 
     /** The timeout for a verified page. The server allows a minute per copy and checks half a page at a time. */
-    private static final Duration VERIFIED_LIMIT = Duration.ofMinutes(3);
+    private static final Duration VERIFY_TIMEOUT = Duration.ofMinutes(3);
 
     @Spec
     private CommandSpec spec;
@@ -80,11 +80,11 @@ final class ObjectCommand implements Runnable {
         Pieces pieces = new Pieces(next -> {
             String page = next == null ? path : path + "&from=" + next;
             return verify
-                    ? server.ask(page, LocatedObject.class, VERIFIED_LIMIT)
-                    : server.ask(page, LocatedObject.class);
+                    ? server.fetch(page, LocatedObject.class, VERIFY_TIMEOUT)
+                    : server.fetch(page, LocatedObject.class);
         });
         server.show(Located.of(pieces), ObjectCommand::print);
-        return pieces.whole ? 0 : ExitCode.FAILURE;
+        return pieces.intact ? 0 : ExitCode.FAILURE;
     }
 
     private interface Pages {
@@ -99,7 +99,7 @@ final class ObjectCommand implements Runnable {
         private LocatedObject page;
         private Iterator<Piece> left;
         /** True while every piece so far has a copy and no copy has failed verification. */
-        private boolean whole = true;
+        private boolean intact = true;
 
         private Pieces(Pages pages) {
             this.pages = pages;
@@ -128,7 +128,7 @@ final class ObjectCommand implements Runnable {
                 throw new NoSuchElementException("No more pieces");
             }
             Piece piece = left.next();
-            whole &= isWhole(piece);
+            intact &= isIntact(piece);
             return piece;
         }
     }
@@ -158,7 +158,7 @@ final class ObjectCommand implements Runnable {
         }
     }
 
-    private static boolean isWhole(Piece piece) {
+    private static boolean isIntact(Piece piece) {
         return piece.chunk() == null
                 || (piece.copies().stream().anyMatch(copy -> copy.state().equals("located"))
                         && piece.copies().stream()

@@ -9,11 +9,11 @@ import java.util.function.ToLongFunction;
 /** Polls background work until it is done, and shows its progress on a terminal. */
 final class ProgressPoller {
 
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     /** The limit of consecutive failed polls. It allows time for a leader election. */
     private static final int MAX_FAILURES = 60;
     /** Work that makes no progress for this long is considered stuck. */
-    private static final Duration STANDSTILL = Duration.ofHours(1);
+    private static final Duration STALL_TIMEOUT = Duration.ofHours(1);
 
     private final AdminConnection server;
     private final PrintWriter terminal;
@@ -31,37 +31,36 @@ final class ProgressPoller {
      * @param progress describes the progress
      */
     <T> void until(String path, Class<T> type, ToLongFunction<T> left, Function<T, String> progress) {
-        try (ShownProgress shown =
-                new ShownProgress(terminal, "Waiting", !server.json() && ShownProgress.onTerminal())) {
-            Optional<T> now = ask(path, type);
+        try (ProgressLine line = new ProgressLine(terminal, "Waiting", !server.json() && ProgressLine.onTerminal())) {
+            Optional<T> now = poll(path, type);
             long last = -1;
-            long most = 0;
-            long movedNanos = System.nanoTime();
+            long total = 0;
+            long lastProgressNanos = System.nanoTime();
             while (now.isEmpty() || left.applyAsLong(now.get()) != 0) {
                 long leftNow = now.map(left::applyAsLong).orElse(last);
-                most = Math.max(most, leftNow);
+                total = Math.max(total, leftNow);
                 if (now.isPresent()) {
                     T state = now.get();
-                    shown.show(most - leftNow, most, () -> progress.apply(state));
+                    line.show(total - leftNow, total, () -> progress.apply(state));
                 }
                 if (leftNow != last) {
                     last = leftNow;
-                    movedNanos = System.nanoTime();
-                } else if (System.nanoTime() - movedNanos > STANDSTILL.toNanos()) {
+                    lastProgressNanos = System.nanoTime();
+                } else if (System.nanoTime() - lastProgressNanos > STALL_TIMEOUT.toNanos()) {
                     throw new CommandFailedException(
                             ExitCode.FAILURE,
                             "No progress for an hour (" + now.map(progress).orElse("no response")
                                     + "). Check 'flare status'. The work continues in the background.");
                 }
                 pause();
-                now = ask(path, type);
+                now = poll(path, type);
             }
         }
     }
 
-    private <T> Optional<T> ask(String path, Class<T> type) {
+    private <T> Optional<T> poll(String path, Class<T> type) {
         try {
-            Optional<T> now = Optional.of(server.ask(path, type));
+            Optional<T> now = Optional.of(server.fetch(path, type));
             failures = 0;
             return now;
         } catch (CommandFailedException e) {
@@ -75,7 +74,7 @@ final class ProgressPoller {
 
     private static void pause() {
         try {
-            Thread.sleep(PAUSE.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailedException(ExitCode.FAILURE, "Interrupted. The work continues in the background.");

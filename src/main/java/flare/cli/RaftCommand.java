@@ -95,9 +95,9 @@ final class RaftCommand implements Runnable {
         post(server, "transfer", query(peer == null ? List.of() : List.of(peer), false));
     }
 
-    private static void post(AdminConnection server, String order, List<String> query) {
+    private static void post(AdminConnection server, String action, List<String> query) {
         String parameters = query.isEmpty() ? "" : "?" + String.join("&", query);
-        server.post("/admin/raft/" + order + parameters, RaftPeerStatus[].class, RaftCommand::print);
+        server.post("/admin/raft/" + action + parameters, RaftPeerStatus[].class, RaftCommand::print);
     }
 
     private static List<String> query(List<String> peers, boolean even) {

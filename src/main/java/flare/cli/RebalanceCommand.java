@@ -56,7 +56,7 @@ final class RebalanceCommand implements Runnable {
             server.post(PATH + "/start", RebalanceStatus.class, RebalanceCommand::print);
             return 0;
         }
-        server.quietly("POST", PATH + "/start");
+        server.sendQuietly("POST", PATH + "/start");
         new ProgressPoller(server, spec.commandLine().getErr())
                 .until(
                         PATH,

@@ -59,7 +59,7 @@ final class ScrubCommand implements Runnable {
             post(server, "start");
             return 0;
         }
-        server.quietly("POST", PATH + "/start");
+        server.sendQuietly("POST", PATH + "/start");
         new ProgressPoller(server, spec.commandLine().getErr())
                 .until(
                         PATH,
@@ -87,8 +87,8 @@ final class ScrubCommand implements Runnable {
         post(server, "resume");
     }
 
-    private static void post(AdminConnection server, String order) {
-        server.post(PATH + "/" + order, ScrubStatus.class, ScrubCommand::print);
+    private static void post(AdminConnection server, String action) {
+        server.post(PATH + "/" + action, ScrubStatus.class, ScrubCommand::print);
     }
 
     private static long left(ScrubStatus now) {

@@ -71,9 +71,9 @@ final class SpaceCommand implements Runnable {
                                 Integer.toString(node.id()),
                                 Text.bytes(node.copyBytes()),
                                 Text.bytes(node.freedBytes()),
-                                heard(node.trashBytes()),
-                                heard(node.freeBytes()),
-                                heard(node.totalBytes())))
+                                bytesOrUnknown(node.trashBytes()),
+                                bytesOrUnknown(node.freeBytes()),
+                                bytesOrUnknown(node.totalBytes())))
                         .toList());
         out.println();
         boolean counted = space.totals().counted();
@@ -122,7 +122,7 @@ final class SpaceCommand implements Runnable {
                 + totals.room().copies());
     }
 
-    private static String heard(long bytes) {
+    private static String bytesOrUnknown(long bytes) {
         return bytes < 0 ? "?" : Text.bytes(bytes);
     }
 }

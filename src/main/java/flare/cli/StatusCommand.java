@@ -52,15 +52,15 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        byte[] answer = server.ask("/admin/status");
-        Work work = work(server.read(answer, Status.class));
-        Status status = server.show(answer, work.fields(), Status.class, this::print);
+        byte[] response = server.fetch("/admin/status");
+        Work work = work(server.read(response, Status.class));
+        Status status = server.show(response, work.fields(), Status.class, this::print);
         work.unknown.ifPresent(why -> {
-            server.say(out -> {
+            server.printText(out -> {
                 out.println();
                 out.println(UNKNOWN + why);
             });
-            server.sayBesideJson(UNKNOWN + why);
+            server.printToErrorIfJson(UNKNOWN + why);
         });
         boolean alarmed = work.workers.stream().anyMatch(worker -> worker.alarm() != null);
         if (alarmed || !problems(status).isEmpty()) {
@@ -134,7 +134,7 @@ final class StatusCommand implements Callable<Integer> {
             Optional<AdminConnection> leader = server.to(leaderUrl);
             if (leader.isPresent()) {
                 List<WorkerStatus> workers =
-                        leader.get().ask("/admin/status", Status.class).workers();
+                        leader.get().fetch("/admin/status", Status.class).workers();
                 return new Work(Stream.concat(workers.stream(), own.stream()).toList(), Optional.empty());
             }
         } catch (CommandFailedException e) {
@@ -170,7 +170,7 @@ final class StatusCommand implements Callable<Integer> {
                                 Long.toString(worker.done()),
                                 worker.left() < 0 ? "?" : Long.toString(worker.left()),
                                 String.format(Locale.ROOT, "%.1f", worker.perSecond()),
-                                worker.secondsLeft() == null ? "" : Text.span(worker.secondsLeft()),
+                                worker.secondsLeft() == null ? "" : Text.duration(worker.secondsLeft()),
                                 worker.alarm() == null ? worker.note() : "ALARM: " + worker.alarm()))
                         .toList());
     }

@@ -100,7 +100,7 @@ final class Text {
         }
     }
 
-    static String span(long seconds) {
+    static String duration(long seconds) {
         return Durations.format(Duration.ofSeconds(seconds));
     }
 

@@ -4,7 +4,7 @@ import flare.admin.json.IssuedKey;
 import flare.admin.json.NewUser;
 import flare.admin.json.UserList;
 import flare.admin.json.UserStatus;
-import flare.cli.AdminConnection.Order;
+import flare.cli.AdminConnection.Body;
 import java.io.PrintWriter;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +60,7 @@ final class UserCommand implements Runnable {
     void add(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = NAME) String name,
-            @Mixin ClientCredentials pair,
+            @Mixin ClientCredentials credentials,
             @Option(
                             names = "--id",
                             paramLabel = "HEX",
@@ -86,10 +86,10 @@ final class UserCommand implements Runnable {
                             description = "Attach a built-in policy, such as readwrite or readonly. May be repeated.")
                     @Nullable
                     List<String> policies) {
-        NewUser user = new NewUser(id, displayName, email, pair.accessKey(), pair.secretKey());
-        server.order("PUT", path(name), Order.json(user), IssuedKey.class, UserCommand::print);
+        NewUser user = new NewUser(id, displayName, email, credentials.accessKey(), credentials.secretKey());
+        server.request("PUT", path(name), Body.json(user), IssuedKey.class, UserCommand::print);
         for (String policy : policies == null ? List.<String>of() : policies) {
-            server.quietly("PUT", path(name) + "/policies/" + segment(policy));
+            server.sendQuietly("PUT", path(name) + "/policies/" + segment(policy));
         }
     }
 
@@ -103,10 +103,10 @@ final class UserCommand implements Runnable {
 
     @Command(name = "list", mixinStandardHelpOptions = true, description = "List the users.")
     void list(@Mixin AdminConnection server) {
-        UserList page = server.ask(USERS, UserList.class);
+        UserList page = server.fetch(USERS, UserList.class);
         List<UserStatus> all = new ArrayList<>(page.users());
         while (page.next() != null) {
-            page = server.ask(USERS + "?after=" + segment(page.next()), UserList.class);
+            page = server.fetch(USERS + "?after=" + segment(page.next()), UserList.class);
             all.addAll(page.users());
         }
         server.show(new UserList(all, null), (users, out) -> print(users.users(), out));
@@ -165,10 +165,10 @@ final class UserCommand implements Runnable {
             description = "Remove a user with all keys and policies. The user's buckets and objects remain, owned"
                     + " by the same canonical id.")
     void remove(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
-        server.order(
+        server.request(
                 "DELETE",
                 path(name),
-                Order.NOTHING,
+                Body.NOTHING,
                 UserStatus.class,
                 (user, out) -> out.println(
                         "Removed user " + user.name() + ". Its buckets and objects are still owned by " + user.id()));
@@ -176,7 +176,7 @@ final class UserCommand implements Runnable {
 
     @Command(name = "enable", mixinStandardHelpOptions = true, description = "Enable a disabled user.")
     void enable(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
-        turn(server, name, "enable");
+        setEnabled(server, name, "enable");
     }
 
     @Command(
@@ -184,14 +184,14 @@ final class UserCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Disable a user. All of the user's access keys stop working immediately.")
     void disable(@Mixin AdminConnection server, @Parameters(paramLabel = "NAME", description = NAME) String name) {
-        turn(server, name, "disable");
+        setEnabled(server, name, "disable");
     }
 
-    private static void turn(AdminConnection server, String name, String order) {
-        server.order(
+    private static void setEnabled(AdminConnection server, String name, String action) {
+        server.request(
                 "PUT",
-                path(name) + "/" + order,
-                Order.NOTHING,
+                path(name) + "/" + action,
+                Body.NOTHING,
                 UserStatus.class,
                 (user, out) -> out.println("User " + user.name() + " is " + (user.enabled() ? "enabled" : "disabled")));
     }

@@ -3,7 +3,7 @@ package flare.cli;
 import flare.admin.json.IssuedKey;
 import flare.admin.json.NewKey;
 import flare.admin.json.UserStatus;
-import flare.cli.AdminConnection.Order;
+import flare.cli.AdminConnection.Body;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,11 +42,11 @@ final class UserKeyCommand implements Runnable {
     void add(
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
-            @Mixin ClientCredentials pair) {
-        server.order(
+            @Mixin ClientCredentials credentials) {
+        server.request(
                 "POST",
                 UserCommand.path(name) + "/keys",
-                Order.json(new NewKey(pair.accessKey(), pair.secretKey())),
+                Body.json(new NewKey(credentials.accessKey(), credentials.secretKey())),
                 IssuedKey.class,
                 UserCommand::print);
     }
@@ -82,11 +82,11 @@ final class UserKeyCommand implements Runnable {
     }
 
     private static void change(
-            AdminConnection server, String method, String name, String key, String order, String done) {
-        server.order(
+            AdminConnection server, String method, String name, String key, String action, String done) {
+        server.request(
                 method,
-                UserCommand.path(name) + "/keys/" + UserCommand.segment(key) + order,
-                Order.NOTHING,
+                UserCommand.path(name) + "/keys/" + UserCommand.segment(key) + action,
+                Body.NOTHING,
                 UserStatus.class,
                 (user, out) -> out.println("Access key " + key + " of user " + user.name() + " is " + done));
     }

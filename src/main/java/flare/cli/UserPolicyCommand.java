@@ -1,7 +1,7 @@
 package flare.cli;
 
 import flare.admin.json.UserStatus;
-import flare.cli.AdminConnection.Order;
+import flare.cli.AdminConnection.Body;
 import flare.io.IoReason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +56,7 @@ final class UserPolicyCommand implements Runnable {
                                     + "policy named POLICY).")
                     @Nullable
                     String file) {
-        Order document = file == null ? Order.NOTHING : new Order(read(file));
+        Body document = file == null ? Body.NOTHING : new Body(read(file));
         for (String warning :
                 change(server, "PUT", name, policy, document, "set").warnings()) {
             spec.commandLine().getErr().println("flare: warning: policy " + policy + ": " + warning);
@@ -93,7 +93,7 @@ final class UserPolicyCommand implements Runnable {
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
             @Parameters(paramLabel = "POLICY", description = POLICY) String policy) {
-        server.document(path(name, policy));
+        server.printDocument(path(name, policy));
     }
 
     @Command(
@@ -104,12 +104,12 @@ final class UserPolicyCommand implements Runnable {
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
             @Parameters(paramLabel = "POLICY", description = POLICY) String policy) {
-        change(server, "DELETE", name, policy, Order.NOTHING, "removed");
+        change(server, "DELETE", name, policy, Body.NOTHING, "removed");
     }
 
     private static UserStatus change(
-            AdminConnection server, String method, String name, String policy, Order document, String done) {
-        return server.order(
+            AdminConnection server, String method, String name, String policy, Body document, String done) {
+        return server.request(
                 method,
                 path(name, policy),
                 document,

@@ -33,7 +33,7 @@ public record HttpSettings(
 
     public HttpSettings {
         Allowed.port("port", port);
-        if (publicUrl.filter(url -> !isOfHost(url)).isPresent()) {
+        if (publicUrl.filter(url -> !isOrigin(url)).isPresent()) {
             throw new NotAllowedException(
                     "public-url",
                     publicUrl.get(),
@@ -57,7 +57,7 @@ public record HttpSettings(
     }
 
     /** A path prefix is not allowed: signatures cover the path, so it would invalidate every presigned URL. */
-    private static boolean isOfHost(URI url) {
+    private static boolean isOrigin(URI url) {
         boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
         return http
                 && url.getHost() != null

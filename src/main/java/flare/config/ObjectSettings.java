@@ -34,7 +34,7 @@ public record ObjectSettings(
     public static final ByteSize MIN_DOWNLOAD_MEMORY = ByteSize.mebibytes(32);
 
     /** The heap that is reserved for the server's own use. */
-    private static final ByteSize BESIDE_CLIENTS = ByteSize.mebibytes(48);
+    private static final ByteSize SERVER_HEAP = ByteSize.mebibytes(48);
 
     public enum Etag {
         MD5,
@@ -81,7 +81,7 @@ public record ObjectSettings(
     }
 
     /** Returns the memory budget for connections, uploads and downloads together. It exceeds the download budget. */
-    public ByteSize roomForClients() {
+    public ByteSize clientBudget() {
         return new ByteSize(Math.max(heapForClients(), roomForDownloads().bytes() + MIN_UPLOAD_MEMORY.bytes()));
     }
 
@@ -93,6 +93,6 @@ public record ObjectSettings(
 
     /** Assumes that the garbage collector can use three quarters of the heap for long-lived objects. */
     private static long heapForClients() {
-        return Runtime.getRuntime().maxMemory() / 4 * 3 - BESIDE_CLIENTS.bytes();
+        return Runtime.getRuntime().maxMemory() / 4 * 3 - SERVER_HEAP.bytes();
     }
 }

@@ -30,7 +30,7 @@ final class RecordBinder {
     }
 
     <T extends Record> T bind(Config block, Class<T> type) {
-        refuseUnknownKeys(block, type, root);
+        rejectUnknownKeys(block, type, root);
         return bindAt(block, type, root);
     }
 
@@ -44,7 +44,8 @@ final class RecordBinder {
             return constructor(type).newInstance(values);
         } catch (InvocationTargetException e) {
             if (e.getCause() instanceof NotAllowedException notAllowed) {
-                throw refusal(block, path, notAllowed.key(), keys(type).get(notAllowed.key()), notAllowed.allowed());
+                throw invalidValue(
+                        block, path, notAllowed.key(), keys(type).get(notAllowed.key()), notAllowed.allowed());
             }
             throw new IllegalStateException("Cannot instantiate " + type, e);
         } catch (ReflectiveOperationException e) {
@@ -75,42 +76,42 @@ final class RecordBinder {
             throw new InvalidSettingException(
                     path + "." + key + " is not set: expected " + ValueReader.allowed(component.getGenericType()));
         } catch (ConfigException | IllegalArgumentException e) {
-            throw refusal(block, path, key, component, ValueReader.allowed(component.getGenericType()));
+            throw invalidValue(block, path, key, component, ValueReader.allowed(component.getGenericType()));
         }
     }
 
-    private static InvalidSettingException refusal(
+    private static InvalidSettingException invalidValue(
             Config block, String path, String key, @Nullable RecordComponent component, String allowed) {
         boolean secret = component != null && component.isAnnotationPresent(Secret.class);
         return notAllowed(
-                path + "." + key, secret ? "(not shown)" : written(block.root().get(key)), allowed);
+                path + "." + key, secret ? "(not shown)" : render(block.root().get(key)), allowed);
     }
 
     private static InvalidSettingException notAllowed(String fullKey, String value, String allowed) {
         return new InvalidSettingException(fullKey + " = " + value + " is not allowed: expected " + allowed);
     }
 
-    private static String written(@Nullable ConfigValue value) {
+    private static String render(@Nullable ConfigValue value) {
         return value == null ? "null" : value.render(ConfigRenderOptions.concise());
     }
 
-    private void refuseUnknownKeys(Config block, Class<?> type, String path) {
+    private void rejectUnknownKeys(Config block, Class<?> type, String path) {
         Map<String, RecordComponent> known = keys(type);
         for (Map.Entry<String, ConfigValue> entry : block.root().entrySet()) {
             String key = entry.getKey();
             RecordComponent component = known.get(key);
             if (component == null) {
                 String hint = Spelling.closest(key, known.keySet())
-                        .map(meant -> "did you mean " + meant + "?")
+                        .map(intended -> "did you mean " + intended + "?")
                         .orElseGet(() -> "valid keys here are: "
                                 + known.keySet().stream().sorted().collect(Collectors.joining(", ")));
                 throw new InvalidSettingException("Unknown setting " + path + "." + key + "; " + hint);
             }
             if (isBlock(component)) {
                 if (!(entry.getValue() instanceof ConfigObject nested)) {
-                    throw notAllowed(path + "." + key, written(entry.getValue()), "a block of settings { … }");
+                    throw notAllowed(path + "." + key, render(entry.getValue()), "a block of settings { … }");
                 }
-                refuseUnknownKeys(nested.toConfig(), component.getType(), path + "." + key);
+                rejectUnknownKeys(nested.toConfig(), component.getType(), path + "." + key);
             }
         }
     }

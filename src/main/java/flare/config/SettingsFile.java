@@ -68,16 +68,16 @@ public final class SettingsFile {
         try {
             written = ConfigFactory.parseFile(file.toFile());
         } catch (ConfigException e) {
-            refuseLineEndings(file, LONE_CR);
+            rejectLineEndings(file, LONE_CR);
             return List.of();
         }
         if (!file.toString().matches(".*\\.(json|properties)")) {
-            refuseLineEndings(file, SETTING_IN_COMMENT);
+            rejectLineEndings(file, SETTING_IN_COMMENT);
         }
         return checkPlacement(written);
     }
 
-    private static void refuseLineEndings(Path file, Pattern symptom) {
+    private static void rejectLineEndings(Path file, Pattern symptom) {
         String text;
         try {
             text = Files.readString(file, StandardCharsets.ISO_8859_1);
@@ -106,12 +106,12 @@ public final class SettingsFile {
             if (variables.stream().anyMatch(variable -> (path + ".").startsWith(variable + "."))) {
                 return;
             }
-            Optional<String> meant = meant(path, settings);
+            Optional<String> intended = intendedSetting(path, settings);
             String message = value.origin().description() + ": " + path
                     + " is outside the block flare { } and has no effect. "
-                    + meant.map(setting -> "Write it as " + setting + " inside that block.")
+                    + intended.map(setting -> "Write it as " + setting + " inside that block.")
                             .orElse("It is not a setting of Flare: correct it or remove it.");
-            (meant.filter(PROTECTIVE::contains).isPresent() ? errors : warnings).add(message);
+            (intended.filter(PROTECTIVE::contains).isPresent() ? errors : warnings).add(message);
         });
         if (!errors.isEmpty()) {
             throw new InvalidSettingException(
@@ -128,7 +128,7 @@ public final class SettingsFile {
     }
 
     /** Returns the intended setting for a path that is misspelled, lacks its block, or has a misspelled prefix. */
-    private static Optional<String> meant(String path, Set<String> settings) {
+    private static Optional<String> intendedSetting(String path, Set<String> settings) {
         int dot = path.indexOf('.');
         boolean prefixed =
                 Spelling.closest(path.substring(0, dot + 1), Set.of(PREFIX)).isPresent();

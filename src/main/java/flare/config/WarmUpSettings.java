@@ -10,7 +10,7 @@ import java.time.Duration;
 public record WarmUpSettings(When when, Duration limit) {
 
     /** Warm-up requests are signed only once, and a signature is valid for 15 minutes. */
-    private static final Duration LONGEST = Duration.ofMinutes(5);
+    private static final Duration MAX_LIMIT = Duration.ofMinutes(5);
 
     public enum When {
         /** After startup, while there is almost no client traffic. */
@@ -22,7 +22,7 @@ public record WarmUpSettings(When when, Duration limit) {
 
     public WarmUpSettings {
         Allowed.positive("limit", limit);
-        if (limit.compareTo(LONGEST) > 0) {
+        if (limit.compareTo(MAX_LIMIT) > 0) {
             throw new NotAllowedException("limit", limit.toSeconds() + "s", "at most 5 minutes");
         }
     }

@@ -64,7 +64,7 @@ final class ClusterDirectory {
         return root.resolve("tls");
     }
 
-    Path authority() {
+    Path caCertificate() {
         return tls().resolve("ca.crt");
     }
 
@@ -123,13 +123,13 @@ final class ClusterDirectory {
             for (String name : List.of("conf", "log", "run")) {
                 Files.createDirectories(root.resolve(name));
             }
-            makeSecret(clusterSecret());
+            createSecret(clusterSecret());
             if (plan.network().separatesNodes()) {
-                makeSecret(adminToken());
-                makeSecret(rootSecret());
+                createSecret(adminToken());
+                createSecret(rootSecret());
             }
             if (plan.tls()) {
-                new NodeKeyFiles(this).make(plan.nodes());
+                new NodeKeyFiles(this).create(plan.nodes());
             }
             ConfigText texts = new ConfigText(plan, this);
             replacePrivate(root.resolve("conf").resolve(ConfigText.SHARED), texts.shared());
@@ -220,7 +220,7 @@ final class ClusterDirectory {
     }
 
     /** Creates a random secret. An existing one is kept, because the nodes already use it. */
-    static void makeSecret(Path file) throws IOException {
+    static void createSecret(Path file) throws IOException {
         DurableFiles.rejectDanglingLink(file);
         if (!Files.exists(file)) {
             byte[] random = new byte[SECRET_BYTES];

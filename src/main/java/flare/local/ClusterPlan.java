@@ -128,7 +128,7 @@ public record ClusterPlan(
     }
 
     /** Returns the default number of voters for the given number of API nodes. */
-    public static int usualPeers(int api) {
+    public static int defaultPeers(int api) {
         return api < 3 ? 1 : 3;
     }
 
@@ -182,10 +182,9 @@ public record ClusterPlan(
         return new TreeMap<>(settings);
     }
 
-    private static void between(String option, int value, int least, int most) {
-        if (value < least || value > most) {
-            throw new LocalClusterException(
-                    option + " " + value + " is not allowed: expected " + least + " to " + most);
+    private static void between(String option, int value, int min, int max) {
+        if (value < min || value > max) {
+            throw new LocalClusterException(option + " " + value + " is not allowed: expected " + min + " to " + max);
         }
     }
 

@@ -60,7 +60,7 @@ final class ConfigText {
         line(text, "flare.data-dir", quoted(directory.data(node)));
         line(text, "flare.bind", quoted(node.host()));
         if (plan.tls()) {
-            line(text, "flare.nodes-tls.ca", quoted(directory.authority()));
+            line(text, "flare.nodes-tls.ca", quoted(directory.caCertificate()));
             line(text, "flare.nodes-tls.certificate", quoted(directory.certificate(node)));
             line(text, "flare.nodes-tls.key", quoted(directory.key(node)));
         }

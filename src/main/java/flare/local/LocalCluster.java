@@ -50,7 +50,7 @@ public final class LocalCluster {
          * @param ready the number of awaited nodes that are ready
          * @param next the name of the node that is currently awaited
          */
-        void waits(int ready, int awaited, String next);
+        void onProgress(int ready, int awaited, String next);
     }
 
     /**
@@ -181,13 +181,13 @@ public final class LocalCluster {
                         .filter(node ->
                                 node.isApi() == api && process(node).running().isPresent())
                         .toList();
-                running.forEach(node -> process(node).askToStop());
+                running.forEach(node -> process(node).requestStop());
                 if (running.isEmpty()) {
                     continue;
                 }
                 Duration limit = NodeSettings.shutdownLimit(plan.settings()).plus(STOP_LIMIT);
                 for (LocalNode node : running) {
-                    if (!process(node).awaitEnd(limit)) {
+                    if (!process(node).awaitExit(limit)) {
                         throw notStopped(node, limit);
                     }
                 }
@@ -232,7 +232,12 @@ public final class LocalCluster {
         int ready = 0;
         for (LocalNode node : logOffsets.keySet()) {
             int before = ready++;
-            awaitReady(node, logOffsets, deadline, limit, () -> watcher.waits(before, logOffsets.size(), node.name()));
+            awaitReady(
+                    node,
+                    logOffsets,
+                    deadline,
+                    limit,
+                    () -> watcher.onProgress(before, logOffsets.size(), node.name()));
         }
     }
 
@@ -242,7 +247,7 @@ public final class LocalCluster {
         while (System.nanoTime() < deadline
                 && plan.nodes().stream()
                         .anyMatch(node -> process(node).running().isPresent()
-                                && probe.obstacle(node).isPresent())) {
+                                && probe.notReadyReason(node).isPresent())) {
             NodeProcess.pause();
         }
     }
@@ -250,8 +255,8 @@ public final class LocalCluster {
     /** Also checks that all awaited nodes are alive, because this node may be waiting for one that has exited. */
     private void awaitReady(
             LocalNode node, Map<LocalNode, Long> logOffsets, long deadline, Duration limit, Runnable waiting) {
-        Optional<String> obstacle = probe.obstacle(node);
-        while (obstacle.isPresent()) {
+        Optional<String> reason = probe.notReadyReason(node);
+        while (reason.isPresent()) {
             logOffsets.forEach((awaited, logOffset) -> {
                 if (process(awaited).running().isEmpty()) {
                     throw notReady(awaited, logOffset, "exited before all nodes were ready");
@@ -261,11 +266,11 @@ public final class LocalCluster {
                 throw notReady(
                         node,
                         logOffsets.getOrDefault(node, 0L),
-                        "is not ready after " + limit.toSeconds() + " s: " + obstacle.get());
+                        "is not ready after " + limit.toSeconds() + " s: " + reason.get());
             }
             waiting.run();
             NodeProcess.pause();
-            obstacle = probe.obstacle(node);
+            reason = probe.notReadyReason(node);
         }
         directory.markReady(node);
     }
@@ -305,8 +310,8 @@ public final class LocalCluster {
 
     private NodeReport report(LocalNode node) {
         Optional<ProcessHandle> process = process(node).running();
-        Optional<String> obstacle = process.isPresent() ? probe.obstacle(node) : Optional.empty();
-        String state = process.isEmpty() ? "stopped" : obstacle.isPresent() ? "not ready" : "ready";
+        Optional<String> reason = process.isPresent() ? probe.notReadyReason(node) : Optional.empty();
+        String state = process.isEmpty() ? "stopped" : reason.isPresent() ? "not ready" : "ready";
         return new NodeReport(
                 node.name(),
                 node.role().name().toLowerCase(Locale.ROOT),
@@ -314,9 +319,9 @@ public final class LocalCluster {
                 process.map(ProcessHandle::pid).orElse(null),
                 plan.address(node).toString(),
                 node.admin().toString(),
-                process.isPresent() && probe.leads(node),
+                process.isPresent() && probe.isLeader(node),
                 directory.log(node).toString(),
-                obstacle.orElse(null));
+                reason.orElse(null));
     }
 
     private NodeProcess process(LocalNode node) {

@@ -60,7 +60,7 @@ final class Namespaces {
         ip("addr", "replace", network.gateway() + "/24", "dev", network.bridge());
         ip("link", "set", network.bridge(), "up");
         plan.nodes().stream()
-                .filter(node -> !Files.exists(NAMED.resolve(network.namespace(node))) || !exists(network.cable(node)))
+                .filter(node -> !Files.exists(NAMED.resolve(network.namespace(node))) || !exists(network.veth(node)))
                 .forEach(this::connect);
     }
 
@@ -69,8 +69,8 @@ final class Namespaces {
         if (!Files.exists(NAMED.resolve(namespace))) {
             ip("netns", "add", namespace);
         }
-        ip("link", "add", network.cable(node), "type", "veth", "peer", "name", "eth0", "netns", namespace);
-        ip("link", "set", network.cable(node), "master", network.bridge(), "up");
+        ip("link", "add", network.veth(node), "type", "veth", "peer", "name", "eth0", "netns", namespace);
+        ip("link", "set", network.veth(node), "master", network.bridge(), "up");
         ip("-n", namespace, "addr", "add", node.host() + "/24", "dev", "eth0");
         ip("-n", namespace, "link", "set", "lo", "up");
         ip("-n", namespace, "link", "set", "eth0", "up");
@@ -82,8 +82,8 @@ final class Namespaces {
             return;
         }
         for (LocalNode node : plan.planned()) {
-            if (exists(network.cable(node))) {
-                ip("link", "del", network.cable(node));
+            if (exists(network.veth(node))) {
+                ip("link", "del", network.veth(node));
             }
             if (Files.exists(NAMED.resolve(network.namespace(node)))) {
                 ip("netns", "del", network.namespace(node));
@@ -109,9 +109,9 @@ final class Namespaces {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
             if (process.waitFor() != 0) {
-                throw new LocalClusterException("'" + String.join(" ", command) + "' failed: " + said);
+                throw new LocalClusterException("'" + String.join(" ", command) + "' failed: " + output);
             }
         } catch (IOException e) {
             throw new LocalClusterException("'" + String.join(" ", command) + "' failed: " + e.getMessage(), e);

@@ -60,7 +60,7 @@ public record Network(String tag, String prefix) {
     }
 
     /** Returns the name of the bridge's end of the node's veth pair. Interface names have at most 15 characters. */
-    String cable(LocalNode node) {
+    String veth(LocalNode node) {
         return "fl" + tag + (node.isApi() ? "a" : "d") + node.name().replaceAll("\\D", "");
     }
 }

@@ -26,13 +26,13 @@ final class NodeKeyFiles {
     }
 
     /** Creates the missing certificates and keeps the existing ones. */
-    void make(List<LocalNode> nodes) throws IOException {
+    void create(List<LocalNode> nodes) throws IOException {
         Files.createDirectories(directory.tls());
-        ClusterDirectory.makeSecret(password());
-        if (!Files.exists(directory.authority())) {
+        ClusterDirectory.createSecret(password());
+        if (!Files.exists(directory.caCertificate())) {
             Files.deleteIfExists(store());
             keytool(AUTHORITY, List.of("-ext", "bc:c=ca:true", "-ext", "ku:c=keyCertSign"));
-            ClusterDirectory.replacePrivate(directory.authority(), certificate(AUTHORITY));
+            ClusterDirectory.replacePrivate(directory.caCertificate(), certificate(AUTHORITY));
         }
         for (LocalNode node : nodes) {
             if (!Files.exists(directory.key(node))) {
@@ -51,8 +51,8 @@ final class NodeKeyFiles {
         return directory.tls().resolve("keys.password");
     }
 
-    private void keytool(String alias, List<String> more) throws IOException {
-        if (holds(alias)) {
+    private void keytool(String alias, List<String> options) throws IOException {
+        if (hasAlias(alias)) {
             return;
         }
         List<String> command = new ArrayList<>(List.of(
@@ -60,7 +60,7 @@ final class NodeKeyFiles {
         command.addAll(List.of("-alias", alias, "-dname", "CN=" + alias, "-keyalg", "EC", "-groupname", "secp256r1"));
         command.addAll(List.of("-validity", DAYS, "-storetype", "PKCS12", "-keystore", store().toString()));
         command.addAll(List.of("-storepass:file", password().toString()));
-        command.addAll(more);
+        command.addAll(options);
         Path output = directory.tls().resolve("keytool.log");
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -79,7 +79,7 @@ final class NodeKeyFiles {
         }
     }
 
-    private boolean holds(String alias) throws IOException {
+    private boolean hasAlias(String alias) throws IOException {
         try {
             return Files.exists(store()) && read().containsAlias(alias);
         } catch (GeneralSecurityException e) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 /** Queries the state of nodes through their admin ports. */
 final class NodeProbe {
 
-    private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient http = HttpClient.newBuilder()
@@ -28,21 +28,21 @@ final class NodeProbe {
     }
 
     /** Returns the reason why the node is not ready, or empty if it is ready. */
-    Optional<String> obstacle(LocalNode node) {
+    Optional<String> notReadyReason(LocalNode node) {
         try {
-            HttpResponse<String> answer = get(node.admin().resolve("/health/ready"));
-            if (answer.statusCode() == 200) {
+            HttpResponse<String> response = get(node.admin().resolve("/health/ready"));
+            if (response.statusCode() == 200) {
                 return Optional.empty();
             }
-            JsonNode first = JSON.readTree(answer.body()).path("reasons").path(0);
-            return Optional.of(first.isTextual() ? first.asText() : "status " + answer.statusCode());
+            JsonNode first = JSON.readTree(response.body()).path("reasons").path(0);
+            return Optional.of(first.isTextual() ? first.asText() : "status " + response.statusCode());
         } catch (IOException e) {
             return Optional.of("its admin port does not respond");
         }
     }
 
     /** Returns true if the node is the Raft leader. */
-    boolean leads(LocalNode node) {
+    boolean isLeader(LocalNode node) {
         if (!node.isApi()) {
             return false;
         }
@@ -57,7 +57,7 @@ final class NodeProbe {
     }
 
     private HttpResponse<String> get(URI target) throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(target).timeout(LIMIT);
+        HttpRequest.Builder request = HttpRequest.newBuilder(target).timeout(TIMEOUT);
         token.ifPresent(value -> request.header("Authorization", "Bearer " + value));
         try {
             return http.send(request.build(), BodyHandlers.ofString());

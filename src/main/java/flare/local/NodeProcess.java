@@ -67,20 +67,20 @@ final class NodeProcess {
     /** Returns true if the process exited in time. */
     boolean kill(Duration limit) {
         running().ifPresent(ProcessHandle::destroyForcibly);
-        return awaitEnd(limit);
+        return awaitExit(limit);
     }
 
-    void askToStop() {
+    void requestStop() {
         running().ifPresent(ProcessHandle::destroy);
     }
 
     /** Returns true if the process exited in time. Its pid file, locks and ports have then been released. */
-    boolean awaitEnd(Duration limit) {
+    boolean awaitExit(Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
         // An exiting process loses its command line, which running() relies on, before it releases locks and ports.
         Optional<ProcessHandle> process =
-                recordedPid().flatMap(ProcessHandle::of).filter(recorded -> isOurs(recorded) || isEnding(recorded));
-        while (process.filter(left -> !hasEnded(left)).isPresent()) {
+                recordedPid().flatMap(ProcessHandle::of).filter(recorded -> isOurs(recorded) || isExiting(recorded));
+        while (process.filter(left -> !hasExited(left)).isPresent()) {
             if (System.nanoTime() > deadline) {
                 return false;
             }
@@ -156,7 +156,7 @@ final class NodeProcess {
      * Returns true if the process is gone, or is a zombie of another parent, which may never reap it. A zombie has
      * state Z in proc(5)'s stat, and must have no other thread left that could hold a file.
      */
-    private static boolean hasEnded(ProcessHandle process) {
+    private static boolean hasExited(ProcessHandle process) {
         if (!process.isAlive()) {
             return true;
         }
@@ -170,7 +170,7 @@ final class NodeProcess {
     }
 
     /** Returns true if proc(5)'s stat has the exiting flag. A kernel thread that reuses the pid does not have it. */
-    private static boolean isEnding(ProcessHandle process) {
+    private static boolean isExiting(ProcessHandle process) {
         try {
             return (Long.parseLong(stat(process)[6]) & EXITING) != 0;
         } catch (IOException e) {
@@ -192,7 +192,7 @@ final class NodeProcess {
     private boolean isOurs(ProcessHandle process) {
         boolean ours = hasMark(process);
         long deadline = System.nanoTime() + YOUNG.toNanos();
-        while (!ours && System.nanoTime() < deadline && process.isAlive() && !isEnding(process) && isYoung(process)) {
+        while (!ours && System.nanoTime() < deadline && process.isAlive() && !isExiting(process) && isYoung(process)) {
             pause();
             ours = hasMark(process);
         }

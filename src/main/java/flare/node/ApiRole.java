@@ -80,17 +80,17 @@ final class ApiRole {
     private final Metrics metrics;
     private final Https https;
     private final NodesTls nodesTls;
-    private final ShutdownStack closing;
+    private final ShutdownStack shutdown;
     private final OpenedMetadata opened;
 
-    ApiRole(ActorSystem<?> system, Settings settings, Metrics metrics, NodesTls nodesTls, ShutdownStack closing) {
+    ApiRole(ActorSystem<?> system, Settings settings, Metrics metrics, NodesTls nodesTls, ShutdownStack shutdown) {
         this.nodesTls = nodesTls;
         this.system = system;
         this.settings = settings;
         this.metrics = metrics;
-        this.closing = closing;
-        this.https = Https.start(system, settings, metrics, closing);
-        this.opened = new OpenedMetadata(system, settings, metrics, nodesTls, closing);
+        this.shutdown = shutdown;
+        this.https = Https.start(system, settings, metrics, shutdown);
+        this.opened = new OpenedMetadata(system, settings, metrics, nodesTls, shutdown);
     }
 
     /**
@@ -111,13 +111,13 @@ final class ApiRole {
         /** Waits until writes are possible. On timeout it only warns, because data nodes may start later. */
         void awaitReady() {
             long deadline = System.nanoTime() + READY_LIMIT.toNanos();
-            List<String> obstacles = obstacles();
-            while (!obstacles.isEmpty() && System.nanoTime() < deadline) {
+            List<String> reasons = notReadyReasons();
+            while (!reasons.isEmpty() && System.nanoTime() < deadline) {
                 Await.pause(RETRY_PAUSE);
-                obstacles = obstacles();
+                reasons = notReadyReasons();
             }
-            if (!obstacles.isEmpty()) {
-                LOG.warn("Started, but not ready: {}", String.join("; ", obstacles));
+            if (!reasons.isEmpty()) {
+                LOG.warn("Started, but not ready: {}", String.join("; ", reasons));
             }
         }
 
@@ -134,12 +134,12 @@ final class ApiRole {
             }
         }
 
-        private List<String> obstacles() {
-            List<String> obstacles =
+        private List<String> notReadyReasons() {
+            List<String> reasons =
                     Await.started("Checking readiness", admin.status().notReadyReasons(), START_LIMIT);
-            return obstacles.isEmpty() && !level.getAsBoolean()
+            return reasons.isEmpty() && !level.getAsBoolean()
                     ? List.of("the new cluster is still being initialized")
-                    : obstacles;
+                    : reasons;
         }
     }
 
@@ -158,16 +158,16 @@ final class ApiRole {
         KnownNodes nodes = new KnownNodes(
                 system, settings, metadata, new ConnectedDataNodes(local.nodes(), clients), state.settings());
         Repair repair = repair(local, clients, nodes);
-        nodes.tellLevel(level -> {
+        nodes.onFeatureLevel(level -> {
             cluster.learnLevel(level);
             local.adoptLevel(level);
         });
         nodes.refresh();
 
-        MemoryBudget heap = new MemoryBudget(settings.object().roomForClients());
+        MemoryBudget heap = new MemoryBudget(settings.object().clientBudget());
         ObjectEnvironment environment = environment(local, secret, cluster, nodes, heap);
         StreamingObjectService objects = new StreamingObjectService(environment);
-        followKeys(objects.keys());
+        watchKeys(objects.keys());
         UserService users = new MetadataUserService(metadata, settings.object().commitTimeout());
         RequestTelemetry telemetry = telemetry();
         Optional<RootAccount> root = Secrets.root(settings.s3());
@@ -205,7 +205,7 @@ final class ApiRole {
                 root.map(known -> new Logins(known, users, Clock.systemUTC())),
                 admin,
                 doctor,
-                opened::hasItsLevel);
+                opened::hasInitialLevel);
     }
 
     private Repair repair(DataRole local, DataNodeClients clients, KnownNodes nodes) {
@@ -213,7 +213,7 @@ final class ApiRole {
                 Hosts.isAny(settings.node().bind()) ? local.urlsAt(opened.raft().host()) : local.urls();
         Repair repair = new Repair(
                 new Repair.Dependencies(
-                        opened.metadata(), nodes.connected(), nodes.placement(), nodes.map(), opened.founded()),
+                        opened.metadata(), nodes.connected(), nodes.placement(), nodes.map(), opened.createdCluster()),
                 new Repair.NodeSources(
                         () -> Stream.concat(ownNodes.stream(), settings.node().dataNodes().stream())
                                 .toList(),
@@ -224,7 +224,8 @@ final class ApiRole {
                 metrics.registry());
         var coordinator = Adapter.toClassic(system.systemActorOf(repair.coordinator(), "coordinator", Props.empty()));
         // Stop the workers before the metadata, or every step in flight would be logged as failed.
-        closing.add("background work", () -> Await.stopped(Patterns.gracefulStop(coordinator, STOP_LIMIT), STOP_LIMIT));
+        shutdown.add(
+                "background work", () -> Await.stopped(Patterns.gracefulStop(coordinator, STOP_LIMIT), STOP_LIMIT));
         return repair;
     }
 
@@ -241,7 +242,7 @@ final class ApiRole {
                 settings.object(),
                 heap,
                 settings.session(),
-                nodes::choices,
+                nodes::clusterSettings,
                 new EncryptionSource(
                         settings.encryption().keyFileIn(settings.node().dataDir()),
                         settings.encryption().markerIn(settings.node().dataDir()),
@@ -259,22 +260,22 @@ final class ApiRole {
     }
 
     /** Loads key changes that happened while this process was down, and keeps checking for new ones. */
-    private void followKeys(EncryptionKeys keys) {
+    private void watchKeys(EncryptionKeys keys) {
         Await.done("Loading the encryption keys", keys.state().handle((state, failure) -> true), KEYS_LIMIT);
-        Cancellable looks = system.scheduler()
+        Cancellable checks = system.scheduler()
                 .scheduleWithFixedDelay(
                         KEYS_PERIOD,
                         KEYS_PERIOD,
                         () -> keys.state().exceptionally(unread -> keys.known()),
                         system.dispatchers().lookup(DispatcherSelector.blocking()));
-        closing.add("encryption keys", looks::cancel);
+        shutdown.add("encryption keys", checks::cancel);
         Cancellable fileChecks = system.scheduler()
                 .scheduleWithFixedDelay(
                         KEY_FILE_PERIOD,
                         KEY_FILE_PERIOD,
                         keys::checkFile,
                         system.dispatchers().lookup(DispatcherSelector.blocking()));
-        closing.add("encryption key file", fileChecks::cancel);
+        shutdown.add("encryption key file", fileChecks::cancel);
         metrics.gauge(
                 "flare.encryption.keys.memory.only",
                 "Encryption keys that are in memory but not in the key file: a restart would lose them",
@@ -316,7 +317,7 @@ final class ApiRole {
                         port),
                 START_LIMIT);
         Duration limit = settings.node().shutdownLimit();
-        closing.add("S3 endpoint", () -> Await.stopped(server.stop(limit), limit.plus(limit)));
+        shutdown.add("S3 endpoint", () -> Await.stopped(server.stop(limit), limit.plus(limit)));
         return server.port();
     }
 

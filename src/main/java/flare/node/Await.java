@@ -55,11 +55,11 @@ public final class Await {
             if (started.isDone()) {
                 return started.get();
             }
-            callOff(started, closing);
+            abort(started, closing);
             Throwable cause = failure.join();
             throw new StartFailedException(String.valueOf(cause.getMessage()), cause);
         } catch (InterruptedException e) {
-            callOff(started, closing);
+            abort(started, closing);
             Thread.currentThread().interrupt();
             throw new StartFailedException("Startup was interrupted", e);
         } catch (ExecutionException e) {
@@ -70,7 +70,7 @@ public final class Await {
         }
     }
 
-    private static void callOff(CompletableFuture<?> started, ShutdownStack closing) {
+    private static void abort(CompletableFuture<?> started, ShutdownStack closing) {
         closing.close();
         started.handle((result, failure) -> true).join();
     }

@@ -25,13 +25,13 @@ final class Https {
         TlsSettings tls = settings.http().tls();
         Https https = new Https(load(tls));
         https.certificate.ifPresent(served -> {
-            Cancellable looks = system.scheduler()
+            Cancellable checks = system.scheduler()
                     .scheduleWithFixedDelay(
                             tls.reloadInterval(),
                             tls.reloadInterval(),
                             served::refresh,
                             system.dispatchers().lookup(DispatcherSelector.blocking()));
-            closing.add("certificate", looks::cancel);
+            closing.add("certificate", checks::cancel);
             metrics.gauge(
                     "flare.tls.certificate.not.after",
                     "Unix time at which the certificate of the S3 endpoint expires",
@@ -48,7 +48,7 @@ final class Https {
         try {
             return ServedCertificate.of(tls, Clock.systemUTC());
         } catch (CertificateRefusedException e) {
-            throw Secrets.refusedCertificate("Cannot load flare.http.tls.certificate and its key", e);
+            throw Secrets.certificateError("Cannot load flare.http.tls.certificate and its key", e);
         }
     }
 

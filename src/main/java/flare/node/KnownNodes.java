@@ -35,22 +35,22 @@ final class KnownNodes {
     private final NodeMap map = new NodeMap();
     private final SlowNodeTracker reads = new SlowNodeTracker("reads", System::nanoTime);
     private final SlowNodeTracker writes = new SlowNodeTracker("writes", System::nanoTime);
-    private volatile ClusterSettings choices;
+    private volatile ClusterSettings clusterSettings;
     private final ActorPlacement placement;
     private final ActorRef<NodeMapActor.Command> probing;
     private final ActorRef<NodeMapFeed.Command> feed;
-    private volatile IntConsumer levels = level -> {};
+    private volatile IntConsumer levelListener = level -> {};
 
-    /** @param chosen the initial cluster settings, used until the metadata reports a change */
+    /** @param initial the initial cluster settings, used until the metadata reports a change */
     KnownNodes(
             ActorSystem<?> system,
             Settings settings,
             Metadata metadata,
             ConnectedDataNodes connected,
-            ClusterSettings chosen) {
+            ClusterSettings initial) {
         this.system = system;
         this.connected = connected;
-        this.choices = chosen;
+        this.clusterSettings = initial;
         ActorRef<PlacementActor.Command> placing =
                 spawn("placement", PlacementActor.create(settings.placement().strategy(), writes));
         this.placement = new ActorPlacement(placing, system);
@@ -64,13 +64,13 @@ final class KnownNodes {
     }
 
     /** Sets a listener that receives the cluster's feature level after each poll of the metadata. */
-    void tellLevel(IntConsumer listener) {
-        levels = listener;
+    void onFeatureLevel(IntConsumer listener) {
+        levelListener = listener;
     }
 
     private void follow(ClusterState cluster) {
-        choices = cluster.settings();
-        levels.accept(cluster.featureLevel());
+        clusterSettings = cluster.settings();
+        levelListener.accept(cluster.featureLevel());
     }
 
     /** Polls the metadata now instead of at the next interval. */
@@ -103,8 +103,8 @@ final class KnownNodes {
     }
 
     /** Returns the current cluster settings. */
-    ClusterSettings choices() {
-        return choices;
+    ClusterSettings clusterSettings() {
+        return clusterSettings;
     }
 
     boolean isSilent(NodeId node) {
@@ -135,30 +135,30 @@ final class KnownNodes {
             case FULL -> Probe.Disk.FULL;
             case FAILED -> Probe.Disk.FAILED;
         };
-        DiskSpace room = new DiskSpace(
+        DiskSpace space = new DiskSpace(
                 health.freeBytes(), health.totalBytes(), health.reserveBytes(), health.trashBytes(), health.volume());
-        return new Probe(health.uuid(), health.incarnation(), room, disk);
+        return new Probe(health.uuid(), health.incarnation(), space, disk);
     }
 
-    private static String lags(NodeId node, SlowNodeTracker... paces) {
-        return Stream.of(paces)
-                .filter(pace -> pace.lags(node))
+    private static String lags(NodeId node, SlowNodeTracker... trackers) {
+        return Stream.of(trackers)
+                .filter(tracker -> tracker.lags(node))
                 .map(SlowNodeTracker::transfers)
                 .collect(Collectors.joining(" and "));
     }
 
     private static NodeHealth health(NodeView view, String lags) {
-        DiskSpace room = view.room();
+        DiskSpace space = view.room();
         return new NodeHealth(
                 view.node().id(),
                 view.usable(),
                 view.answers() && !view.diskFailed(),
                 view.reason(),
                 lags,
-                room.freeBytes(),
-                room.totalBytes(),
-                room.reserveBytes(),
-                room.trashBytes(),
-                room.volume());
+                space.freeBytes(),
+                space.totalBytes(),
+                space.reserveBytes(),
+                space.trashBytes(),
+                space.volume());
     }
 }

@@ -32,7 +32,7 @@ enum ListenPort {
         try {
             return Await.started(name + " " + port, binding, limit);
         } catch (StartFailedException e) {
-            throw isInUse(e) ? refusal(port, e) : e;
+            throw isInUse(e) ? inUseError(port, e) : e;
         }
     }
 
@@ -44,16 +44,16 @@ enum ListenPort {
             socket.bind(new InetSocketAddress(host, port));
         } catch (IOException e) {
             throw isInUse(e)
-                    ? refusal(port, e)
+                    ? inUseError(port, e)
                     : new StartFailedException(name + " " + port + ": " + IoReason.of(e), e);
         }
     }
 
-    private StartFailedException refusal(int port, Exception failure) {
-        String several = this == DATA ? " (the first data node uses that port, and the others the following ones)" : "";
+    private StartFailedException inUseError(int port, Exception failure) {
+        String note = this == DATA ? " (the first data node uses that port, and the others the following ones)" : "";
         return new StartFailedException(
                 name + " " + port + " is in use by another program. Set " + setting + " or " + variable
-                        + " to a free port" + several + ".",
+                        + " to a free port" + note + ".",
                 failure);
     }
 

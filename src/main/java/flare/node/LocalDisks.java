@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class LocalDisks {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalDisks.class);
-    private static final Duration HEALTH_LIMIT = Duration.ofSeconds(2);
+    private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
     /** Counting is expensive, because it lists every chunk. */
     private static final Duration COUNT_EVERY = Duration.ofMinutes(5);
 
@@ -30,10 +30,10 @@ final class LocalDisks {
     }
 
     /** Returns one reason for each disk that cannot serve. Never fails. A full disk still serves reads and deletes. */
-    CompletionStage<List<String>> obstacles() {
+    CompletionStage<List<String>> notReadyReasons() {
         CompletionStage<List<String>> all = CompletableFuture.completedStage(packsNotReady());
         for (Disk disk : disks) {
-            all = all.thenCombine(disk.obstacle(), (before, more) -> appended(before, more.stream()));
+            all = all.thenCombine(disk.notReadyReason(), (before, next) -> appended(before, next.stream()));
         }
         return all;
     }
@@ -52,13 +52,13 @@ final class LocalDisks {
     CompletionStage<List<DiskStatus>> status() {
         CompletionStage<List<DiskStatus>> all = CompletableFuture.completedStage(List.of());
         for (Disk disk : disks) {
-            all = all.thenCombine(disk.status(), (before, more) -> appended(before, Stream.of(more)));
+            all = all.thenCombine(disk.status(), (before, next) -> appended(before, Stream.of(next)));
         }
         return all;
     }
 
-    private static <T> List<T> appended(List<T> before, Stream<T> more) {
-        return Stream.concat(before.stream(), more).toList();
+    private static <T> List<T> appended(List<T> before, Stream<T> next) {
+        return Stream.concat(before.stream(), next).toList();
     }
 
     private static final class Disk {
@@ -72,10 +72,10 @@ final class LocalDisks {
         }
 
         private CompletableFuture<DataNode.NodeHealth> health() {
-            return node.health().toCompletableFuture().orTimeout(HEALTH_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            return node.health().toCompletableFuture().orTimeout(HEALTH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         }
 
-        CompletionStage<Optional<String>> obstacle() {
+        CompletionStage<Optional<String>> notReadyReason() {
             return health().handle((health, failure) -> {
                 if (failure != null) {
                     return Optional.of("the disk of data node " + node.uuid() + " does not respond: " + failure);

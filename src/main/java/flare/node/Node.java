@@ -30,19 +30,19 @@ public final class Node implements AutoCloseable {
 
     private static final Duration SYSTEM_STOP_LIMIT = Duration.ofSeconds(10);
 
-    private final ShutdownStack closing;
+    private final ShutdownStack shutdown;
     private final Optional<URI> objectPort;
     private final URI adminPort;
     private final List<URI> dataPorts;
     private final RequiredFilesCheck requiredFiles;
 
     private Node(
-            ShutdownStack closing,
+            ShutdownStack shutdown,
             Optional<URI> objectPort,
             URI adminPort,
             List<URI> dataPorts,
             RequiredFilesCheck requiredFiles) {
-        this.closing = closing;
+        this.shutdown = shutdown;
         this.objectPort = objectPort;
         this.adminPort = adminPort;
         this.dataPorts = dataPorts;
@@ -82,8 +82,8 @@ public final class Node implements AutoCloseable {
             system.terminate();
             Await.stopped(system.getWhenTerminated(), SYSTEM_STOP_LIMIT);
         });
-        tellOfItsEnd(system, closing, onFailure);
-        secret.follow(system, settings.node().clusterSecretReloadInterval(), metrics, closing);
+        reportTermination(system, closing, onFailure);
+        secret.watch(system, settings.node().clusterSecretReloadInterval(), metrics, closing);
         AdminServer admin = new AdminServer(system, settings, metrics);
         closing.add("admin port", admin::close);
         NodesTls tls = NodesTls.start(system, settings, metrics, closing);
@@ -101,7 +101,7 @@ public final class Node implements AutoCloseable {
         RequiredFilesCheck files = RequiredFiles.start(system, metrics, closing);
         RequiredFiles.add(files, settings, secret, data);
         if (!settings.node().isApi()) {
-            LocalProcess process = LocalProcess.ofChunks(data.disks()::obstacles);
+            LocalProcess process = LocalProcess.ofChunks(data.disks()::notReadyReasons);
             Doctor doctor = DoctorFactory.ofProcess(system, settings, secret, tls, data, process)
                     .with(files);
             URI adminPort = admin.open(process, doctor, data.disks(), Optional.empty());
@@ -132,7 +132,8 @@ public final class Node implements AutoCloseable {
      * Reports a fatal error in an actor, which terminates the actor system. It is reported at the start of the
      * termination, because the system waits forever for the failed actor to stop.
      */
-    private static void tellOfItsEnd(ActorSystem<Void> system, ShutdownStack closing, Consumer<Throwable> onFailure) {
+    private static void reportTermination(
+            ActorSystem<Void> system, ShutdownStack closing, Consumer<Throwable> onFailure) {
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "report-fatal-error", () -> {
                     if (!closing.hasBegun()) {
@@ -175,6 +176,6 @@ public final class Node implements AutoCloseable {
 
     @Override
     public void close() {
-        closing.close();
+        shutdown.close();
     }
 }

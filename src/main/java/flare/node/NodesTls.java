@@ -19,13 +19,13 @@ record NodesTls(Optional<NodeCertificate> certificate) {
         NodeTlsSettings set = settings.nodesTls();
         NodesTls tls = new NodesTls(load(set));
         tls.certificate.ifPresent(used -> {
-            Cancellable looks = system.scheduler()
+            Cancellable checks = system.scheduler()
                     .scheduleWithFixedDelay(
                             set.reloadInterval(),
                             set.reloadInterval(),
                             used::refresh,
                             system.dispatchers().lookup(DispatcherSelector.blocking()));
-            closing.add("certificate between nodes", looks::cancel);
+            closing.add("certificate between nodes", checks::cancel);
             metrics.gauge(
                     "flare.nodes.tls.certificate.not.after",
                     "Unix time at which this process's certificate for connections between nodes expires",
@@ -48,7 +48,7 @@ record NodesTls(Optional<NodeCertificate> certificate) {
         try {
             return NodeCertificate.of(settings, Clock.systemUTC());
         } catch (CertificateRefusedException e) {
-            throw Secrets.refusedCertificate("Cannot load the flare.nodes-tls files", e);
+            throw Secrets.certificateError("Cannot load the flare.nodes-tls files", e);
         }
     }
 }

@@ -33,39 +33,39 @@ final class OpenedMetadata {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenedMetadata.class);
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
-    private static final Duration TELL_PERIOD = Duration.ofSeconds(30);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
 
     private final ActorSystem<?> system;
     private final Settings settings;
     private final Metrics metrics;
     private final NodesTls nodesTls;
-    private final ShutdownStack closing;
+    private final ShutdownStack shutdown;
     private volatile String step = "is opening its metadata";
     private @Nullable RaftMetadata raft;
     private @Nullable Metadata metadata;
     /** True if this process has just created the cluster. */
-    private boolean founded;
+    private boolean createdCluster;
 
     OpenedMetadata(
-            ActorSystem<?> system, Settings settings, Metrics metrics, NodesTls nodesTls, ShutdownStack closing) {
+            ActorSystem<?> system, Settings settings, Metrics metrics, NodesTls nodesTls, ShutdownStack shutdown) {
         this.system = system;
         this.settings = settings;
         this.metrics = metrics;
         this.nodesTls = nodesTls;
-        this.closing = closing;
+        this.shutdown = shutdown;
     }
 
     /** @param known the id of the cluster that this process's data directories belong to, if any */
     ClusterState open(Optional<UUID> known, Consumer<Throwable> onFailure) {
-        known.ifPresent(this::refuseToFoundAgain);
-        RaftMetadata opened = closing.interrupts(() -> start(onFailure));
+        known.ifPresent(this::rejectSecondBootstrap);
+        RaftMetadata opened = shutdown.runInterruptibly(() -> start(onFailure));
         raft = opened;
         metadata = new MeteredMetadata(opened, metrics.registry(), System::nanoTime);
-        ClusterState state = closing.interrupts(this::initialise);
+        ClusterState state = shutdown.runInterruptibly(this::initialize);
         known.filter(cluster -> !cluster.equals(state.clusterId())).ifPresent(cluster -> {
             throw new StartFailedException("The data directories of this process belong to cluster " + cluster
                     + ", but the metadata in " + metaDirectory()
-                    + (founded ? " was empty" : " belongs to cluster " + state.clusterId())
+                    + (createdCluster ? " was empty" : " belongs to cluster " + state.clusterId())
                     + ". No chunk was changed. Put the right metadata directory back, or move this one away and import a"
                     + " backup ('flare metadata import').");
         });
@@ -80,8 +80,8 @@ final class OpenedMetadata {
         return Objects.requireNonNull(metadata);
     }
 
-    boolean founded() {
-        return founded;
+    boolean createdCluster() {
+        return createdCluster;
     }
 
     /** Describes the current startup step, as a phrase such as "is opening its ports". */
@@ -93,8 +93,8 @@ final class OpenedMetadata {
      * Returns false while a new standalone cluster is still below the supported feature level. A cluster with several
      * peers is not awaited, because its level only rises once all of them are up.
      */
-    boolean hasItsLevel() {
-        return !founded
+    boolean hasInitialLevel() {
+        return !createdCluster
                 || !settings.raft().peers().isEmpty()
                 || Await.started("Reading the cluster state", metadata().read(new Query.GetCluster()), START_LIMIT)
                         .filter(state -> state.featureLevel() < FeatureLevel.SUPPORTED)
@@ -102,7 +102,7 @@ final class OpenedMetadata {
     }
 
     /** Refuses to bootstrap empty metadata again, because existing peers would mistake it for the lost peer. */
-    private void refuseToFoundAgain(UUID cluster) {
+    private void rejectSecondBootstrap(UUID cluster) {
         if (settings.raft().foundsAlone() && !RaftMetadata.isUsed(metaDirectory())) {
             throw new StartFailedException("The data directories of this process belong to cluster " + cluster
                     + ", but its metadata is not in " + metaDirectory()
@@ -135,7 +135,7 @@ final class OpenedMetadata {
                             nodesTls.raft()),
                     Clock.systemUTC(),
                     onFailure);
-            closing.add("metadata", opened);
+            shutdown.add("metadata", opened);
             opened.measure(metrics.registry());
             return opened;
         } catch (IOException e) {
@@ -160,7 +160,7 @@ final class OpenedMetadata {
      * Waits for a leader and creates the cluster if it does not exist. There is no timeout: after a power outage the
      * other hosts may take an hour to return, and a process that had given up would need a manual restart.
      */
-    private ClusterState initialise() {
+    private ClusterState initialize() {
         ClusterSettings seed = new ClusterSettings(
                 settings.object().copies(),
                 settings.object().chunkSize().toInt(),
@@ -169,11 +169,11 @@ final class OpenedMetadata {
                 + settings.raft().peers();
         UUID proposed = UUID.randomUUID();
         CompletionStage<ClusterState> cluster = metadata().submit(new Command.InitCluster(proposed, seed));
-        while (!Await.done("Initializing the cluster", cluster, TELL_PERIOD)) {
+        while (!Await.done("Initializing the cluster", cluster, LOG_INTERVAL)) {
             LOG.warn("Still starting: this process {}", step);
         }
         ClusterState state = Await.started("Initializing the cluster", cluster, START_LIMIT);
-        founded = state.clusterId().equals(proposed);
+        createdCluster = state.clusterId().equals(proposed);
         int copies = state.settings().wantedCopies();
         if (seed.wantedCopies() > copies) {
             LOG.warn(

@@ -22,10 +22,10 @@ final class ScratchStore {
     private static final String ACCESS_KEY = "warm-up";
 
     /** Settings copied from the server. All others use defaults, because the server's name real paths and ports. */
-    private static final List<String> AS_THE_SERVER =
+    private static final List<String> INHERITED =
             List.of("flare.etag", "flare.inline-limit", "flare.data.packs", "flare.data.direct-writes");
 
-    private static final String OWN = """
+    private static final String OVERRIDES = """
             flare {
               http.port = 0, admin.port = 0, raft.port = 0, data.port = 0
               shutdown-limit = 1s
@@ -49,22 +49,22 @@ final class ScratchStore {
 
     Settings settings() {
         Map<String, Object> values = new HashMap<>();
-        AS_THE_SERVER.forEach(key -> values.put(key, server.config().getAnyRef(key)));
+        INHERITED.forEach(key -> values.put(key, server.config().getAnyRef(key)));
         values.put("flare.data-dir", directory().toString());
         values.put("flare.admin.token", UUID.randomUUID().toString());
-        if (isKeyed()) {
+        if (hasCredentials()) {
             values.put("flare.s3.root-access-key", ACCESS_KEY);
             values.put("flare.s3.root-secret-key", secretKey);
         }
         Config config = ConfigFactory.parseMap(values)
-                .withFallback(ConfigFactory.parseString(OWN))
+                .withFallback(ConfigFactory.parseString(OVERRIDES))
                 .withFallback(ConfigFactory.defaultReferenceUnresolved(ScratchStore.class.getClassLoader()));
         return Settings.of(config.resolve());
     }
 
     /** Returns empty if the server does not require signed requests. */
     Optional<Signer> signer() {
-        return isKeyed()
+        return hasCredentials()
                 ? Optional.of(new Signer(
                         new AccessKeyId(ACCESS_KEY),
                         SecretKey.of(secretKey),
@@ -72,7 +72,7 @@ final class ScratchStore {
                 : Optional.empty();
     }
 
-    private boolean isKeyed() {
+    private boolean hasCredentials() {
         return server.s3().rootAccessKey().isPresent();
     }
 

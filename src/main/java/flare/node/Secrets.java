@@ -45,15 +45,15 @@ final class Secrets {
     record Loaded(ClusterSecret secret, Optional<ClusterSecretFile> file) {
 
         /** Starts reloading the secret when its file changes. */
-        void follow(ActorSystem<?> system, Duration interval, Metrics metrics, ShutdownStack closing) {
+        void watch(ActorSystem<?> system, Duration interval, Metrics metrics, ShutdownStack closing) {
             file.ifPresent(watched -> {
-                Cancellable looks = system.scheduler()
+                Cancellable checks = system.scheduler()
                         .scheduleWithFixedDelay(
                                 interval,
                                 interval,
                                 watched::refresh,
                                 system.dispatchers().lookup(DispatcherSelector.blocking()));
-                closing.add("cluster secret", looks::cancel);
+                closing.add("cluster secret", checks::cancel);
                 metrics.gauge(
                         "flare.cluster.secret.stale",
                         "1 if the cluster secret file has changed but cannot be loaded",
@@ -172,11 +172,11 @@ final class Secrets {
     }
 
     /** Converts a certificate error into a failed start. A supervisor may retry, since the clock may not be set yet. */
-    static StartFailedException refusedCertificate(String setting, CertificateRefusedException refusal) {
-        if (refusal.getCause() instanceof FileSystemException failure && failure.getFile() != null) {
+    static StartFailedException certificateError(String setting, CertificateRefusedException error) {
+        if (error.getCause() instanceof FileSystemException failure && failure.getFile() != null) {
             return unreadable(setting, Path.of(failure.getFile()), failure);
         }
-        return new StartFailedException(setting + ": " + refusal.getMessage(), refusal);
+        return new StartFailedException(setting + ": " + error.getMessage(), error);
     }
 
     private static boolean isWholeCluster(Settings settings) {

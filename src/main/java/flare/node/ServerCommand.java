@@ -64,7 +64,7 @@ public final class ServerCommand implements Callable<Integer> {
                 RequiredFiles.addSettingsFile(node.requiredFiles(), settings);
                 Banner.print(out, settings, node, Duration.ofNanos(System.nanoTime() - begin));
             } catch (RuntimeException | Error e) {
-                if (isCalledOff(stop)) {
+                if (removeHook(stop)) {
                     throw e;
                 }
             }
@@ -90,7 +90,7 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     /** Removes the hook so that the failure sets the exit status. Returns false if shutdown has already begun. */
-    private static boolean isCalledOff(Thread stop) {
+    private static boolean removeHook(Thread stop) {
         try {
             return Runtime.getRuntime().removeShutdownHook(stop);
         } catch (IllegalStateException e) {

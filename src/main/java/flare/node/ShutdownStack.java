@@ -53,7 +53,7 @@ public final class ShutdownStack implements AutoCloseable {
      * Runs a startup step that may wait hours for other processes and has nothing to close yet. Closing the stack
      * interrupts the calling thread while the step runs.
      */
-    <T> T interrupts(Supplier<T> wait) {
+    <T> T runInterruptibly(Supplier<T> wait) {
         AtomicReference<@Nullable Thread> waiting = new AtomicReference<>(Thread.currentThread());
         add("wait for other processes", () -> {
             Thread thread = waiting.getAndSet(null);

@@ -41,26 +41,26 @@ final class WarmUp {
     private static final Duration QUIET = Duration.ofSeconds(2);
 
     /** A server that has not been idle within this time has been warmed up by its clients. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
     /** Up to this rate the server counts as idle, which allows for health checks and manual requests. */
-    private static final int IDLE_REQUESTS_A_SECOND = 20;
+    private static final int IDLE_REQUESTS_PER_SECOND = 20;
 
     /** The longest time that shutdown waits for the warm-up thread. */
     private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
-    private static final ByteSize LEAST_HEAP = ByteSize.mebibytes(600);
+    private static final ByteSize MIN_HEAP = ByteSize.mebibytes(600);
     /** The free space required above the reserve, so that the warm-up never makes a client's write fail. */
-    private static final ByteSize LEAST_SPACE = ByteSize.mebibytes(4096);
+    private static final ByteSize MIN_FREE_SPACE = ByteSize.mebibytes(4096);
 
     private final Settings settings;
     private final Metrics metrics;
     private final ScratchStore store;
     private final ShutdownStack scratch = new ShutdownStack();
     private final CountDownLatch stopping = new CountDownLatch(1);
-    private final long giveUpNanos = System.nanoTime() + PATIENCE.toNanos();
+    private final long giveUpNanos = System.nanoTime() + MAX_WAIT.toNanos();
     private double requestsSeen;
-    private long answered;
+    private long completed;
 
     private WarmUp(Settings settings, Metrics metrics) {
         this.settings = settings;
@@ -92,13 +92,13 @@ final class WarmUp {
     private void run() {
         try {
             store.remove();
-            if (!isWanted()) {
+            if (!isEnabled()) {
                 return;
             }
-            Optional<String> lack = lack();
-            if (lack.isPresent()) {
-                LOG.atLevel(isBeforeReady() ? Level.WARN : Level.DEBUG).log("Skipping the warm-up: {}", lack.get());
-            } else if (awaitTurn() && hasRoom()) {
+            Optional<String> missing = missingResource();
+            if (missing.isPresent()) {
+                LOG.atLevel(isBeforeReady() ? Level.WARN : Level.DEBUG).log("Skipping the warm-up: {}", missing.get());
+            } else if (awaitIdle() && hasFreeSpace()) {
                 LOG.info("Warming up on a scratch store{}", isBeforeReady() ? "" : " while the server is idle");
                 long beganNanos = System.nanoTime();
                 Encryption.warmUp();
@@ -106,7 +106,7 @@ final class WarmUp {
                 LOG.info(
                         "Warm-up finished after {} s and {} requests",
                         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos),
-                        answered);
+                        completed);
             }
         } catch (IOException | InterruptedException | RuntimeException e) {
             if (stopping.getCount() > 0) {
@@ -122,28 +122,28 @@ final class WarmUp {
     }
 
     /** A cluster member skips the idle warm-up, because its S3 traffic does not show the work it does for others. */
-    private boolean isWanted() {
+    private boolean isEnabled() {
         boolean alone = settings.node().isData()
                 && settings.node().dataNodes().isEmpty()
                 && settings.raft().peers().isEmpty();
         return isBeforeReady() || (settings.warmUp().when() == When.IDLE && alone);
     }
 
-    private Optional<String> lack() throws IOException {
-        if (Runtime.getRuntime().maxMemory() < LEAST_HEAP.bytes()) {
-            return Optional.of("it needs " + LEAST_HEAP.format() + " of heap");
+    private Optional<String> missingResource() throws IOException {
+        if (Runtime.getRuntime().maxMemory() < MIN_HEAP.bytes()) {
+            return Optional.of("it needs " + MIN_HEAP.format() + " of heap");
         }
-        if (!hasRoom()) {
-            return Optional.of("it needs " + LEAST_SPACE.format() + " of free space above the reserve in "
+        if (!hasFreeSpace()) {
+            return Optional.of("it needs " + MIN_FREE_SPACE.format() + " of free space above the reserve in "
                     + settings.node().dataDir());
         }
         return Optional.empty();
     }
 
-    private boolean hasRoom() throws IOException {
+    private boolean hasFreeSpace() throws IOException {
         FileStore disk = Files.getFileStore(settings.node().dataDir());
         double reserve = Math.max(settings.data().reserve(), settings.raft().reserve());
-        return disk.getUsableSpace() - reserve * disk.getTotalSpace() >= LEAST_SPACE.bytes();
+        return disk.getUsableSpace() - reserve * disk.getTotalSpace() >= MIN_FREE_SPACE.bytes();
     }
 
     @SuppressWarnings("try") // the resource is only held open
@@ -159,24 +159,24 @@ final class WarmUp {
 
     private void exercise(Traffic traffic) throws IOException, InterruptedException {
         CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
-        boolean tells = compiler != null && compiler.isCompilationTimeMonitoringSupported();
+        boolean measurable = compiler != null && compiler.isCompilationTimeMonitoringSupported();
         WarmUpProgress progress = new WarmUpProgress(settings.warmUp().limit());
-        while (!progress.isDone() && stopping.getCount() > 0 && (isBeforeReady() || wasIdle(SLICE) || awaitTurn())) {
-            if (!hasRoom()) {
+        while (!progress.isDone() && stopping.getCount() > 0 && (isBeforeReady() || wasIdle(SLICE) || awaitIdle())) {
+            if (!hasFreeSpace()) {
                 return;
             }
             long beganNanos = System.nanoTime();
             traffic.send(SLICE);
-            answered = traffic.answered();
+            completed = traffic.completed();
             progress.add(
                     Duration.ofNanos(System.nanoTime() - beganNanos),
-                    answered,
-                    tells ? compiler.getTotalCompilationTime() : 0);
+                    completed,
+                    measurable ? compiler.getTotalCompilationTime() : 0);
         }
     }
 
     /** Waits until the server is idle. Returns false if it stops or stays busy. */
-    private boolean awaitTurn() throws InterruptedException {
+    private boolean awaitIdle() throws InterruptedException {
         while (!isBeforeReady() && System.nanoTime() - giveUpNanos < 0) {
             if (stopping.await(QUIET.toMillis(), TimeUnit.MILLISECONDS)) {
                 return false;
@@ -198,6 +198,6 @@ final class WarmUp {
                 .flatMap(name -> metrics.registry().find(name).gauges().stream())
                 .mapToDouble(Gauge::value)
                 .sum();
-        return transfers == 0 && (requestsSeen - before) * 1000 <= IDLE_REQUESTS_A_SECOND * time.toMillis();
+        return transfers == 0 && (requestsSeen - before) * 1000 <= IDLE_REQUESTS_PER_SECOND * time.toMillis();
     }
 }

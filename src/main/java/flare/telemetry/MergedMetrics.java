@@ -31,29 +31,32 @@ public final class MergedMetrics {
 
     /** @param all at least one history */
     public static Told of(List<Told> all) {
-        List<Told> begun = all.stream().filter(told -> told.end() != null).toList();
-        if (begun.size() < 2) {
-            return begun.isEmpty() ? all.get(0) : begun.get(0);
+        List<Told> nonEmpty =
+                all.stream().filter(history -> history.end() != null).toList();
+        if (nonEmpty.size() < 2) {
+            return nonEmpty.isEmpty() ? all.get(0) : nonEmpty.get(0);
         }
-        long step = begun.stream().mapToLong(Told::stepSeconds).max().orElseThrow();
-        Instant end =
-                begun.stream().map(MergedMetrics::end).max(Instant::compareTo).orElseThrow();
-        MergedMetrics joined = new MergedMetrics(step, end);
+        long step = nonEmpty.stream().mapToLong(Told::stepSeconds).max().orElseThrow();
+        Instant end = nonEmpty.stream()
+                .map(MergedMetrics::end)
+                .max(Instant::compareTo)
+                .orElseThrow();
+        MergedMetrics merged = new MergedMetrics(step, end);
         Map<String, List<@Nullable Float>> figures = new LinkedHashMap<>();
-        for (String name : begun.get(0).figures().keySet()) {
-            figures.put(name, joined.figure(name, begun));
+        for (String name : nonEmpty.get(0).figures().keySet()) {
+            figures.put(name, merged.merge(name, nonEmpty));
         }
         return new Told(end.toString(), step, figures);
     }
 
-    private static Instant end(Told told) {
-        return Instant.parse(Objects.requireNonNull(told.end()));
+    private static Instant end(Told history) {
+        return Instant.parse(Objects.requireNonNull(history.end()));
     }
 
-    private List<@Nullable Float> figure(String name, List<Told> all) {
+    private List<@Nullable Float> merge(String name, List<Told> all) {
         List<double[]> sums = new ArrayList<>();
-        for (Told told : all) {
-            double[] means = steps(told, told.figures().getOrDefault(name, List.of()));
+        for (Told history : all) {
+            double[] means = steps(history, history.figures().getOrDefault(name, List.of()));
             for (int i = 0; i < means.length; i++) {
                 if (i == sums.size()) {
                     sums.add(new double[2]);
@@ -73,15 +76,15 @@ public final class MergedMetrics {
     }
 
     /** Returns one process's mean for each step, newest first, with NaN for steps without data. */
-    private double[] steps(Told told, List<@Nullable Float> points) {
-        long late = Duration.between(end(told), end).toSeconds();
-        long oldest = late + Math.max(0, points.size() - 1) * told.stepSeconds();
+    private double[] steps(Told history, List<@Nullable Float> points) {
+        long late = Duration.between(end(history), end).toSeconds();
+        long oldest = late + Math.max(0, points.size() - 1) * history.stepSeconds();
         double[] sums = new double[points.isEmpty() ? 0 : (int) (oldest / stepSeconds) + 1];
         int[] counts = new int[sums.length];
         for (int i = 0; i < points.size(); i++) {
             Float point = points.get(points.size() - 1 - i);
             if (point != null) {
-                int step = (int) ((late + i * told.stepSeconds()) / stepSeconds);
+                int step = (int) ((late + i * history.stepSeconds()) / stepSeconds);
                 sums[step] += point;
                 counts[step]++;
             }

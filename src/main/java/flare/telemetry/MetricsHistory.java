@@ -41,7 +41,7 @@ public final class MetricsHistory {
     }
 
     /** @param count the divisor for {@link Kind#MEAN} */
-    private record Figure(String name, Kind kind, DoubleSupplier value, DoubleSupplier count) {}
+    private record Series(String name, Kind kind, DoubleSupplier value, DoubleSupplier count) {}
 
     /** The raw values at one time. A sample is computed from two consecutive readings. */
     private record Reading(Instant at, double[] values, double[] counts) {}
@@ -58,37 +58,37 @@ public final class MetricsHistory {
     public record Told(@Nullable String end, long stepSeconds, Map<String, List<@Nullable Float>> figures) {}
 
     private final MeterRegistry registry;
-    private final List<Figure> figures;
+    private final List<Series> series;
     private final Deque<Sample> samples = new ArrayDeque<>();
     private @Nullable Reading last;
 
     MetricsHistory(MeterRegistry registry) {
         this.registry = registry;
-        this.figures = List.of(
-                rate("requestsPerSecond", () -> counted("flare.requests", "")),
-                rate("refusedPerSecond", () -> counted("flare.requests", "4")),
-                rate("failedPerSecond", () -> counted("flare.requests", "5")),
-                rate("bytesInPerSecond", () -> counted("flare.request.in", "")),
-                rate("bytesOutPerSecond", () -> counted("flare.response.out", "")),
+        this.series = List.of(
+                rate("requestsPerSecond", () -> sumCounters("flare.requests", "")),
+                rate("refusedPerSecond", () -> sumCounters("flare.requests", "4")),
+                rate("failedPerSecond", () -> sumCounters("flare.requests", "5")),
+                rate("bytesInPerSecond", () -> sumCounters("flare.request.in", "")),
+                rate("bytesOutPerSecond", () -> sumCounters("flare.response.out", "")),
                 mean("requestMillis", "flare.request"),
                 mean("commitMillis", "flare.metadata.commit"),
                 level("commandsPending", "flare.metadata.commands.pending"),
                 level("uploads", "flare.uploads.active"),
                 level("downloads", "flare.reads.active"),
-                rate("copyFailuresPerSecond", () -> counted("flare.copy.failures", "")),
-                rate("damagedCopiesPerSecond", () -> counted("flare.damaged.copies", "")),
+                rate("copyFailuresPerSecond", () -> sumCounters("flare.copy.failures", "")),
+                rate("damagedCopiesPerSecond", () -> sumCounters("flare.damaged.copies", "")),
                 level("repairLeft", "flare.repair.left"),
                 level("processor", "process.cpu.usage"),
                 level("heapBytes", "jvm.memory.used", "area", "heap"),
                 level("openFiles", "process.files.open"));
     }
 
-    private static Figure rate(String name, DoubleSupplier value) {
-        return new Figure(name, Kind.RATE, value, () -> 0);
+    private static Series rate(String name, DoubleSupplier value) {
+        return new Series(name, Kind.RATE, value, () -> 0);
     }
 
-    private Figure mean(String name, String timer) {
-        return new Figure(
+    private Series mean(String name, String timer) {
+        return new Series(
                 name,
                 Kind.MEAN,
                 () -> timers(timer).stream()
@@ -97,8 +97,8 @@ public final class MetricsHistory {
                 () -> timers(timer).stream().mapToDouble(Timer::count).sum());
     }
 
-    private Figure level(String name, String gauge, String... tags) {
-        return new Figure(name, Kind.LEVEL, () -> gauge(gauge, tags), () -> 0);
+    private Series level(String name, String gauge, String... tags) {
+        return new Series(name, Kind.LEVEL, () -> gauge(gauge, tags), () -> 0);
     }
 
     private Collection<Timer> timers(String name) {
@@ -106,7 +106,7 @@ public final class MetricsHistory {
     }
 
     /** Sums the counters whose status label starts with {@code status}. */
-    private double counted(String name, String status) {
+    private double sumCounters(String name, String status) {
         return registry.find(name).counters().stream()
                 .filter(counter -> Optional.ofNullable(counter.getId().getTag("status"))
                         .orElse("")
@@ -130,11 +130,11 @@ public final class MetricsHistory {
     public synchronized void take(Instant now) {
         Reading reading = new Reading(
                 now,
-                figures.stream()
-                        .mapToDouble(figure -> figure.value().getAsDouble())
+                series.stream()
+                        .mapToDouble(metric -> metric.value().getAsDouble())
                         .toArray(),
-                figures.stream()
-                        .mapToDouble(figure -> figure.count().getAsDouble())
+                series.stream()
+                        .mapToDouble(metric -> metric.count().getAsDouble())
                         .toArray());
         Reading before = last;
         last = reading;
@@ -142,14 +142,14 @@ public final class MetricsHistory {
             return;
         }
         double seconds = Duration.between(before.at(), now).toMillis() / 1000.0;
-        float[] values = new float[figures.size()];
+        float[] values = new float[series.size()];
         for (int i = 0; i < values.length; i++) {
-            double grown = reading.values()[i] - before.values()[i];
+            double increase = reading.values()[i] - before.values()[i];
             values[i] = (float)
-                    switch (figures.get(i).kind()) {
+                    switch (series.get(i).kind()) {
                         case LEVEL -> reading.values()[i];
-                        case RATE -> grown / seconds;
-                        case MEAN -> grown / (reading.counts()[i] - before.counts()[i]);
+                        case RATE -> increase / seconds;
+                        case MEAN -> increase / (reading.counts()[i] - before.counts()[i]);
                     };
         }
         samples.addLast(new Sample(now, values));
@@ -160,23 +160,27 @@ public final class MetricsHistory {
 
     /** Returns the history after the given time. */
     public synchronized Told since(Instant since) {
-        List<Sample> wanted =
+        List<Sample> selected =
                 samples.stream().filter(sample -> sample.at().isAfter(since)).toList();
-        int step = Math.max(1, (wanted.size() + MAX_POINTS - 1) / MAX_POINTS);
-        Map<String, List<@Nullable Float>> told = new LinkedHashMap<>();
-        for (int i = 0; i < figures.size(); i++) {
-            told.put(figures.get(i).name(), points(wanted, i, step));
+        int step = Math.max(1, (selected.size() + MAX_POINTS - 1) / MAX_POINTS);
+        Map<String, List<@Nullable Float>> byName = new LinkedHashMap<>();
+        for (int i = 0; i < series.size(); i++) {
+            byName.put(series.get(i).name(), points(selected, i, step));
         }
         return new Told(
-                wanted.isEmpty() ? null : wanted.get(wanted.size() - 1).at().toString(), step * PACE.toSeconds(), told);
+                selected.isEmpty()
+                        ? null
+                        : selected.get(selected.size() - 1).at().toString(),
+                step * PACE.toSeconds(),
+                byName);
     }
 
     /** Groups samples starting from the newest, so that the last point covers a full step. */
-    private static List<@Nullable Float> points(List<Sample> wanted, int figure, int step) {
+    private static List<@Nullable Float> points(List<Sample> selected, int metric, int step) {
         List<@Nullable Float> points = new ArrayList<>();
-        for (int end = wanted.size(); end > 0; end -= step) {
-            double mean = wanted.subList(Math.max(0, end - step), end).stream()
-                    .mapToDouble(sample -> sample.values()[figure])
+        for (int end = selected.size(); end > 0; end -= step) {
+            double mean = selected.subList(Math.max(0, end - step), end).stream()
+                    .mapToDouble(sample -> sample.values()[metric])
                     .filter(Double::isFinite)
                     .average()
                     .orElse(Double.NaN);

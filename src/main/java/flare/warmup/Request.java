@@ -16,7 +16,7 @@ record Request(String name, List<byte[]> writes, boolean awaitsContinue, int sta
         return new Request(name, writes, awaitsContinue, status, rounds);
     }
 
-    boolean isAnsweredWithoutBody() {
+    boolean isHead() {
         return name.startsWith("HEAD ");
     }
 }

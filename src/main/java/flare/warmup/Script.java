@@ -36,7 +36,7 @@ final class Script {
     private final Instant now;
 
     /** The ways to send a body after the headers. */
-    private enum Sent {
+    private enum BodyMode {
         WITH_IT,
         APART,
         AFTER_CONTINUE
@@ -49,7 +49,7 @@ final class Script {
         this.now = now;
     }
 
-    Request makeBucket() {
+    Request createBucket() {
         return request("PUT", BUCKET, "", Map.of("content-length", "0"), Payload.UNSIGNED, OK);
     }
 
@@ -57,20 +57,20 @@ final class Script {
     List<Request> round(String folder) {
         String keys = BUCKET + "/" + folder + "/";
         return List.of(
-                put(keys + "inline", 3 * KIB, Sent.WITH_IT),
-                put(keys + "small", 5 * KIB, Sent.WITH_IT),
+                put(keys + "inline", 3 * KIB, BodyMode.WITH_IT),
+                put(keys + "small", 5 * KIB, BodyMode.WITH_IT),
                 get(keys + "inline"),
                 get(keys + "small"),
-                put(keys + "other.jpg", 16 * KIB, Sent.WITH_IT).every(2),
+                put(keys + "other.jpg", 16 * KIB, BodyMode.WITH_IT).every(2),
                 get(keys + "other.jpg"),
-                put(keys + "blocks", 70 * KIB, Sent.APART).every(8),
+                put(keys + "blocks", 70 * KIB, BodyMode.APART).every(8),
                 get(keys + "blocks"),
-                put(keys + "file", 600 * KIB, Sent.APART).every(32),
+                put(keys + "file", 600 * KIB, BodyMode.APART).every(32),
                 get(keys + "file").every(2),
-                put(keys + "large", 9 * KIB * KIB, Sent.APART).every(4096),
+                put(keys + "large", 9 * KIB * KIB, BodyMode.APART).every(4096),
                 get(keys + "large").every(128),
                 hashed(keys + "hashed", 5 * KIB).every(2),
-                inFrames(keys + "framed", 5 * KIB).every(2),
+                chunked(keys + "framed", 5 * KIB).every(2),
                 bodiless("HEAD", keys + "hashed", "", Map.of(), OK).every(2),
                 bodiless("GET", keys + "framed", "", Map.of("x-amz-checksum-mode", "ENABLED"), OK)
                         .every(2),
@@ -90,19 +90,19 @@ final class Script {
         return request(method, path, query, headers, Payload.of(new byte[0]), status);
     }
 
-    private Request put(String path, int length, Sent sent) {
-        return put(path, Map.of(), Payload.UNSIGNED, new byte[length], sent);
+    private Request put(String path, int length, BodyMode mode) {
+        return put(path, Map.of(), Payload.UNSIGNED, new byte[length], mode);
     }
 
     /** Builds a PUT with a hashed payload, as boto3 sends it without TLS. */
     private Request hashed(String path, int length) {
         byte[] body = new byte[length];
         Map<String, String> headers = Map.of(CRC32_HEADER, crc32(body), "content-type", "text/plain");
-        return put(path, headers, Payload.of(body), body, Sent.AFTER_CONTINUE);
+        return put(path, headers, Payload.of(body), body, BodyMode.AFTER_CONTINUE);
     }
 
     /** Builds an aws-chunked PUT with a trailing checksum, as the AWS SDKs send it. */
-    private Request inFrames(String path, int length) {
+    private Request chunked(String path, int length) {
         byte[] content = new byte[length];
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         body.writeBytes(ascii(Integer.toHexString(length) + "\r\n"));
@@ -117,18 +117,18 @@ final class Script {
                 CRC32_HEADER,
                 "x-amz-content-sha256",
                 Payload.UNSIGNED_CHUNKS_WITH_TRAILER.text());
-        return put(path, headers, Payload.UNSIGNED_CHUNKS_WITH_TRAILER, body.toByteArray(), Sent.APART);
+        return put(path, headers, Payload.UNSIGNED_CHUNKS_WITH_TRAILER, body.toByteArray(), BodyMode.APART);
     }
 
-    private Request put(String path, Map<String, String> headers, Payload payload, byte[] body, Sent sent) {
+    private Request put(String path, Map<String, String> headers, Payload payload, byte[] body, BodyMode mode) {
         Map<String, String> all = new HashMap<>(headers);
         all.put("content-length", Integer.toString(body.length));
-        if (sent == Sent.AFTER_CONTINUE) {
+        if (mode == BodyMode.AFTER_CONTINUE) {
             all.put("expect", "100-continue");
         }
         byte[] head = head("PUT", path, "", all, payload);
-        if (sent != Sent.WITH_IT) {
-            return new Request("PUT " + path, List.of(head, body), sent == Sent.AFTER_CONTINUE, OK, 1);
+        if (mode != BodyMode.WITH_IT) {
+            return new Request("PUT " + path, List.of(head, body), mode == BodyMode.AFTER_CONTINUE, OK, 1);
         }
         byte[] whole = Arrays.copyOf(head, head.length + body.length);
         System.arraycopy(body, 0, whole, head.length, body.length);

@@ -20,15 +20,15 @@ public final class Traffic {
 
     private final URI server;
     private final List<Client> clients = new ArrayList<>();
-    private final AtomicLong answered = new AtomicLong();
+    private final AtomicLong completed = new AtomicLong();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
     /** Creates the bucket and the clients. */
     public Traffic(URI server, Optional<Signer> signer) throws IOException {
         this.server = server;
         Script script = new Script(server.getRawAuthority(), signer, Instant.now());
-        try (WarmUpClient caller = new WarmUpClient(server)) {
-            caller.call(script.makeBucket());
+        try (WarmUpClient connection = new WarmUpClient(server)) {
+            connection.call(script.createBucket());
         }
         for (int i = 0; i < CONNECTIONS; i++) {
             clients.add(new Client(script.round("from-" + i)));
@@ -55,8 +55,8 @@ public final class Traffic {
     }
 
     /** Returns the number of completed requests. */
-    public long answered() {
-        return answered.get();
+    public long completed() {
+        return completed.get();
     }
 
     /** Runs the script, continuing where the previous burst stopped. */
@@ -70,12 +70,12 @@ public final class Traffic {
         }
 
         void send(long untilNanos) {
-            try (WarmUpClient caller = new WarmUpClient(server)) {
+            try (WarmUpClient connection = new WarmUpClient(server)) {
                 for (; System.nanoTime() - untilNanos < 0; step++) {
                     Request request = requests.get((int) (step % requests.size()));
                     if ((step / requests.size()) % request.every() == 0) {
-                        caller.call(request);
-                        answered.incrementAndGet();
+                        connection.call(request);
+                        completed.incrementAndGet();
                     }
                 }
             } catch (IOException | RuntimeException e) {

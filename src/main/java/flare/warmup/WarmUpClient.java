@@ -12,7 +12,7 @@ import java.util.List;
 /** A minimal HTTP client for one connection. A full client library would compete with the server's code for the JIT. */
 final class WarmUpClient implements Closeable {
 
-    private static final int ANSWER_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = 30_000;
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final int CONTINUE = 100;
     private static final int STATUS_AT = "HTTP/1.1 ".length();
@@ -25,7 +25,7 @@ final class WarmUpClient implements Closeable {
     WarmUpClient(URI server) throws IOException {
         socket = new Socket(server.getHost(), server.getPort());
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(ANSWER_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         in = new BufferedInputStream(socket.getInputStream());
     }
 
@@ -39,7 +39,7 @@ final class WarmUpClient implements Closeable {
             }
         }
         long left = expect(request, request.status());
-        while (left > 0 && !request.isAnsweredWithoutBody()) {
+        while (left > 0 && !request.isHead()) {
             int count = in.read(discarded, 0, (int) Math.min(left, discarded.length));
             if (count < 0) {
                 throw new EOFException("The response to " + request.name() + " ended early");

@@ -6,19 +6,19 @@ import java.time.Duration;
 public final class WarmUpProgress {
 
     /** Limits disk usage, because each request writes about 5 KB. */
-    static final long MOST_REQUESTS = 150_000;
+    static final long MAX_REQUESTS = 150_000;
 
     /** The JIT optimizes a method only after thousands of calls, so an idle compiler means nothing before this. */
-    static final long FEWEST_REQUESTS = 30_000;
+    static final long MIN_REQUESTS = 30_000;
 
     private static final Duration WINDOW = Duration.ofSeconds(3);
-    private static final int RESTS_BELOW_PERCENT = 20;
+    private static final int IDLE_BELOW_PERCENT = 20;
 
     private final Duration limit;
     private Duration sent = Duration.ZERO;
     private Duration windowBegan = Duration.ZERO;
     private long compiledBeforeMillis;
-    private boolean rests;
+    private boolean compilerIdle;
     private long requests;
 
     /** @param limit the maximum time spent sending */
@@ -38,13 +38,13 @@ public final class WarmUpProgress {
         requests = requestsSoFar;
         Duration window = sent.minus(windowBegan);
         if (window.compareTo(WINDOW) >= 0) {
-            rests = (compiledMillis - compiledBeforeMillis) * 100 < window.toMillis() * RESTS_BELOW_PERCENT;
+            compilerIdle = (compiledMillis - compiledBeforeMillis) * 100 < window.toMillis() * IDLE_BELOW_PERCENT;
             windowBegan = sent;
             compiledBeforeMillis = compiledMillis;
         }
     }
 
     public boolean isDone() {
-        return sent.compareTo(limit) >= 0 || requests >= MOST_REQUESTS || (rests && requests >= FEWEST_REQUESTS);
+        return sent.compareTo(limit) >= 0 || requests >= MAX_REQUESTS || (compilerIdle && requests >= MIN_REQUESTS);
     }
 }

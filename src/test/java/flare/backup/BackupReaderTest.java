@@ -139,6 +139,6 @@ class BackupReaderTest {
     }
 
     private static BackupReport read(byte[] bytes) throws IOException {
-        return BackupReader.read(new ByteArrayInputStream(bytes), BackupReader.NOWHERE);
+        return BackupReader.read(new ByteArrayInputStream(bytes), BackupReader.DISCARD);
     }
 }

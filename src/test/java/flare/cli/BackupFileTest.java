@@ -40,7 +40,7 @@ class BackupFileTest {
         try (BackupFile backup = BackupFile.create(file)) {
             write(backup, "whole");
             assertThat(file).doesNotExist();
-            backup.keep();
+            backup.commit();
         }
         assertThat(file).hasContent("whole");
         assertThat(files()).containsExactly(file);
@@ -59,10 +59,10 @@ class BackupFileTest {
                 BackupFile second = BackupFile.create(file)) {
             write(first, "the first");
             write(second, "half of the sec");
-            first.keep();
+            first.commit();
             assertThat(file).hasContent("the first");
             write(second, "ond");
-            assertThatThrownBy(second::keep).hasMessageContaining("was created by another command in the meantime");
+            assertThatThrownBy(second::commit).hasMessageContaining("was created by another command in the meantime");
         }
         assertThat(file).hasContent("the first");
         assertThat(files()).containsExactly(file);

@@ -12,9 +12,9 @@ class BucketCommandTest extends FlareCommandFixture {
     @ParameterizedTest
     @CsvSource({"5, 5", "500MB, 500000000", "50GiB, 53687091200", "50gib, 53687091200", "2K, 2000", "7B, 7"})
     void parsesSizesWithUnits(String size, long bytes) {
-        answer = "{\"bucket\":\"photos\",\"maxBytes\":" + bytes + ",\"maxObjects\":null}";
+        response = "{\"bucket\":\"photos\",\"maxBytes\":" + bytes + ",\"maxObjects\":null}";
         assertThat(run("bucket", "quota", "photos", "--max-bytes", size)).isZero();
-        assertThat(asked).containsExactly("POST /admin/buckets/quota?bucket=photos&max-bytes=" + bytes + " null");
+        assertThat(requests).containsExactly("POST /admin/buckets/quota?bucket=photos&max-bytes=" + bytes + " null");
         assertThat(out.toString()).startsWith("Quota of bucket photos: ");
     }
 
@@ -26,14 +26,14 @@ class BucketCommandTest extends FlareCommandFixture {
         assertThat(run("bucket", "quota", "photos", "--max-bytes", "much")).isEqualTo(2);
         assertThat(run("bucket", "quota", "photos", "--max-bytes", "999999PiB")).isEqualTo(2);
         assertThat(err.toString()).contains("500MB, 50GiB or a number of bytes", "is too large");
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     @Test
     void removesQuota() {
-        answer = "{\"bucket\":\"photos\",\"maxBytes\":null,\"maxObjects\":null}";
+        response = "{\"bucket\":\"photos\",\"maxBytes\":null,\"maxObjects\":null}";
         assertThat(run("bucket", "quota", "photos", "--none")).isZero();
-        assertThat(asked).containsExactly("POST /admin/buckets/quota?bucket=photos null");
+        assertThat(requests).containsExactly("POST /admin/buckets/quota?bucket=photos null");
         assertThat(out.toString()).contains("Quota of bucket photos: no size limit");
     }
 }

@@ -49,7 +49,7 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
         System.arraycopy(words, 0, line, 1, words.length);
         line[words.length + 1] = "--admin";
         line[words.length + 2] = flare.admin().toString();
-        return run0(line);
+        return runWithoutAdmin(line);
     }
 
     @ParameterizedTest
@@ -131,7 +131,7 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
 
     @Test
     void showsThatCustomerKeysAreBlocked() {
-        assertThat(BucketSetting.ENCRYPTION.shown(
+        assertThat(BucketSetting.ENCRYPTION.summarize(
                         "<SSEAlgorithm>AES256</SSEAlgorithm><EncryptionType>SSE-C</EncryptionType>"))
                 .isEqualTo("AES256 (SSE-C is blocked)");
     }
@@ -156,9 +156,9 @@ class BucketSettingCommandsTest extends FlareCommandFixture {
 
     @Test
     void helpNamesEverySetting() {
-        assertThat(run0("bucket", "set", "--help")).isZero();
+        assertThat(runWithoutAdmin("bucket", "set", "--help")).isZero();
         for (BucketSetting setting : BucketSetting.values()) {
-            assertThat(out.toString()).contains(setting.spelling() + " ");
+            assertThat(out.toString()).contains(setting.cliName() + " ");
         }
     }
 }

@@ -29,24 +29,24 @@ abstract class FlareCommandFixture {
             [{"name":"heal","state":"busy","done":1,"left":4,"perSecond":0.5,"secondsLeft":8,"note":"","alarm":null}],\
             "problem":null}""";
 
-    final List<String> asked = new ArrayList<>();
+    final List<String> requests = new ArrayList<>();
     final StringWriter out = new StringWriter();
     final StringWriter err = new StringWriter();
 
     HttpServer server;
     int status = 200;
-    String answer = "";
+    String response = "";
     /** Responses that are each sent once, before the default response is used. */
-    final Queue<String> answers = new ConcurrentLinkedQueue<>();
+    final Queue<String> responses = new ConcurrentLinkedQueue<>();
 
     @BeforeEach
     void serve() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
-            asked.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
+            requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
                     + exchange.getRequestHeaders().getFirst("Authorization"));
-            String next = answers.poll();
-            byte[] body = (next == null ? answer : next).getBytes(StandardCharsets.UTF_8);
+            String next = responses.poll();
+            byte[] body = (next == null ? response : next).getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(status, body.length);
             exchange.getResponseBody().write(body);
             exchange.close();
@@ -63,10 +63,10 @@ abstract class FlareCommandFixture {
         List<String> line = new ArrayList<>(List.of(words));
         line.add("--admin");
         line.add("http://127.0.0.1:" + server.getAddress().getPort());
-        return run0(line.toArray(String[]::new));
+        return runWithoutAdmin(line.toArray(String[]::new));
     }
 
-    int run0(String... words) {
+    int runWithoutAdmin(String... words) {
         return FlareCommand.create()
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))

@@ -27,7 +27,7 @@ class FlareCommandTest extends FlareCommandFixture {
     @Test
     void printsServerErrorOnOneLine() {
         status = 409;
-        answer = "{\"error\":\"node 3 still holds 12 copies\"}";
+        response = "{\"error\":\"node 3 still holds 12 copies\"}";
 
         assertThat(run("node", "remove", "3")).isEqualTo(1);
         assertThat(err.toString()).isEqualToNormalizingNewlines("flare: node 3 still holds 12 copies\n");
@@ -54,7 +54,7 @@ class FlareCommandTest extends FlareCommandFixture {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String url = "http://127.0.0.1:" + silent.getLocalPort();
             // Name the silent server as the leader, because requests to the leader have a shorter timeout.
-            answer = LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"" + url + "\"");
+            response = LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"" + url + "\"");
             assertThat(run("status")).isEqualTo(3);
             assertThat(out.toString()).contains(url + " accepted the connection but did not respond within 3 s");
         }
@@ -77,7 +77,7 @@ class FlareCommandTest extends FlareCommandFixture {
         HttpClient client = HttpClient.newHttpClient();
         InputStream body = client.send(HttpRequest.newBuilder(still).build(), BodyHandlers.ofInputStream())
                 .body();
-        try (InputStream answer = new AnswerStream(body, client, "the server", Duration.ofSeconds(1))) {
+        try (InputStream answer = new ResponseStream(body, client, "the server", Duration.ofSeconds(1))) {
             assertThat(answer.read()).isEqualTo('a');
             assertThatThrownBy(answer::readAllBytes)
                     .isInstanceOf(CommandFailedException.class)
@@ -89,7 +89,7 @@ class FlareCommandTest extends FlareCommandFixture {
 
     @Test
     void reportsWhyBackupCannotBeRead() {
-        assertThat(run0("metadata", "import", "/nonesuch", "--dir", "/nonesuch-either"))
+        assertThat(runWithoutAdmin("metadata", "import", "/nonesuch", "--dir", "/nonesuch-either"))
                 .isEqualTo(1);
         assertThat(err.toString()).contains("Nothing was imported: NoSuchFileException: /nonesuch");
     }
@@ -97,7 +97,7 @@ class FlareCommandTest extends FlareCommandFixture {
     @ParameterizedTest
     @ValueSource(strings = {"<html>", "", "null", "[1]"})
     void detectsServerThatIsNotFlare(String page) {
-        answer = page;
+        response = page;
 
         assertThat(run("status")).isEqualTo(1);
         assertThat(err.toString()).contains("is not a Flare admin API");
@@ -170,21 +170,21 @@ class FlareCommandTest extends FlareCommandFixture {
     @ParameterizedTest
     @ValueSource(strings = {"status", "user", "user key", "user key add", "bucket set"})
     void showsTheHelpOfANestedCommand(String command) {
-        assertThat(run0(("help " + command).split(" ", -1))).isZero();
+        assertThat(runWithoutAdmin(("help " + command).split(" ", -1))).isZero();
         assertThat(out.toString()).startsWith("Usage: flare " + command + " [-");
     }
 
     @Test
     void rejectsHelpForUnknownSubcommand() {
-        assertThat(run0("help", "user", "kye")).isEqualTo(2);
+        assertThat(runWithoutAdmin("help", "user", "kye")).isEqualTo(2);
         assertThat(err.toString()).contains("Unknown subcommand 'kye'", "Try 'flare user --help'");
     }
 
     @Test
     void printsItsVersion() {
-        assertThat(run0("version")).isZero();
+        assertThat(runWithoutAdmin("version")).isZero();
         assertThat(out.toString()).startsWith("flare 0.1.0, Java ");
-        assertThat(run0("node", "drain", "--version")).isZero();
+        assertThat(runWithoutAdmin("node", "drain", "--version")).isZero();
         assertThat(out.toString()).endsWith(String.format("flare 0.1.0%n"));
     }
 }

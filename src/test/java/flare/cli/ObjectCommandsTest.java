@@ -22,14 +22,14 @@ class ObjectCommandsTest extends FlareCommandFixture {
 
     @Test
     void showsWhereAnObjectIsPageByPage() {
-        answer = located(0);
-        answers.add(located(51));
+        response = located(0);
+        responses.add(located(51));
         assertThat(run("object", "locate", "a b", "--bucket", "photos", "--version-id", "null", "--verify"))
                 .isZero();
-        assertThat(asked).hasSize(2);
-        assertThat(asked.get(0))
+        assertThat(requests).hasSize(2);
+        assertThat(requests.get(0))
                 .startsWith("GET /admin/objects/locate?bucket=photos&key=a+b&version=null&verify=true&limit=16 ");
-        assertThat(asked.get(1)).contains("&limit=16&from=51 ");
+        assertThat(requests.get(1)).contains("&limit=16&from=51 ");
         assertThat(out.toString())
                 .contains("photos/a b, version null, 100 bytes, ETag e, last modified 2026-01-02T03:04:05Z")
                 .containsPattern("\\n0 +50 +9-4/1 +00000abc +2 +east +located +sound +the node is draining\\n")
@@ -38,8 +38,8 @@ class ObjectCommandsTest extends FlareCommandFixture {
 
     @Test
     void printsAllPagesAsOneJsonDocument() throws IOException {
-        answer = located(0);
-        answers.add(located(51));
+        response = located(0);
+        responses.add(located(51));
         assertThat(run("object", "locate", "a b", "--json")).isZero();
         JsonNode document = new ObjectMapper()
                 .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -50,12 +50,12 @@ class ObjectCommandsTest extends FlareCommandFixture {
 
     @Test
     void failsWhereACopyIsDamagedOrTheObjectIsReplacedMeanwhile() {
-        answer = located(-1);
+        response = located(-1);
         assertThat(run("object", "locate", "a b")).isEqualTo(1);
-        answers.add(located(51));
-        answer = located(0).replace(":77", ":78");
+        responses.add(located(51));
+        response = located(0).replace(":77", ":78");
         assertThat(run("object", "locate", "a b")).isEqualTo(1);
-        answers.add(located(51));
+        responses.add(located(51));
         assertThat(run("object", "locate", "a b", "--json")).isEqualTo(1);
         assertThat(err.toString().lines())
                 .hasSize(2)
@@ -64,12 +64,12 @@ class ObjectCommandsTest extends FlareCommandFixture {
 
     @Test
     void listsIncompleteUploads() {
-        answer = """
+        response = """
                 {"uploads":[{"bucket":"photos","key":"a b","id":"00000000000a1b2c","initiated":"2026-01-02T03:04:05Z",\
                 "parts":3,"bytes":15728640}],"more":true}""";
         assertThat(run("uploads", "list", "--bucket", "photos", "--older-than", "12h"))
                 .isZero();
-        assertThat(asked)
+        assertThat(requests)
                 .singleElement()
                 .asString()
                 .startsWith("GET /admin/uploads?bucket=photos&older-than=43200&limit=1000 ");
@@ -80,12 +80,12 @@ class ObjectCommandsTest extends FlareCommandFixture {
 
     @Test
     void abortsUploadsByIdOrAge() {
-        answer = "{\"aborted\":1,\"more\":false}";
+        response = "{\"aborted\":1,\"more\":false}";
         assertThat(run("uploads", "abort", "00000000000a1b2c")).isZero();
         assertThat(run("uploads", "abort", "--older-than", "7d", "--yes")).isZero();
-        assertThat(asked).hasSize(2);
-        assertThat(asked.get(0)).startsWith("POST /admin/uploads/abort?id=00000000000a1b2c&limit=10000 ");
-        assertThat(asked.get(1)).startsWith("POST /admin/uploads/abort?older-than=604800&limit=10000 ");
+        assertThat(requests).hasSize(2);
+        assertThat(requests.get(0)).startsWith("POST /admin/uploads/abort?id=00000000000a1b2c&limit=10000 ");
+        assertThat(requests.get(1)).startsWith("POST /admin/uploads/abort?older-than=604800&limit=10000 ");
         assertThat(out.toString()).contains("Aborted 1 upload.\n");
     }
 
@@ -97,6 +97,6 @@ class ObjectCommandsTest extends FlareCommandFixture {
         assertThat(err.toString())
                 .contains(
                         "Specify either UPLOAD", "Add --yes", "Invalid --older-than soon: expected an age such as 90s");
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
     }
 }

@@ -15,7 +15,7 @@ class StatusCommandTest extends FlareCommandFixture {
 
     @Test
     void showsTheStatus() {
-        answer = """
+        response = """
                 {"version":"0.1.0","cluster":{"id":"c","epoch":1,"featureLevel":1,"wantedCopies":3,"chunkBytes":8388608,\
                 "placementStrategy":"round-robin"},"raft":{"peer":"api-1","leader":"api-1","term":3,"leading":true,\
                 "appliedIndex":95,"committedIndex":96,"sessionLive":true},"nodes":[%s],"sessions":null,"counts":\
@@ -35,7 +35,7 @@ class StatusCommandTest extends FlareCommandFixture {
 
     @Test
     void showsTheWarningsOfTheStatusWithoutFailing() {
-        answer = """
+        response = """
                 {"version":"0.1.0","nodes":[],"workers":[],"problem":null,"warnings":["a single voter"]}""";
         assertThat(run("status")).isZero();
         assertThat(out.toString()).startsWith("WARNING   a single voter\n");
@@ -44,7 +44,7 @@ class StatusCommandTest extends FlareCommandFixture {
     @Test
     void showsTheFreeSpaceOfASharedDiskOnce() {
         String node = NODE.replace("\"id\":3", "\"id\":%d,\"volume\":\"%s\"");
-        answer = """
+        response = """
                 {"version":"0.1.0","nodes":[%s,%s,%s],"workers":[]}""".formatted(node.formatted(1, "a"), node.formatted(2, "b"), node.formatted(3, "a"));
 
         assertThat(run("status")).isZero();
@@ -56,7 +56,7 @@ class StatusCommandTest extends FlareCommandFixture {
 
     @Test
     void showsTheCertificate() {
-        answer = """
+        response = """
                 {"version":"0.1.0","nodes":[],"workers":[],"certificate":{"names":["a","*.a"],\
                 "notAfter":"2027-01-01T00:00:00Z","expired":true,"problem":"x.key: damaged"},"problem":null}""";
         assertThat(run("status")).isZero();
@@ -67,7 +67,7 @@ class StatusCommandTest extends FlareCommandFixture {
 
     @Test
     void exitsWith1OnProblem() {
-        answer = """
+        response = """
                 {"version":"0.1.0","nodes":[],"workers":[],"problem":"no leader is known"}""";
 
         assertThat(run("status", "--json")).isEqualTo(1);
@@ -76,7 +76,7 @@ class StatusCommandTest extends FlareCommandFixture {
 
     @Test
     void exitsWith1WhenWritesAreImpossible() {
-        answer = """
+        response = """
                 {"version":"0.1.0","nodes":[],"workers":[],"problem":null,"obstacles":["2 nodes are needed","no live session"]}""";
 
         assertThat(run("status")).isEqualTo(1);
@@ -86,13 +86,13 @@ class StatusCommandTest extends FlareCommandFixture {
     @Test
     void exitsWith1OnWorkerAlarmFromLeaderOrFollower() {
         String alarmed = LEADER.replace("\"alarm\":null", "\"alarm\":\"no good copy\"");
-        answer = alarmed;
+        response = alarmed;
         assertThat(run("status")).isEqualTo(1);
         assertThat(out.toString()).contains("ALARM: no good copy");
 
         String own = "http://127.0.0.1:" + server.getAddress().getPort();
         for (String[] words : new String[][] {{"status"}, {"status", "--json"}}) {
-            answers.add(LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"" + own + "\""));
+            responses.add(LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"" + own + "\""));
             assertThat(run(words)).isEqualTo(1);
         }
         assertThat(out.toString()).contains("\"alarm\" : \"no good copy\"");
@@ -102,33 +102,33 @@ class StatusCommandTest extends FlareCommandFixture {
     void showsTheWorkThatTheLeaderDoes() {
         String own = "http://127.0.0.1:" + server.getAddress().getPort();
         String follower = LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"" + own + "\"");
-        answers.add(follower);
-        answers.add(LEADER);
+        responses.add(follower);
+        responses.add(LEADER);
         assertThat(run("status")).isZero();
         assertThat(out.toString()).contains("heal    busy   1     4");
 
-        answers.add(follower);
-        answers.add(LEADER);
-        answer = "{\"complete\":true,\"copiesDeleted\":5,\"orphansDeleted\":2,\"left\":[]}";
+        responses.add(follower);
+        responses.add(LEADER);
+        response = "{\"complete\":true,\"copiesDeleted\":5,\"orphansDeleted\":2,\"left\":[]}";
         assertThat(run("reclaim")).isZero();
     }
 
     @Test
     void exitsWith3WhenLeaderIsUnreachable() {
-        answers.add(LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"http://127.0.0.1:1\""));
+        responses.add(LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"http://127.0.0.1:1\""));
         assertThat(run("status")).isEqualTo(3);
         assertThat(out.toString())
                 .contains("and alarms: Cannot reach a server at http://127.0.0.1:1")
                 .doesNotContain("heal");
 
-        answers.add(LEADER.replace("\"leading\":true", "\"leading\":false"));
+        responses.add(LEADER.replace("\"leading\":true", "\"leading\":false"));
         assertThat(run("status", "--json")).isEqualTo(3);
         assertThat(err.toString()).contains("and alarms: the leader or its admin URL is unknown");
     }
 
     @Test
     void doesNotSendTokenInPlainTextToAnotherHost() {
-        answer = LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"http://192.0.2.1:8001\"");
+        response = LEADER.replace("\"leading\":true", "\"leading\":false,\"leaderUrl\":\"http://192.0.2.1:8001\"");
         assertThat(run("status", "--token", "secret")).isEqualTo(3);
         assertThat(out.toString())
                 .contains("and alarms: the token is not sent")
@@ -148,9 +148,9 @@ class StatusCommandTest extends FlareCommandFixture {
 
     @Test
     void showsSpaceUsage() {
-        answer = space(true);
+        response = space(true);
         assertThat(run("space", "--after", "a b", "--limit", "7")).isZero();
-        assertThat(asked.get(0)).startsWith("GET /admin/space?limit=7&after=a+b ");
+        assertThat(requests.get(0)).startsWith("GET /admin/space?limit=7&after=a+b ");
         assertThat(out.toString())
                 .contains(
                         "stored    2.0 KiB in objects, 1.0 KiB in noncurrent versions, 5 bytes in incomplete uploads\n")
@@ -166,12 +166,12 @@ class StatusCommandTest extends FlareCommandFixture {
 
     @Test
     void hidesSizesThatAreNotCountedYet() {
-        answer = space(false);
+        response = space(false);
         assertThat(run("space")).isZero();
         assertThat(out.toString())
                 .contains("stored    still being counted")
                 .containsPattern("\nphotos +7 +\\? +2 +\\? +1 +\\?\n");
-        answer = """
+        response = """
                 {"version":"0.1.0","raft":null,"nodes":[],"workers":[],"problem":null,"space":%s}""".formatted(TOTALS.formatted(true));
         assertThat(run("status")).isZero();
         assertThat(out.toString())

@@ -31,14 +31,14 @@ class UserCommandTest {
             {"name":"anna","id":"abc","displayName":"Anna","email":null,"enabled":false,"created":"2026-01-02T03:04:05Z",\
             "keys":[{"accessKey":"AK","enabled":false,"created":"2026-01-02T03:04:05Z"}],"policies":["readwrite"]}""";
 
-    private final List<String> asked = new ArrayList<>();
+    private final List<String> requests = new ArrayList<>();
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
     private HttpServer server;
     private int status = 200;
-    private String answer = USER;
+    private String response = USER;
     /** Responses that are each sent once, before the default response is used. */
-    private final Queue<String> answers = new ConcurrentLinkedQueue<>();
+    private final Queue<String> responses = new ConcurrentLinkedQueue<>();
 
     @TempDir
     Path directory;
@@ -48,10 +48,10 @@ class UserCommandTest {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             String sent = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            asked.add(exchange.getRequestMethod() + " " + exchange.getRequestURI()
+            requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI()
                     + (sent.isEmpty() ? "" : " " + exchange.getRequestHeaders().getFirst("Content-Type") + " " + sent));
-            String next = answers.poll();
-            byte[] body = (next == null ? answer : next).getBytes(StandardCharsets.UTF_8);
+            String next = responses.poll();
+            byte[] body = (next == null ? response : next).getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(status, body.length);
             exchange.getResponseBody().write(body);
             exchange.close();
@@ -76,10 +76,10 @@ class UserCommandTest {
 
     @Test
     void addsAUserAndPrintsBothKeys() {
-        answer = ISSUED;
+        response = ISSUED;
         assertThat(run("user", "add", "anna", "--display-name", "Anna", "--policy", "readwrite"))
                 .isZero();
-        assertThat(asked)
+        assertThat(requests)
                 .containsExactly(
                         "PUT /admin/users/anna application/json {\"id\":null,\"displayName\":\"Anna\",\"email\":null,"
                                 + "\"accessKey\":null,\"secretKey\":null}",
@@ -89,11 +89,11 @@ class UserCommandTest {
 
     @Test
     void importsCredentialsWithSecretFromFile() throws IOException {
-        answer = ISSUED;
+        response = ISSUED;
         Path file = Files.writeString(directory.resolve("secret"), "the-secret\n");
         assertThat(run("user", "add", "anna", "--access-key", "AK", "--secret-key-file", file.toString(), "--json"))
                 .isZero();
-        assertThat(asked.get(0)).endsWith("\"accessKey\":\"AK\",\"secretKey\":\"the-secret\"}");
+        assertThat(requests.get(0)).endsWith("\"accessKey\":\"AK\",\"secretKey\":\"the-secret\"}");
         assertThat(out.toString()).contains("\"secretKey\" : \"the-secret\"");
     }
 
@@ -107,7 +107,7 @@ class UserCommandTest {
         assertThat(run("user", "add", "a", "--access-key", "AK", "--secret-key-file", "/nonesuch"))
                 .isEqualTo(2);
         assertThat(err.toString()).contains("Cannot read --secret-key-file /nonesuch: NoSuchFileException");
-        assertThat(asked).isEmpty();
+        assertThat(requests).isEmpty();
     }
 
     @Test
@@ -116,17 +116,17 @@ class UserCommandTest {
         assertThat(out.toString())
                 .contains(
                         "anna, disabled", "display name  Anna", "policies      readwrite", "AK, created", ", disabled");
-        answer = "{\"users\":[" + USER + "],\"next\":null}";
+        response = "{\"users\":[" + USER + "],\"next\":null}";
         assertThat(run("user", "list")).isZero();
         assertThat(out.toString()).contains("anna  no       1     readwrite");
     }
 
     @Test
     void printsAllPagesAsOneJsonDocument() throws IOException {
-        answers.add("{\"users\":[" + USER + "],\"next\":\"anna\"}");
-        answer = "{\"users\":[" + USER.replace("anna", "bob") + "],\"next\":null}";
+        responses.add("{\"users\":[" + USER + "],\"next\":\"anna\"}");
+        response = "{\"users\":[" + USER.replace("anna", "bob") + "],\"next\":null}";
         assertThat(run("user", "list", "--json")).isZero();
-        assertThat(asked).containsExactly("GET /admin/users", "GET /admin/users?after=anna");
+        assertThat(requests).containsExactly("GET /admin/users", "GET /admin/users?after=anna");
         JsonNode document = new ObjectMapper()
                 .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                 .readTree(out.toString());
@@ -135,7 +135,7 @@ class UserCommandTest {
 
     @Test
     void printsTheWarningsAboutAPolicy() {
-        answer = USER.replace("\"policies\"", "\"warnings\":[\"no effect\"],\"policies\"");
+        response = USER.replace("\"policies\"", "\"warnings\":[\"no effect\"],\"policies\"");
 
         assertThat(run("user", "policy", "put", "anna", "p")).isZero();
         assertThat(err.toString()).isEqualToIgnoringNewLines("flare: warning: policy p: no effect");
@@ -146,7 +146,7 @@ class UserCommandTest {
         Path file = Files.writeString(directory.resolve("policy"), "\uFEFF{\"Id\":\"é\"}", StandardCharsets.UTF_16LE);
         assertThat(run("user", "policy", "put", "anna", "p", "--file", file.toString()))
                 .isZero();
-        assertThat(asked).singleElement().asString().endsWith(" {\"Id\":\"é\"}");
+        assertThat(requests).singleElement().asString().endsWith(" {\"Id\":\"é\"}");
 
         Files.writeString(file, "{\"Id\":\"é\"}", StandardCharsets.ISO_8859_1);
         assertThat(run("user", "policy", "put", "anna", "p", "--file", file.toString()))
@@ -167,7 +167,7 @@ class UserCommandTest {
         assertThat(run("user", "policy", "remove", "anna", "p")).isZero();
         assertThat(run("user", "policy", "show", "anna", "p")).isZero();
         assertThat(run("user", "policy", "list", "anna")).isZero();
-        assertThat(asked)
+        assertThat(requests)
                 .containsExactly(
                         "PUT /admin/users/anna/disable",
                         "PUT /admin/users/anna/enable",
@@ -183,7 +183,7 @@ class UserCommandTest {
     @Test
     void printsServerError() {
         status = 404;
-        answer = "{\"error\":\"there is no user 'anna'\"}";
+        response = "{\"error\":\"there is no user 'anna'\"}";
         assertThat(run("user", "show", "anna")).isEqualTo(1);
         assertThat(err.toString()).contains("flare: there is no user 'anna'");
     }

@@ -10,7 +10,7 @@ class WorkCommandsTest extends FlareCommandFixture {
 
     @Test
     void rebalances() {
-        answer = """
+        response = """
                 {"state":"moving","nodes":[{"id":2,"bytes":31457280,"shareBytes":20971520},
                 {"id":3,"bytes":0,"shareBytes":10485760},{"id":4,"bytes":0,"shareBytes":0}]}""";
         assertThat(run("rebalance", "status")).isZero();
@@ -20,11 +20,11 @@ class WorkCommandsTest extends FlareCommandFixture {
                 .containsPattern("3 +0 bytes +10.0 MiB +0.0 %")
                 .containsPattern("4 +0 bytes +0 bytes +-");
 
-        answer = "{\"state\":\"called_off\",\"nodes\":[]}";
+        response = "{\"state\":\"called_off\",\"nodes\":[]}";
         assertThat(run("rebalance", "cancel")).isZero();
         assertThat(out.toString()).contains("canceled until 'flare rebalance start'");
         assertThat(run("rebalance", "start")).isZero();
-        assertThat(asked)
+        assertThat(requests)
                 .containsExactly(
                         "GET /admin/rebalance null",
                         "POST /admin/rebalance/cancel null",
@@ -34,21 +34,21 @@ class WorkCommandsTest extends FlareCommandFixture {
 
     @Test
     void reclaims() {
-        answer = """
+        response = """
                 {"complete":false,"copiesDeleted":5,"orphansDeleted":2,"left":["node 3 does not answer"]}""";
 
-        answers.add(LEADER);
+        responses.add(LEADER);
         assertThat(run("reclaim")).isEqualTo(1);
         assertThat(out.toString()).contains("Deleted 5 copies").contains("Not reclaimed: node 3 does not answer");
     }
 
     @Test
     void showsPausesAndResumesRepair() {
-        answer = """
+        response = """
                 {"state":"paused","lacking":7,"pulling":1,"freed":3,"workers":[{"name":"orphan-sweep","state":"idle",\
                 "done":0,"left":0,"perSecond":0.0,"secondsLeft":null,"note":"stopped","alarm":"too many"}]}""";
 
-        answers.add(LEADER);
+        responses.add(LEADER);
         assertThat(run("repair", "status")).isZero();
         assertThat(out.toString())
                 .contains("PAUSED until 'flare repair resume'")
@@ -57,7 +57,7 @@ class WorkCommandsTest extends FlareCommandFixture {
         assertThat(run("repair", "pause", "--json")).isZero();
         assertThat(run("repair", "resume")).isZero();
         assertThat(run("repair", "resume", "--orphans")).isZero();
-        assertThat(asked)
+        assertThat(requests)
                 .containsExactly(
                         "GET /admin/status null",
                         "GET /admin/repair null",
@@ -68,7 +68,7 @@ class WorkCommandsTest extends FlareCommandFixture {
 
     @Test
     void showsScrubbing() {
-        answer = """
+        response = """
                 {"state":"running","byHand":true,"pass":{"started":"2026-01-02T00:00:00Z","ended":null,"copies":5,\
                 "bytes":5242880,"corrupt":1,"missing":2,"kept":1,"damaged":0,"unanswered":4},"last":\
                 {"started":"2026-01-01T00:00:00Z","ended":"2026-01-01T01:00:00Z","copies":9,"bytes":9437184,"corrupt":0,\
@@ -87,20 +87,20 @@ class WorkCommandsTest extends FlareCommandFixture {
         assertThat(run("scrub", "start")).isZero();
         assertThat(run("scrub", "pause")).isZero();
         assertThat(run("scrub", "resume", "--json")).isZero();
-        assertThat(asked)
+        assertThat(requests)
                 .containsExactly(
                         "GET /admin/scrub null",
                         "POST /admin/scrub/start null",
                         "POST /admin/scrub/pause null",
                         "POST /admin/scrub/resume null");
-        answer = answer.replaceFirst("\"damaged\":0", "\"damaged\":1");
+        response = response.replaceFirst("\"damaged\":0", "\"damaged\":1");
         assertThat(run("scrub", "status")).isEqualTo(1);
         assertThat(out.toString()).contains("1 CHUNKS WITHOUT A GOOD COPY");
     }
 
     @Test
     void showsAndPausesLifecycleExpiration() {
-        answer = """
+        response = """
                 {"state":"expiring","buckets":3,"waiting":["photos","logs"],"midnight":"2026-01-02T00:00:00Z","last":\
                 {"ended":"2026-01-01T00:05:00Z","objects":5,"noncurrent":4,"deleteMarkers":3,"uploads":2}}""";
         assertThat(run("lifecycle", "status")).isZero();
@@ -109,11 +109,11 @@ class WorkCommandsTest extends FlareCommandFixture {
                 .contains("buckets   3 with rules; pending: photos, logs")
                 .contains("last run  ended 2026-01-01T00:05:00Z, expired 5 objects, 4 noncurrent versions,"
                         + " 3 delete markers, 2 uploads");
-        answer = answer.replace("expiring", "paused").replaceFirst(",\"last\".*", "}");
+        response = response.replace("expiring", "paused").replaceFirst(",\"last\".*", "}");
         assertThat(run("lifecycle", "pause")).isZero();
         assertThat(out.toString()).contains("PAUSED until 'flare lifecycle resume'");
         assertThat(run("lifecycle", "resume")).isZero();
-        assertThat(asked)
+        assertThat(requests)
                 .containsExactly(
                         "GET /admin/lifecycle null",
                         "POST /admin/lifecycle/pause null",
@@ -123,50 +123,50 @@ class WorkCommandsTest extends FlareCommandFixture {
     @Test
     void waitsForRebalanceAndScrub() {
         String rebalance = "{\"state\":\"%s\",\"nodes\":[]}";
-        answers.add(rebalance.formatted("moving"));
-        answers.add(rebalance.formatted("moving"));
-        answer = rebalance.formatted("balanced");
+        responses.add(rebalance.formatted("moving"));
+        responses.add(rebalance.formatted("moving"));
+        response = rebalance.formatted("balanced");
         assertThat(run("rebalance", "start", "--wait")).isZero();
-        assertThat(asked)
+        assertThat(requests)
                 .containsExactly(
                         "POST /admin/rebalance/start null",
                         "GET /admin/rebalance null",
                         "GET /admin/rebalance null",
                         "GET /admin/rebalance null");
-        answer = rebalance.formatted("called_off");
+        response = rebalance.formatted("called_off");
         assertThat(run("rebalance", "start", "--wait")).isEqualTo(1);
 
         String scrub = "{\"state\":\"%s\",\"byHand\":true,\"heldCopies\":1,\"heldBytes\":1,\"bytesPerSecond\":1}";
-        answers.add("{}");
-        answers.add(scrub.formatted("ordered"));
+        responses.add("{}");
+        responses.add(scrub.formatted("ordered"));
         String last = "\"last\":{\"started\":\"a\",\"ended\":\"b\",\"copies\":9,\"unanswered\":%d},\"heldCopies\"";
-        answer = scrub.formatted("waiting").replace("\"heldCopies\"", last.formatted(0));
+        response = scrub.formatted("waiting").replace("\"heldCopies\"", last.formatted(0));
         assertThat(run("scrub", "start", "--wait")).isZero();
         assertThat(out.toString()).contains("state     waiting");
-        answer = scrub.formatted("waiting").replace("\"heldCopies\"", last.formatted(1));
+        response = scrub.formatted("waiting").replace("\"heldCopies\"", last.formatted(1));
         assertThat(run("scrub", "start", "--wait")).as("a copy was not read").isEqualTo(1);
     }
 
     @Test
     void waitsUntilADrainedNodeIsEmptyUnlessItsCopiesCantMove() {
         String empty = NODE.replace("\"copies\":12", "\"copies\":0");
-        answers.addAll(List.of(NODE, "[" + NODE + "]", "[" + empty + "]"));
-        answer = empty;
+        responses.addAll(List.of(NODE, "[" + NODE + "]", "[" + empty + "]"));
+        response = empty;
         assertThat(run("node", "drain", "3", "--wait")).isZero();
         assertThat(out.toString()).contains("Node 3 is draining and holds 0 copies");
-        answers.add(NODE);
-        answer = "[" + NODE.replace("\"copies\":12", "\"copies\":12,\"stuck\":\"too few nodes\"") + "]";
+        responses.add(NODE);
+        response = "[" + NODE.replace("\"copies\":12", "\"copies\":12,\"stuck\":\"too few nodes\"") + "]";
         assertThat(run("node", "drain", "3", "--wait")).isEqualTo(1);
         assertThat(err.toString()).contains("too few nodes");
     }
 
     @Test
     void showsFsckResult() {
-        answer = "{\"index\":9,\"rows\":70,\"problems\":0,\"first\":[]}";
+        response = "{\"index\":9,\"rows\":70,\"problems\":0,\"first\":[]}";
         assertThat(run("fsck")).isZero();
-        assertThat(asked).singleElement().asString().startsWith("POST /admin/fsck ");
+        assertThat(requests).singleElement().asString().startsWith("POST /admin/fsck ");
         assertThat(out.toString()).isEqualTo("Checked 70 metadata rows up to log entry 9: no problems\n");
-        answer = "{\"index\":9,\"rows\":70,\"problems\":2,\"first\":[\"blobs: recorded are 3\"]}";
+        response = "{\"index\":9,\"rows\":70,\"problems\":2,\"first\":[\"blobs: recorded are 3\"]}";
         assertThat(run("fsck")).isEqualTo(1);
         assertThat(out.toString())
                 .endsWith("blobs: recorded are 3\nChecked 70 metadata rows up to log entry 9: 2 problems"
@@ -175,7 +175,7 @@ class WorkCommandsTest extends FlareCommandFixture {
 
     @Test
     void reportsErrorThatFollowsStatus200() {
-        answer = "\n\n{\"error\":\"the metadata can't be checked: row 7\"}";
+        response = "\n\n{\"error\":\"the metadata can't be checked: row 7\"}";
         assertThat(run("fsck")).isEqualTo(1);
         assertThat(err.toString()).contains("the metadata can't be checked: row 7");
     }
@@ -188,9 +188,9 @@ class WorkCommandsTest extends FlareCommandFixture {
                 "damaged":[{"bucket":"photos","key":"cat","version":"null","newest":true,"upload":null,"part":0}]}
                 """;
         String begun = line.formatted("false", "null", 0, "");
-        answer = begun + line.formatted("true", "null", 1, "");
+        response = begun + line.formatted("true", "null", 1, "");
         assertThat(run("fsck", "--disks")).isEqualTo(1);
-        assertThat(asked).singleElement().asString().startsWith("POST /admin/fsck/disks ");
+        assertThat(requests).singleElement().asString().startsWith("POST /admin/fsck/disks ");
         assertThat(out.toString())
                 .startsWith("chunk 1/0: node 2 lacks its copy\ndamaged: photos/cat (version null)\n"
                         + "Compared 8 chunks with 16 recorded copies")
@@ -198,43 +198,43 @@ class WorkCommandsTest extends FlareCommandFixture {
                 .contains("2 orphans")
                 .contains("flare fsck --disks --repair");
 
-        answer = begun + line.formatted("true", "null", 1, "").replace("\"lost\"", "\"repaired\":1,\"lost\"");
+        response = begun + line.formatted("true", "null", 1, "").replace("\"lost\"", "\"repaired\":1,\"lost\"");
         assertThat(run("fsck", "--disks", "--repair")).isZero();
-        assertThat(asked).last().asString().startsWith("POST /admin/fsck/disks/repair ");
+        assertThat(requests).last().asString().startsWith("POST /admin/fsck/disks/repair ");
         assertThat(out.toString()).endsWith("Queued for healing: 1 copies. See 'flare repair status'.\n");
         assertThat(run("fsck", "--repair")).isEqualTo(2);
         assertThat(err.toString()).contains("flare metadata import --repair");
 
-        answer = begun + line.formatted("true", "null", 0, "");
+        response = begun + line.formatted("true", "null", 0, "");
         assertThat(run("fsck", "--disks", "--json"))
                 .as("orphans wait for the sweep")
                 .isZero();
         assertThat(out.toString()).contains("\"orphans\" : 2");
 
-        answer = begun + line.formatted("true", "null", 0, "\"node 3 is lost\"");
+        response = begun + line.formatted("true", "null", 0, "\"node 3 is lost\"");
         assertThat(run("fsck", "--disks")).isEqualTo(1);
         assertThat(out.toString()).contains("incomplete: node 3 is lost\n");
 
-        answer = begun + line.formatted("false", "\"no leader\"", 0, "");
+        response = begun + line.formatted("false", "\"no leader\"", 0, "");
         assertThat(run("fsck", "--disks")).isEqualTo(1);
         assertThat(err.toString()).contains("failed after 8 chunks: no leader");
         assertThat(out.toString())
                 .as("found before")
                 .endsWith("\nchunk 1/0: node 2 lacks its copy\ndamaged: photos/cat (version null)\n");
 
-        answer = begun;
+        response = begun;
         assertThat(run("fsck", "--disks")).isEqualTo(1);
         assertThat(err.toString()).contains("ended its response early");
     }
 
     @Test
     void showsDoctorFindingsAndExitsWith1OnFailure() {
-        answer = """
+        response = """
                 {"worst":"FAIL","findings":[\
                 {"check":"fsync","subject":"metadata in /x","severity":"OK","value":"1.00 ms","wayOut":null},\
                 {"check":"data node","subject":"3 at u","severity":"FAIL","value":"does not answer","wayOut":"start it"}]}""";
         assertThat(run("doctor")).isEqualTo(1);
-        assertThat(asked).singleElement().asString().startsWith("GET /admin/doctor ");
+        assertThat(requests).singleElement().asString().startsWith("GET /admin/doctor ");
         assertThat(out.toString()).isEqualTo("""
                         FAIL  data node, 3 at u: does not answer
                               -> start it
@@ -242,7 +242,7 @@ class WorkCommandsTest extends FlareCommandFixture {
                         """);
         assertThat(run("doctor", "--all")).isEqualTo(1);
         assertThat(out.toString()).contains("OK    fsync, metadata in /x: 1.00 ms\n");
-        answer = answer.replace("FAIL", "WARN");
+        response = response.replace("FAIL", "WARN");
         assertThat(run("doctor", "--json")).isZero();
         assertThat(out.toString()).contains("\"wayOut\" : \"start it\"");
     }

@@ -52,11 +52,11 @@ class ClusterPlanTest {
                 new ClusterPlan(1, 1, 1, 1, 20_000, 256, Map.of(), List.of(), Network.LOOPBACK, true, Set.of());
         ClusterDirectory directory = new ClusterDirectory(root);
         directory.write(plan);
-        String authority = Files.readString(directory.authority());
+        String authority = Files.readString(directory.caCertificate());
         String key = Files.readString(directory.key(plan.node("data-1")));
         directory.write(plan);
 
-        assertThat(Files.readString(directory.authority())).isEqualTo(authority);
+        assertThat(Files.readString(directory.caCertificate())).isEqualTo(authority);
         assertThat(Files.readString(directory.key(plan.node("data-1")))).isEqualTo(key);
         for (LocalNode node : plan.nodes()) {
             Settings settings = settings(directory.config(node));
@@ -100,7 +100,7 @@ class ClusterPlanTest {
         assertThat(plan.nodes().stream().map(LocalNode::host))
                 .doesNotHaveDuplicates()
                 .allMatch(host -> host.startsWith("10."));
-        assertThat(network.cable(plan.node("data-2")).length()).isLessThan(16);
+        assertThat(network.veth(plan.node("data-2")).length()).isLessThan(16);
         Settings api = settings(directory.config(plan.node("api-1")));
         assertThat(api.s3().hasCredentials()).isTrue();
         assertThat(api.admin().token()).isPresent();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class ShutdownStackTest {
 
-    private final ShutdownStack closing = new ShutdownStack();
+    private final ShutdownStack shutdown = new ShutdownStack();
     private final List<String> closed = new ArrayList<>();
 
     @AfterEach
@@ -24,15 +24,15 @@ class ShutdownStackTest {
 
     @Test
     void closesInReverseOrderDespiteFailures() {
-        closing.add("first", () -> closed.add("first"));
-        closing.add("second", () -> {
+        shutdown.add("first", () -> closed.add("first"));
+        shutdown.add("second", () -> {
             throw new IllegalStateException("planted");
         });
-        closing.add("third", () -> {
+        shutdown.add("third", () -> {
             throw new LinkageError("planted");
         });
-        closing.add("fourth", () -> closed.add("fourth"));
-        closing.close();
+        shutdown.add("fourth", () -> closed.add("fourth"));
+        shutdown.close();
         assertThat(closed).containsExactly("fourth", "first");
     }
 
@@ -40,23 +40,23 @@ class ShutdownStackTest {
     void interruptDoesNotAbortCloseAndIsPreserved() {
         Thread caller = Thread.currentThread();
         CompletableFuture<Void> drained = new CompletableFuture<>();
-        closing.add("port", () -> {
+        shutdown.add("port", () -> {
             drained.completeOnTimeout(null, 100, TimeUnit.MILLISECONDS);
             Await.stopped(drained, Duration.ofSeconds(10));
             closed.add("port");
             caller.interrupt();
         });
         caller.interrupt();
-        closing.close();
+        shutdown.close();
         assertThat(closed).containsExactly("port");
         assertThat(Thread.interrupted()).isTrue();
     }
 
     @Test
     void closesComponentAddedAfterShutdownImmediately() {
-        closing.close();
+        shutdown.close();
         Thread.currentThread().interrupt();
-        assertThatThrownBy(() -> closing.add("late", () -> {
+        assertThatThrownBy(() -> shutdown.add("late", () -> {
                     Thread.sleep(1);
                     closed.add("late");
                 }))

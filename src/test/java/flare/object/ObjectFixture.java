@@ -153,7 +153,7 @@ public final class ObjectFixture implements AutoCloseable {
                 readPace,
                 writePace,
                 settings,
-                new MemoryBudget(settings.roomForClients()),
+                new MemoryBudget(settings.clientBudget()),
                 session,
                 () -> cluster,
                 new EncryptionSource(keyFile(), List.of(), EncryptionKeys.Others.NONE),

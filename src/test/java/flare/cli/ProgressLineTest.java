@@ -8,14 +8,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-class ShownProgressTest {
+class ProgressLineTest {
 
     private final StringWriter out = new StringWriter();
 
     @Test
     void drawsABarAndEstimatesTheRest() {
         AtomicLong now = new AtomicLong();
-        try (ShownProgress shown = new ShownProgress(new PrintWriter(out), "moving", true, now::get)) {
+        try (ProgressLine shown = new ProgressLine(new PrintWriter(out), "moving", true, now::get)) {
             shown.show(100, 200, () -> "half");
             now.set(TimeUnit.SECONDS.toNanos(10));
             shown.show(150, 200, () -> "100 bytes");
@@ -29,7 +29,7 @@ class ShownProgressTest {
     @Test
     void writesNothingWhenDisabled() {
         AtomicLong now = new AtomicLong();
-        try (ShownProgress shown = new ShownProgress(new PrintWriter(out), "moving", false, now::get).ticking()) {
+        try (ProgressLine shown = new ProgressLine(new PrintWriter(out), "moving", false, now::get).ticking()) {
             now.set(TimeUnit.SECONDS.toNanos(10));
             shown.show(1, 2, () -> "half");
         }

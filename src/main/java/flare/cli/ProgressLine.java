@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A progress line that is redrawn in place on a terminal. Prints nothing if it is disabled. */
-final class ShownProgress implements LongConsumer, AutoCloseable {
+final class ProgressLine implements LongConsumer, AutoCloseable {
 
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int BAR_WIDTH = 20;
@@ -31,11 +31,11 @@ final class ShownProgress implements LongConsumer, AutoCloseable {
     private @Nullable Timer ticker;
 
     /** @param what the name of the activity, such as "Exporting" */
-    ShownProgress(PrintWriter out, String what, boolean shown) {
+    ProgressLine(PrintWriter out, String what, boolean shown) {
         this(out, what, shown, System::nanoTime);
     }
 
-    ShownProgress(PrintWriter out, String what, boolean shown, LongSupplier nanoTime) {
+    ProgressLine(PrintWriter out, String what, boolean shown, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.beganNanos = nanoTime.getAsLong();
         this.nextNanos = beganNanos + PERIOD_NANOS;
@@ -81,7 +81,7 @@ final class ShownProgress implements LongConsumer, AutoCloseable {
     private String left(double part, double seconds) {
         return part <= beganAt || seconds < MIN_ESTIMATED_SECONDS
                 ? ""
-                : ", " + Text.span((long) Math.ceil(seconds * (1 - part) / (part - beganAt))) + " left";
+                : ", " + Text.duration((long) Math.ceil(seconds * (1 - part) / (part - beganAt))) + " left";
     }
 
     /** @param state called only when the line is redrawn */
@@ -97,14 +97,14 @@ final class ShownProgress implements LongConsumer, AutoCloseable {
     }
 
     /** Starts showing the elapsed time every second. */
-    ShownProgress ticking() {
+    ProgressLine ticking() {
         if (shown) {
             ticker = new Timer("shown-progress", true);
             ticker.schedule(
                     new TimerTask() {
                         @Override
                         public void run() {
-                            show(() -> Text.span((nanoTime.getAsLong() - beganNanos) / 1_000_000_000));
+                            show(() -> Text.duration((nanoTime.getAsLong() - beganNanos) / 1_000_000_000));
                         }
                     },
                     2_000,

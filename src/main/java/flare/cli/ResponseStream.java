@@ -14,14 +14,14 @@ import java.util.concurrent.TimeUnit;
  * A response body with an idle timeout, needed because the HTTP client's timeout ends when the headers arrive. Only
  * time spent waiting in a read counts.
  */
-final class AnswerStream extends FilterInputStream {
+final class ResponseStream extends FilterInputStream {
 
     private final HttpClient client;
     private final String server;
     private final Duration silenceLimit;
 
     /** @param server the server's name for error messages */
-    AnswerStream(InputStream bytes, HttpClient client, String server, Duration silenceLimit) {
+    ResponseStream(InputStream bytes, HttpClient client, String server, Duration silenceLimit) {
         super(bytes);
         this.client = client;
         this.server = server;
@@ -50,7 +50,8 @@ final class AnswerStream extends FilterInputStream {
             if (silence.isCompletedExceptionally()) {
                 throw new CommandFailedException(
                         ExitCode.UNREACHABLE,
-                        server + " started to respond but has sent nothing for " + Text.span(silenceLimit.toSeconds())
+                        server + " started to respond but has sent nothing for "
+                                + Text.duration(silenceLimit.toSeconds())
                                 + ". The server is stuck or the connection is lost.");
             }
             throw e;
