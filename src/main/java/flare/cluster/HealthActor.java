@@ -33,7 +33,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
         PROBE
     }
 
-    private record Answered(
+    private record ProbeCompleted(
             long round, @Nullable Probe probe, @Nullable Throwable failure) implements Command {}
 
     private record TimedOut(long round) implements Command {}
@@ -41,10 +41,10 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
     /**
      * The result that is sent to the parent after each probe.
      *
-     * @param answers true if the expected node responds, even with an error; changes at the same thresholds as health
+     * @param responding true if the expected node responds, even with an error; changes at the same thresholds as health
      * @param disk the last reported disk state
      */
-    record Finding(Health health, boolean answers, Probe.Disk disk, String reason, DiskSpace room) {
+    record Finding(Health health, boolean responding, Probe.Disk disk, String reason, DiskSpace space) {
         static final Finding NONE =
                 new Finding(Health.UNKNOWN, false, Probe.Disk.OK, "not probed yet", DiskSpace.UNKNOWN);
     }
@@ -58,8 +58,8 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
     private Finding finding = Finding.NONE;
     private long round;
     private boolean waiting;
-    private int failuresInARow;
-    private int successesInARow;
+    private int consecutiveFailures;
+    private int consecutiveSuccesses;
 
     private HealthActor(
             ActorContext<Command> context,
@@ -89,7 +89,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Tick.class, tick -> probe())
-                .onMessage(Answered.class, this::answered)
+                .onMessage(ProbeCompleted.class, this::onProbeCompleted)
                 .onMessage(TimedOut.class, this::timedOut)
                 .onMessage(NodeChanged.class, this::nodeChanged)
                 .build();
@@ -100,13 +100,13 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
             return this;
         }
         waiting = true;
-        long asked = ++round;
-        timers.startSingleTimer("timeout", new TimedOut(asked), settings.timeout());
-        getContext().pipeToSelf(ask(), (probe, failure) -> new Answered(asked, probe, failure));
+        long current = ++round;
+        timers.startSingleTimer("timeout", new TimedOut(current), settings.timeout());
+        getContext().pipeToSelf(sendProbe(), (probe, failure) -> new ProbeCompleted(current, probe, failure));
         return this;
     }
 
-    private CompletionStage<Probe> ask() {
+    private CompletionStage<Probe> sendProbe() {
         try {
             return prober.probe(node);
         } catch (RuntimeException e) {
@@ -114,21 +114,21 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
         }
     }
 
-    private Behavior<Command> answered(Answered answered) {
-        if (!waiting || answered.round() != round) {
+    private Behavior<Command> onProbeCompleted(ProbeCompleted completed) {
+        if (!waiting || completed.round() != round) {
             return this;
         }
         endRound();
-        Probe probe = answered.probe();
+        Probe probe = completed.probe();
         if (probe == null) {
-            failed("no response from " + node.url() + ": " + said(answered.failure()));
+            failed("no response from " + node.url() + ": " + describe(completed.failure()));
         } else {
-            heard(probe);
+            evaluate(probe);
         }
         return this;
     }
 
-    private static String said(@Nullable Throwable failure) {
+    private static String describe(@Nullable Throwable failure) {
         Throwable cause = failure == null ? null : FlareException.unwrap(failure);
         return cause == null || cause.getMessage() == null ? String.valueOf(cause) : cause.getMessage();
     }
@@ -156,51 +156,51 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
         return this;
     }
 
-    private void heard(Probe probe) {
+    private void evaluate(Probe probe) {
         if (!probe.uuid().equals(node.uuid())) {
-            refused(
+            markUnhealthy(
                     probe,
                     false,
                     "a different node responds at " + node.url() + ": expected " + node.uuid() + ", found "
                             + probe.uuid());
         } else if (probe.incarnation() < node.incarnation()) {
-            refused(
+            markUnhealthy(
                     probe,
                     true,
                     "restored disk: incarnation " + probe.incarnation() + " is below the recorded "
                             + node.incarnation());
         } else if (probe.disk() == Probe.Disk.FAILED) {
-            refused(probe, true, "disk failed");
+            markUnhealthy(probe, true, "disk failed");
         } else {
             succeeded(probe);
         }
     }
 
-    private void refused(Probe probe, boolean itself, String reason) {
-        successesInARow = 0;
-        failuresInARow = settings.failures();
-        find(new Finding(Health.UNHEALTHY, itself, probe.disk(), reason, probe.room()));
+    private void markUnhealthy(Probe probe, boolean responding, String reason) {
+        consecutiveSuccesses = 0;
+        consecutiveFailures = settings.failures();
+        report(new Finding(Health.UNHEALTHY, responding, probe.disk(), reason, probe.room()));
     }
 
     private void succeeded(Probe probe) {
-        failuresInARow = 0;
-        successesInARow++;
-        boolean healthy = finding.health() != Health.UNHEALTHY || successesInARow >= settings.successes();
+        consecutiveFailures = 0;
+        consecutiveSuccesses++;
+        boolean healthy = finding.health() != Health.UNHEALTHY || consecutiveSuccesses >= settings.successes();
         String reason = !healthy ? finding.reason() : probe.disk() == Probe.Disk.FULL ? "full" : "";
-        find(new Finding(healthy ? Health.HEALTHY : Health.UNHEALTHY, true, probe.disk(), reason, probe.room()));
+        report(new Finding(healthy ? Health.HEALTHY : Health.UNHEALTHY, true, probe.disk(), reason, probe.room()));
     }
 
     private void failed(String reason) {
-        successesInARow = 0;
-        failuresInARow++;
-        if (failuresInARow >= settings.failures()) {
-            find(new Finding(Health.UNHEALTHY, false, finding.disk(), reason, finding.room()));
+        consecutiveSuccesses = 0;
+        consecutiveFailures++;
+        if (consecutiveFailures >= settings.failures()) {
+            report(new Finding(Health.UNHEALTHY, false, finding.disk(), reason, finding.space()));
         } else if (finding.health() == Health.UNKNOWN) {
-            find(new Finding(Health.UNKNOWN, false, finding.disk(), reason, finding.room()));
+            report(new Finding(Health.UNKNOWN, false, finding.disk(), reason, finding.space()));
         }
     }
 
-    private void find(Finding latest) {
+    private void report(Finding latest) {
         if (latest.health() != finding.health()) {
             getContext()
                     .getLog()

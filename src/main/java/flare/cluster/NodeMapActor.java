@@ -60,7 +60,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
     private final Map<NodeId, HealthActor.Finding> findings = new HashMap<>();
     private final Map<NodeId, String> distrusted = new HashMap<>();
     private final Map<NodeId, ActorRef<HealthActor.Command>> probes = new HashMap<>();
-    private List<Candidate> told = List.of();
+    private List<Candidate> lastCandidates = List.of();
 
     private NodeMapActor(
             ActorContext<Command> context,
@@ -95,7 +95,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
         nodes.clear();
         for (NodeInfo node : listed.nodes()) {
             nodes.put(node.id(), node);
-            if (probed(node)) {
+            if (needsProbing(node)) {
                 ActorRef<HealthActor.Command> probe = probes.get(node.id());
                 if (probe == null) {
                     startProbe(node);
@@ -107,14 +107,14 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
         Set<NodeId> gone = new HashSet<>(probes.keySet());
         gone.removeIf(id -> {
             NodeInfo node = nodes.get(id);
-            return node != null && probed(node);
+            return node != null && needsProbing(node);
         });
         gone.forEach(this::stopProbe);
         publish();
         return this;
     }
 
-    private static boolean probed(NodeInfo node) {
+    private static boolean needsProbing(NodeInfo node) {
         return node.state() != NodeState.REMOVED;
     }
 
@@ -174,8 +174,8 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
         List<NodeView> views = nodes.values().stream().map(this::view).toList();
         map.publish(views);
         List<Candidate> candidates = views.stream().map(NodeView::candidate).toList();
-        if (!candidates.equals(told)) {
-            told = candidates;
+        if (!candidates.equals(lastCandidates)) {
+            lastCandidates = candidates;
             placement.tell(new PlacementActor.CandidatesChanged(candidates));
         }
     }
@@ -183,7 +183,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
     private NodeView view(NodeInfo node) {
         HealthActor.Finding finding = findings.getOrDefault(node.id(), HealthActor.Finding.NONE);
         return new NodeView(
-                node, finding.health(), finding.answers(), finding.disk(), reason(node, finding), finding.room());
+                node, finding.health(), finding.responding(), finding.disk(), reason(node, finding), finding.space());
     }
 
     private String reason(NodeInfo node, HealthActor.Finding finding) {
@@ -201,7 +201,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
     }
 
     private static String draining(NodeInfo node, HealthActor.Finding finding) {
-        if (finding.answers() && finding.disk() == Probe.Disk.FAILED) {
+        if (finding.responding() && finding.disk() == Probe.Disk.FAILED) {
             return finding.reason() + "; its copies are being rebuilt on other nodes; "
                     + NodeView.replacingFailedDisk(node.id());
         }

@@ -8,12 +8,13 @@ import flare.placement.Candidate;
 /**
  * This process's current view of a data node: its entry in the node map and the latest probe results.
  *
- * @param answers true if the expected node responds, even if its disk has failed
+ * @param responding true if the expected node responds, even if its disk has failed
  * @param disk the last reported disk state
  * @param reason why the node is not usable; empty if it is usable
  * @param room the last reported disk space
  */
-public record NodeView(NodeInfo node, Health health, boolean answers, Probe.Disk disk, String reason, DiskSpace room) {
+public record NodeView(
+        NodeInfo node, Health health, boolean responding, Probe.Disk disk, String reason, DiskSpace room) {
 
     public enum Health {
         /** The node has not responded to a probe yet. */
@@ -31,13 +32,13 @@ public record NodeView(NodeInfo node, Health health, boolean answers, Probe.Disk
     }
 
     /** Returns true if the node does not respond to probes. A node with a failed disk still responds. */
-    public boolean isSilent() {
-        return health == Health.UNHEALTHY && !answers;
+    public boolean isUnresponsive() {
+        return health == Health.UNHEALTHY && !responding;
     }
 
     /** Returns true if the node responds and reports a failed disk. Its copies may still be readable. */
     public boolean diskFailed() {
-        return answers && disk == Probe.Disk.FAILED;
+        return responding && disk == Probe.Disk.FAILED;
     }
 
     /**

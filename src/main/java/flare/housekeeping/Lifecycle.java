@@ -51,14 +51,14 @@ public final class Lifecycle {
         return metadata.read(new Query.GetWorker(LifecycleWorker.NAME))
                 .thenCombine(
                         metadata.read(new Query.GetWorker(WorkerCursor.RECLAIM)),
-                        (own, deleting) -> new Standing(own, deleting.paused()))
+                        (own, deleting) -> new WorkerFlags(own, deleting.paused()))
                 .thenCompose(standing -> count(standing, Optional.empty(), 0, new ArrayList<>()));
     }
 
-    private record Standing(Query.WorkerState own, boolean restored) {}
+    private record WorkerFlags(Query.WorkerState own, boolean restored) {}
 
     private CompletionStage<LifecycleReport> count(
-            Standing standing, Optional<BucketId> after, long before, List<String> waiting) {
+            WorkerFlags standing, Optional<BucketId> after, long before, List<String> waiting) {
         return metadata.read(new Query.ListLifecycleBuckets(after, PAGE)).thenCompose(page -> {
             Instant midnight = days.midnight(page.now());
             long ruled = page.buckets().stream()
@@ -80,7 +80,7 @@ public final class Lifecycle {
         });
     }
 
-    private static LifecycleReport.State state(Standing standing, List<String> waiting) {
+    private static LifecycleReport.State state(WorkerFlags standing, List<String> waiting) {
         if (standing.restored) {
             return LifecycleReport.State.RESTORED;
         } else if (standing.own.paused()) {

@@ -38,7 +38,7 @@ final class LifecycleMetrics {
         read = Counter.builder("flare.lifecycle.read")
                 .description("Versions examined as candidates for expiration")
                 .register(metrics);
-        Gauge.builder("flare.lifecycle.last.pass.end", this, figures -> figures.lastEndSeconds)
+        Gauge.builder("flare.lifecycle.last.pass.end", this, self -> self.lastEndSeconds)
                 .description("End of the last complete lifecycle pass, Unix time")
                 .register(metrics);
     }
@@ -54,7 +54,7 @@ final class LifecycleMetrics {
         read.increment(versions);
     }
 
-    void ended(long millis) {
+    void passEnded(long millis) {
         lastEndSeconds = millis / 1e3;
     }
 }

@@ -41,11 +41,11 @@ final class LifecycleWorker implements Worker {
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cntrl}\\u2028\\u2029]");
 
     /** Upper bound on the delay before new rules are noticed. */
-    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+    private static final Duration MAX_POLL_INTERVAL = Duration.ofMinutes(1);
 
-    private static final int PAUSES_A_DAY = 20;
+    private static final int POLLS_PER_DAY = 20;
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final LifecycleSettings settings;
     private final LifecycleDays days;
     private final int batch;
@@ -63,8 +63,9 @@ final class LifecycleWorker implements Worker {
     /** Items removed since the end of the last pass. */
     private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
 
-    LifecycleWorker(BlockingMetadata ask, LifecycleSettings settings, int batch, LifecycleMetrics metrics, long term) {
-        this.ask = ask;
+    LifecycleWorker(
+            BlockingMetadata metadata, LifecycleSettings settings, int batch, LifecycleMetrics metrics, long term) {
+        this.metadata = metadata;
         this.settings = settings;
         this.days = new LifecycleDays(settings.day());
         this.batch = batch;
@@ -118,16 +119,16 @@ final class LifecycleWorker implements Worker {
     }
 
     private Step advance() {
-        Pass going = pass;
-        if (going != null) {
-            return going.part == Pass.Part.UPLOADS ? uploads(going) : versions(going);
+        Pass current = pass;
+        if (current != null) {
+            return current.part == Pass.Part.UPLOADS ? expireUploads(current) : expireVersions(current);
         }
         // If processing this bucket fails, the next scan finds it again.
         LifecycleBucket next = waiting.poll();
         if (next == null) {
-            return quiet.isEmpty() ? look() : passQuiet();
+            return quiet.isEmpty() ? scanBuckets() : recordQuietBuckets();
         }
-        if (!next.complete() && ask.submit(new Command.IndexAges(next.id(), batch, term))) {
+        if (!next.complete() && metadata.submit(new Command.IndexAges(next.id(), batch, term))) {
             waiting.addFirst(next);
         } else if (next.rules() != 0) {
             pass = new Pass(next, days.midnight(now));
@@ -136,16 +137,16 @@ final class LifecycleWorker implements Worker {
     }
 
     /** Records all buckets in which nothing expired with one command. Usually these are nearly all buckets. */
-    private Step passQuiet() {
+    private Step recordQuietBuckets() {
         List<Command.BucketRules> buckets = List.copyOf(quiet);
         quiet.clear();
-        ask.submit(new Command.PassMidnight(buckets, days.midnight(now), term));
+        metadata.submit(new Command.PassMidnight(buckets, days.midnight(now), term));
         return new Step.Busy(0);
     }
 
     /** Scans the next page of buckets for those that need processing. */
-    private Step look() {
-        Query.LifecycleBuckets page = ask.read(new Query.ListLifecycleBuckets(after, batch));
+    private Step scanBuckets() {
+        Query.LifecycleBuckets page = metadata.read(new Query.ListLifecycleBuckets(after, batch));
         now = page.now();
         Instant midnight = days.midnight(now);
         for (LifecycleBucket bucket : page.buckets()) {
@@ -160,59 +161,61 @@ final class LifecycleWorker implements Worker {
             return new Step.Busy(0);
         }
         if (acted) {
-            ask.submit(new Command.SaveCursor(NAME, LifecycleReport.Pass.cursor(now, counts), term));
+            metadata.submit(new Command.SaveCursor(NAME, LifecycleReport.Pass.cursor(now, counts), term));
             acted = false;
             counts.clear();
-            metrics.ended(now.toEpochMilli());
+            metrics.passEnded(now.toEpochMilli());
         }
-        Duration share = settings.day().dividedBy(PAUSES_A_DAY);
-        return new Step.Idle(share.compareTo(LONGEST_PAUSE) < 0 ? share : LONGEST_PAUSE);
+        Duration share = settings.day().dividedBy(POLLS_PER_DAY);
+        return new Step.Idle(share.compareTo(MAX_POLL_INTERVAL) < 0 ? share : MAX_POLL_INTERVAL);
     }
 
-    private Step versions(Pass going) {
-        BucketId bucket = going.bucket.id();
-        Query.DueVersions page = ask.read(new Query.ListDueVersions(bucket, going.midnight, days, going.after, batch));
-        if (page.rules() != going.bucket.rules()) {
-            return end();
+    private Step expireVersions(Pass current) {
+        BucketId bucket = current.bucket.id();
+        Query.DueVersions page =
+                metadata.read(new Query.ListDueVersions(bucket, current.midnight, days, current.after, batch));
+        if (page.rules() != current.bucket.rules()) {
+            return endPass();
         }
         metrics.read(page.rowsRead());
         boolean last = page.next().isEmpty();
-        going.quiet = going.part == Pass.Part.VERSIONS && last && going.after.isEmpty() && page.rowsRead() == 0;
+        current.quiet = current.part == Pass.Part.VERSIONS && last && current.after.isEmpty() && page.rowsRead() == 0;
         int removed = 0;
-        if (!going.quiet && (going.part == Pass.Part.VERSIONS || page.rowsRead() > 0)) {
+        if (!current.quiet && (current.part == Pass.Part.VERSIONS || page.rowsRead() > 0)) {
             List<Command.Expiry> expiries =
                     page.due().stream().map(Query.DueVersion::expiry).toList();
-            Command.Expired done = ask.submit(new Command.ExpireVersions(
-                    bucket, page.rules(), going.midnight, expiries, page.rechecks(), last, term));
-            done.indexes().forEach(place -> tell(going, page.due().get(place)));
+            Command.Expired done = metadata.submit(new Command.ExpireVersions(
+                    bucket, page.rules(), current.midnight, expiries, page.rechecks(), last, term));
+            done.indexes().forEach(place -> recordExpired(current, page.due().get(place)));
             removed = done.indexes().size();
         }
-        going.after = page.next();
+        current.after = page.next();
         if (last) {
-            boolean again = going.part == Pass.Part.VERSIONS && !going.quiet;
-            going.part = again ? Pass.Part.LEFT_ALONE : Pass.Part.UPLOADS;
+            boolean again = current.part == Pass.Part.VERSIONS && !current.quiet;
+            current.part = again ? Pass.Part.LEFT_ALONE : Pass.Part.UPLOADS;
             if (!again && !page.abortsUploads()) {
-                end();
+                endPass();
             }
         }
         return paced(removed);
     }
 
-    private Step uploads(Pass going) {
-        List<Query.DueUpload> due = ask.read(new Query.ListDueUploads(going.bucket.id(), going.midnight, days, batch));
+    private Step expireUploads(Pass current) {
+        List<Query.DueUpload> due =
+                metadata.read(new Query.ListDueUploads(current.bucket.id(), current.midnight, days, batch));
         for (Query.DueUpload upload : due) {
-            if (upload.rules() != going.bucket.rules()) {
-                return end();
+            if (upload.rules() != current.bucket.rules()) {
+                return endPass();
             }
             // Use one command per upload, because an upload can have thousands of parts to free.
-            ask.submit(new Command.ExpireUploads(
+            metadata.submit(new Command.ExpireUploads(
                     List.of(upload.id()), upload.createdBeforeMillis(), term, upload.rules()));
-            tell(going, Kind.UPLOAD, upload.key(), upload.id().toString(), upload.rule());
+            recordExpired(current, Kind.UPLOAD, upload.key(), upload.id().toString(), upload.rule());
         }
-        return due.size() < batch ? end() : paced(due.size());
+        return due.size() < batch ? endPass() : paced(due.size());
     }
 
-    private Step end() {
+    private Step endPass() {
         Pass ended = pass;
         if (ended != null && ended.quiet) {
             quiet.add(new Command.BucketRules(ended.bucket.id(), ended.bucket.rules()));
@@ -227,20 +230,20 @@ final class LifecycleWorker implements Worker {
                 : new Step.Paced(Duration.ofNanos((long) (1e9 * removed / settings.rate())));
     }
 
-    private void tell(Pass going, Query.DueVersion version) {
+    private void recordExpired(Pass current, Query.DueVersion version) {
         Command.Expiry expiry = version.expiry();
         Kind kind = version.deleteMarker() ? Kind.MARKER : expiry.successor() == 0 ? Kind.OBJECT : Kind.NONCURRENT;
-        tell(going, kind, expiry.key(), version.id().toString(), version.rule());
+        recordExpired(current, kind, expiry.key(), version.id().toString(), version.rule());
     }
 
-    private void tell(Pass going, Kind kind, ObjectKey key, String version, String rule) {
+    private void recordExpired(Pass current, Kind kind, ObjectKey key, String version, String rule) {
         expired++;
         counts.merge(kind, 1L, Long::sum);
         metrics.expired(kind);
         EXPIRED.info(
                 "expired {} {}/{} version={} rule={}",
                 kind.label,
-                going.bucket.name(),
+                current.bucket.name(),
                 printable(key.text()),
                 version,
                 printable(rule));
@@ -254,9 +257,9 @@ final class LifecycleWorker implements Worker {
     }
 
     @Override
-    public Tally tally() {
-        Pass going = pass;
-        String note = going == null ? "" : "bucket " + going.bucket.name();
-        return new Tally(expired, -1, note, Optional.empty());
+    public Stats tally() {
+        Pass current = pass;
+        String note = current == null ? "" : "bucket " + current.bucket.name();
+        return new Stats(expired, -1, note, Optional.empty());
     }
 }

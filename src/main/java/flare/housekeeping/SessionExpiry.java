@@ -22,24 +22,24 @@ public final class SessionExpiry implements Worker {
 
     private record Seen(Instant stamp, long atNanos) {}
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final SessionSettings settings;
     private final LongSupplier nanoTime;
     private final long term;
     private Map<Long, Seen> seen = new HashMap<>();
-    private long lastLookNanos;
+    private long lastCheckNanos;
     private long appliedIndex;
     private long lastAppliedNanos;
     private long expired;
     private int live;
 
-    public SessionExpiry(BlockingMetadata ask, SessionSettings settings, LongSupplier nanoTime, long term) {
-        this.ask = ask;
+    public SessionExpiry(BlockingMetadata metadata, SessionSettings settings, LongSupplier nanoTime, long term) {
+        this.metadata = metadata;
         this.settings = settings;
         this.nanoTime = nanoTime;
         this.term = term;
-        this.lastLookNanos = nanoTime.getAsLong();
-        this.lastAppliedNanos = lastLookNanos;
+        this.lastCheckNanos = nanoTime.getAsLong();
+        this.lastAppliedNanos = lastCheckNanos;
     }
 
     @Override
@@ -49,23 +49,24 @@ public final class SessionExpiry implements Worker {
 
     @Override
     public Step step() {
-        List<Query.SessionInfo> sessions = ask.read(new Query.ListSessions()).live();
+        List<Query.SessionInfo> sessions =
+                metadata.read(new Query.ListSessions()).live();
         long now = nanoTime.getAsLong();
-        boolean blind = isBlind(now);
+        boolean stalled = wasStalled(now);
         Map<Long, Seen> latest = new HashMap<>();
         for (Query.SessionInfo session : sessions) {
             Seen before = seen.get(session.id());
             boolean renewed = before == null || !before.stamp().equals(session.lastRenewed());
-            Seen last = before == null || renewed || blind ? new Seen(session.lastRenewed(), now) : before;
+            Seen last = before == null || renewed || stalled ? new Seen(session.lastRenewed(), now) : before;
             latest.put(session.id(), last);
             if (now - last.atNanos() > settings.expireAfter().toNanos()) {
-                ask.submit(new Command.ExpireSession(session.id(), term));
+                metadata.submit(new Command.ExpireSession(session.id(), term));
                 expired++;
             }
         }
         seen = latest;
         live = sessions.size();
-        return new Step.Idle(pause());
+        return new Step.Idle(pollInterval());
     }
 
     /**
@@ -73,27 +74,27 @@ public final class SessionExpiry implements Worker {
      * this process was paused or had no quorum, or when the log stalled (for example on a hung disk) while reads still
      * succeeded. A stall is detectable because this process's own renewals normally advance the log.
      */
-    private boolean isBlind(long now) {
+    private boolean wasStalled(long now) {
         long limit = settings.expireAfter().toNanos();
         // A session renews at least three times per expiry period, so the log advances in each third of it.
-        boolean blind = now - lastLookNanos > limit / 3 || now - lastAppliedNanos > limit / 2;
-        lastLookNanos = now;
-        long applied = ask.appliedIndex();
+        boolean stalled = now - lastCheckNanos > limit / 3 || now - lastAppliedNanos > limit / 2;
+        lastCheckNanos = now;
+        long applied = metadata.appliedIndex();
         if (applied != appliedIndex) {
             appliedIndex = applied;
             lastAppliedNanos = now;
         }
-        return blind;
+        return stalled;
     }
 
     /** Returns at most half of the gap that counts as a pause of this process, because steps take time too. */
-    private Duration pause() {
-        Duration most = settings.expireAfter().dividedBy(6);
-        return settings.renewEvery().compareTo(most) < 0 ? settings.renewEvery() : most;
+    private Duration pollInterval() {
+        Duration max = settings.expireAfter().dividedBy(6);
+        return settings.renewEvery().compareTo(max) < 0 ? settings.renewEvery() : max;
     }
 
     @Override
-    public Tally tally() {
-        return new Tally(expired, 0, live + " live sessions", Optional.empty());
+    public Stats tally() {
+        return new Stats(expired, 0, live + " live sessions", Optional.empty());
     }
 }

@@ -9,14 +9,14 @@ import java.util.Optional;
 /** Backfills the space usage counters for data that was stored before the counters existed. */
 public final class SpaceWorker implements Worker {
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final int batch;
     private final long term;
     private long done;
     private boolean more = true;
 
-    public SpaceWorker(BlockingMetadata ask, int batch, long term) {
-        this.ask = ask;
+    public SpaceWorker(BlockingMetadata metadata, int batch, long term) {
+        this.metadata = metadata;
         this.batch = batch;
         this.term = term;
     }
@@ -28,17 +28,17 @@ public final class SpaceWorker implements Worker {
 
     @Override
     public Step step() {
-        more = !ask.read(new Query.GetSpace()).counted();
+        more = !metadata.read(new Query.GetSpace()).counted();
         if (more) {
-            more = ask.submit(new Command.CountSpace(batch, term));
+            more = metadata.submit(new Command.CountSpace(batch, term));
             done += batch;
         }
         return more ? new Step.Busy(0) : new Step.Done();
     }
 
     @Override
-    public Tally tally() {
-        return new Tally(
+    public Stats tally() {
+        return new Stats(
                 done, more ? -1 : 0, more ? "counting the space used by existing objects" : "", Optional.empty());
     }
 }

@@ -30,9 +30,9 @@ public final class UpgradeWorker implements Worker {
 
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeWorker.class);
 
-    private static final Duration UNTIL_THE_NEXT_VERSION = Duration.ofDays(1);
+    private static final Duration IDLE_INTERVAL = Duration.ofDays(1);
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final Supplier<Set<String>> voters;
     private final Duration interval;
     private final Duration finishAfter;
@@ -48,12 +48,12 @@ public final class UpgradeWorker implements Worker {
      * @param finishAfter zero for a new cluster, which has no upgrade to wait for or to log
      */
     public UpgradeWorker(
-            BlockingMetadata ask,
+            BlockingMetadata metadata,
             Supplier<Set<String>> voters,
             Duration interval,
             Duration finishAfter,
             LongSupplier nanoTime) {
-        this.ask = ask;
+        this.metadata = metadata;
         this.voters = voters;
         this.interval = interval;
         this.finishAfter = finishAfter;
@@ -67,16 +67,17 @@ public final class UpgradeWorker implements Worker {
 
     @Override
     public Step step() {
-        int level =
-                ask.read(new Query.GetCluster()).map(ClusterState::featureLevel).orElse(FeatureLevel.SUPPORTED);
+        int level = metadata.read(new Query.GetCluster())
+                .map(ClusterState::featureLevel)
+                .orElse(FeatureLevel.SUPPORTED);
         note = "";
         if (level == FeatureLevel.SUPPORTED) {
-            return new Step.Idle(UNTIL_THE_NEXT_VERSION);
+            return new Step.Idle(IDLE_INTERVAL);
         }
-        List<Query.SessionInfo> live = ask.read(new Query.ListSessions()).live();
+        List<Query.SessionInfo> live = metadata.read(new Query.ListSessions()).live();
         long now = nanoTime.getAsLong();
         for (int newer = level + 1; newer <= FeatureLevel.SUPPORTED; newer++) {
-            if (lacking(newer, live) == 0) {
+            if (countUnsupporting(newer, live) == 0) {
                 supportedSinceNanos.putIfAbsent(newer, now);
             } else {
                 supportedSinceNanos.remove(newer);
@@ -87,13 +88,13 @@ public final class UpgradeWorker implements Worker {
             next++;
         }
         if (next <= FeatureLevel.SUPPORTED && note.isEmpty()) {
-            note = awaited(next, live, now);
+            note = describeWait(next, live, now);
         }
         return new Step.Idle(interval);
     }
 
     /** Counts the processes that don't support the level, including stopped voters whose level is unknown. */
-    private long lacking(int level, List<Query.SessionInfo> live) {
+    private long countUnsupporting(int level, List<Query.SessionInfo> live) {
         long older =
                 live.stream().filter(session -> session.featureLevel() < level).count();
         return Math.max(
@@ -105,16 +106,16 @@ public final class UpgradeWorker implements Worker {
         return since != null && now - since >= finishAfter.toNanos();
     }
 
-    private String awaited(int level, List<Query.SessionInfo> live, long now) {
+    private String describeWait(int level, List<Query.SessionInfo> live, long now) {
         Long since = supportedSinceNanos.get(level);
         if (since == null) {
             // A process that was killed and restarted has two live sessions for a while.
-            Set<String> able = live.stream()
+            Set<String> supporting = live.stream()
                     .filter(session -> session.featureLevel() >= level)
                     .map(Query.SessionInfo::process)
                     .collect(Collectors.toSet());
-            return able.size() + " of " + (able.size() + lacking(level, live)) + " API processes support feature level "
-                    + level;
+            return supporting.size() + " of " + (supporting.size() + countUnsupporting(level, live))
+                    + " API processes support feature level " + level;
         }
         return "all API processes support feature level " + level + "; the upgrade becomes irreversible in "
                 + finishAfter.minusNanos(now - since).toMinutes()
@@ -124,7 +125,7 @@ public final class UpgradeWorker implements Worker {
     /** Returns true if the feature level was raised. */
     private boolean raise(int next) {
         try {
-            ask.submit(new Command.RaiseFeatureLevel(next));
+            metadata.submit(new Command.RaiseFeatureLevel(next));
             if (!finishAfter.isZero()) {
                 LOG.info(
                         "Raised the cluster's feature level to {}. Versions that don't support it can no longer start.",
@@ -144,7 +145,7 @@ public final class UpgradeWorker implements Worker {
     }
 
     @Override
-    public Tally tally() {
-        return new Tally(done, 0, note, Optional.empty());
+    public Stats tally() {
+        return new Stats(done, 0, note, Optional.empty());
     }
 }

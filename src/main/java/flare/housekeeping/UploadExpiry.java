@@ -19,14 +19,14 @@ public final class UploadExpiry implements Worker {
 
     private static final Duration PAUSE = Duration.ofMinutes(10);
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final RepairSettings settings;
     private final long term;
     private Optional<UploadId> after = Optional.empty();
     private long expired;
 
-    public UploadExpiry(BlockingMetadata ask, RepairSettings settings, long term) {
-        this.ask = ask;
+    public UploadExpiry(BlockingMetadata metadata, RepairSettings settings, long term) {
+        this.metadata = metadata;
         this.settings = settings;
         this.term = term;
     }
@@ -38,9 +38,10 @@ public final class UploadExpiry implements Worker {
 
     @Override
     public Step step() {
-        Query.OldUploads old = ask.read(new Query.ListOldUploads(after, settings.uploadMaxAge(), settings.batch()));
+        Query.OldUploads old =
+                metadata.read(new Query.ListOldUploads(after, settings.uploadMaxAge(), settings.batch()));
         for (Query.OldUpload upload : old.due()) {
-            ask.submit(
+            metadata.submit(
                     new Command.ExpireUploads(List.of(upload.id()), old.createdBeforeMillis(), term, upload.rules()));
             expired++;
         }
@@ -49,7 +50,7 @@ public final class UploadExpiry implements Worker {
     }
 
     @Override
-    public Tally tally() {
-        return new Tally(expired, -1, "", Optional.empty());
+    public Stats tally() {
+        return new Stats(expired, -1, "", Optional.empty());
     }
 }

@@ -220,7 +220,8 @@ final class ApiRole {
                         clients::spoken,
                         clients::identify,
                         nodes.probing()),
-                new Repair.Choices(settings.repair(), settings.session(), settings.scrub(), settings.lifecycle()),
+                new Repair.WorkerSettings(
+                        settings.repair(), settings.session(), settings.scrub(), settings.lifecycle()),
                 metrics.registry());
         var coordinator = Adapter.toClassic(system.systemActorOf(repair.coordinator(), "coordinator", Props.empty()));
         // Stop the workers before the metadata, or every step in flight would be logged as failed.

@@ -108,7 +108,7 @@ final class KnownNodes {
     }
 
     boolean isSilent(NodeId node) {
-        return map.find(node).filter(NodeView::isSilent).isPresent();
+        return map.find(node).filter(NodeView::isUnresponsive).isPresent();
     }
 
     List<NodeHealth> health() {
@@ -152,7 +152,7 @@ final class KnownNodes {
         return new NodeHealth(
                 view.node().id(),
                 view.usable(),
-                view.answers() && !view.diskFailed(),
+                view.responding() && !view.diskFailed(),
                 view.reason(),
                 lags,
                 space.freeBytes(),

@@ -96,18 +96,18 @@ public final class Repair {
     /**
      * Inputs for data node discovery.
      *
-     * @param named the configured addresses and those of this process's own data nodes
-     * @param spoken converts a registered address to the scheme that is currently in use
+     * @param configured the configured addresses and those of this process's own data nodes
+     * @param withCurrentScheme converts a registered address to the scheme that is currently in use
      * @param identify requests the health of the node at an address, without expecting a specific node
      * @param nodeMap is notified of nodes that must not receive new copies
      */
     public record NodeSources(
-            Supplier<List<URI>> named,
-            UnaryOperator<URI> spoken,
+            Supplier<List<URI>> configured,
+            UnaryOperator<URI> withCurrentScheme,
             Function<URI, CompletionStage<NodeHealth>> identify,
             ActorRef<NodeMapActor.Command> nodeMap) {}
 
-    public record Choices(
+    public record WorkerSettings(
             RepairSettings repair, SessionSettings session, ScrubSettings scrub, LifecycleSettings lifecycle) {}
 
     private final Dependencies reach;
@@ -123,7 +123,7 @@ public final class Repair {
     private volatile Set<NodeId> distrusted = Set.of();
     private @Nullable CompletionStage<ReclaimReport> reclaiming;
 
-    public Repair(Dependencies reach, NodeSources sources, Choices choices, MeterRegistry metrics) {
+    public Repair(Dependencies reach, NodeSources sources, WorkerSettings choices, MeterRegistry metrics) {
         this.reach = reach;
         this.sources = sources;
         this.settings = choices.repair();
@@ -140,7 +140,7 @@ public final class Repair {
     public Behavior<?> coordinator() {
         return Coordinator.create(
                 reach.metadata()::status,
-                new Coordinator.Duties(
+                new Coordinator.Workers(
                         this::always,
                         this::workers,
                         new WorkerActor.Pace(
@@ -285,7 +285,12 @@ public final class Repair {
     /** Runs in every API process, because each may have its own data nodes and must know which to distrust. */
     private Worker nodeSync() {
         return new NodeSync(
-                ask, sources.named(), sources.spoken(), sources.identify(), distrust(), settings.interval());
+                ask,
+                sources.configured(),
+                sources.withCurrentScheme(),
+                sources.identify(),
+                distrust(),
+                settings.interval());
     }
 
     private Worker pausable(Worker worker, Flag flag) {
@@ -316,7 +321,7 @@ public final class Repair {
     }
 
     private boolean answers(NodeId node) {
-        return reach.nodeMap().find(node).map(NodeView::answers).orElse(false);
+        return reach.nodeMap().find(node).map(NodeView::responding).orElse(false);
     }
 
     private boolean diskFailed(NodeId node) {

@@ -16,15 +16,15 @@ import java.util.concurrent.TimeoutException;
 public final class BlockingMetadata {
 
     private final Metadata metadata;
-    private final Duration limit;
+    private final Duration timeout;
 
-    public BlockingMetadata(Metadata metadata, Duration limit) {
+    public BlockingMetadata(Metadata metadata, Duration timeout) {
         this.metadata = metadata;
-        this.limit = limit;
+        this.timeout = timeout;
     }
 
     public <R> R submit(Command<R> command) {
-        return await(metadata.submit(command), limit);
+        return await(metadata.submit(command), timeout);
     }
 
     /** Submits a command without waiting, so that commands started together can share a log entry. */
@@ -33,7 +33,7 @@ public final class BlockingMetadata {
     }
 
     public <R> R read(Query<R> query) {
-        return await(metadata.read(query), limit);
+        return await(metadata.read(query), timeout);
     }
 
     /** Returns true if the pause flag with this name is set. */
@@ -47,13 +47,13 @@ public final class BlockingMetadata {
     }
 
     public <T> T await(CompletionStage<T> stage) {
-        return await(stage, limit);
+        return await(stage, timeout);
     }
 
     /** Rethrows the stage's failure. A timeout throws UNAVAILABLE, and the outcome is then unknown. */
-    public <T> T await(CompletionStage<T> stage, Duration within) {
+    public <T> T await(CompletionStage<T> stage, Duration maxWait) {
         try {
-            return stage.toCompletableFuture().get(within.toMillis(), TimeUnit.MILLISECONDS);
+            return stage.toCompletableFuture().get(maxWait.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException cause) {
                 throw cause;
@@ -63,7 +63,7 @@ public final class BlockingMetadata {
             }
             throw new FlareException(Fault.INTERNAL, "Call failed: " + e.getCause(), e);
         } catch (TimeoutException e) {
-            throw new FlareException(Fault.UNAVAILABLE, "No response within " + Durations.format(within), e);
+            throw new FlareException(Fault.UNAVAILABLE, "No response within " + Durations.format(maxWait), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new FlareException(Fault.UNAVAILABLE, "Interrupted while waiting for a response", e);

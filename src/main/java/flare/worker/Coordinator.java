@@ -26,7 +26,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
 
     sealed interface Command {}
 
-    private enum Look implements Command {
+    private enum Poll implements Command {
         NOW
     }
 
@@ -37,10 +37,10 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
      * @param always creates the workers that run whether or not this process is the leader
      * @param leading creates the workers for one term as leader
      */
-    public record Duties(Supplier<List<Worker>> always, LongFunction<List<Worker>> leading, WorkerActor.Pace pace) {}
+    public record Workers(Supplier<List<Worker>> always, LongFunction<List<Worker>> leading, WorkerActor.Pace pace) {}
 
     private final Supplier<RaftStatus> status;
-    private final Duties duties;
+    private final Workers duties;
     private final ProgressBoard board;
     private final LongSupplier nanoTime;
     private final List<ActorRef<WorkerActor.Command>> running = new ArrayList<>();
@@ -50,7 +50,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             Supplier<RaftStatus> status,
-            Duties duties,
+            Workers duties,
             ProgressBoard board,
             LongSupplier nanoTime) {
         super(context);
@@ -59,11 +59,11 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
         this.board = board;
         this.nanoTime = nanoTime;
         duties.always().get().forEach(this::spawn);
-        timers.startTimerWithFixedDelay(Look.NOW, Look.NOW, Duration.ZERO, LOOK_EVERY);
+        timers.startTimerWithFixedDelay(Poll.NOW, Poll.NOW, Duration.ZERO, LOOK_EVERY);
     }
 
     public static Behavior<Command> create(
-            Supplier<RaftStatus> status, Duties duties, ProgressBoard board, LongSupplier nanoTime) {
+            Supplier<RaftStatus> status, Workers duties, ProgressBoard board, LongSupplier nanoTime) {
         Behavior<Command> behavior = Behaviors.setup(context ->
                 Behaviors.withTimers(timers -> new Coordinator(context, timers, status, duties, board, nanoTime)));
         return Behaviors.supervise(behavior)
@@ -72,7 +72,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
 
     @Override
     public Receive<Command> createReceive() {
-        return newReceiveBuilder().onMessage(Look.class, look -> look()).build();
+        return newReceiveBuilder().onMessage(Poll.class, look -> look()).build();
     }
 
     private Behavior<Command> look() {

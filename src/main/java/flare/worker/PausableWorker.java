@@ -44,8 +44,8 @@ public final class PausableWorker implements Worker {
     }
 
     @Override
-    public Tally tally() {
-        Tally stats = worker.tally();
-        return paused ? new Tally(stats.done(), stats.left(), flag.note, flag.alarm.or(stats::alarm)) : stats;
+    public Stats tally() {
+        Stats stats = worker.tally();
+        return paused ? new Stats(stats.done(), stats.left(), flag.note, flag.alarm.or(stats::alarm)) : stats;
     }
 }

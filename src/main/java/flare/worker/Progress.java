@@ -35,10 +35,10 @@ public record Progress(
     /** The smoothed rate of an idle worker never reaches zero, so rates below this are treated as zero. */
     private static final double FADED_PER_SECOND = 1e-3;
 
-    static Progress of(String worker, State state, Worker.Tally tally, double perSecond, String note) {
-        boolean predictable = state == State.BUSY && tally.left() > 0 && perSecond > FADED_PER_SECOND;
+    static Progress of(String worker, State state, Worker.Stats stats, double perSecond, String note) {
+        boolean predictable = state == State.BUSY && stats.left() > 0 && perSecond > FADED_PER_SECOND;
         Optional<Duration> end =
-                predictable ? Optional.of(Duration.ofSeconds((long) (tally.left() / perSecond))) : Optional.empty();
-        return new Progress(worker, state, tally.done(), tally.left(), perSecond, end, note, tally.alarm());
+                predictable ? Optional.of(Duration.ofSeconds((long) (stats.left() / perSecond))) : Optional.empty();
+        return new Progress(worker, state, stats.done(), stats.left(), perSecond, end, note, stats.alarm());
     }
 }

@@ -49,7 +49,7 @@ public final class ProgressBoard {
 
     void stopped(String worker) {
         reports.computeIfPresent(
-                worker, (name, last) -> Progress.of(name, Progress.State.STOPPED, Worker.Tally.NOTHING, 0, ""));
+                worker, (name, last) -> Progress.of(name, Progress.State.STOPPED, Worker.Stats.NOTHING, 0, ""));
     }
 
     private void gauge(String name, String description, String worker, ToDoubleFunction<Progress> value) {

@@ -16,7 +16,7 @@ public interface Worker {
     Step step();
 
     /** Returns the worker's statistics as of the last step. */
-    Tally tally();
+    Stats tally();
 
     /** The result of a step, which determines when the next step runs. */
     sealed interface Step {
@@ -40,8 +40,8 @@ public interface Worker {
      * @param note one line on the current activity or the reason for waiting; may be empty
      * @param alarm a problem that needs an operator's attention
      */
-    record Tally(long done, long left, String note, Optional<String> alarm) {
+    record Stats(long done, long left, String note, Optional<String> alarm) {
 
-        static final Tally NOTHING = new Tally(0, -1, "", Optional.empty());
+        static final Stats NOTHING = new Stats(0, -1, "", Optional.empty());
     }
 }

@@ -4,8 +4,8 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import flare.telemetry.LogMarkers;
 import flare.worker.Progress.State;
+import flare.worker.Worker.Stats;
 import flare.worker.Worker.Step;
-import flare.worker.Worker.Tally;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -30,11 +30,12 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
 
     sealed interface Command {}
 
-    private enum Go implements Command {
+    private enum Trigger implements Command {
         STEP
     }
 
-    private record Ended(@Nullable Step step, @Nullable Throwable failure, Tally tally) implements Command {}
+    private record StepFinished(
+            @Nullable Step step, @Nullable Throwable failure, Stats tally) implements Command {}
 
     /**
      * @param bytesPerSecond rate limit for the bytes that steps move
@@ -43,10 +44,10 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     public record Pace(long bytesPerSecond, Duration retry) {
 
         /** Returns the delay needed to stay within the rate limit, less the time that the step itself took. */
-        public Duration restAfter(Step.Busy step, long tookNanos) {
-            Duration rest = Duration.ofNanos((long) (1e9 * step.bytesMoved() / bytesPerSecond))
+        public Duration delayAfter(Step.Busy step, long tookNanos) {
+            Duration delay = Duration.ofNanos((long) (1e9 * step.bytesMoved() / bytesPerSecond))
                     .minusNanos(tookNanos);
-            return rest.isNegative() ? Duration.ZERO : rest;
+            return delay.isNegative() ? Duration.ZERO : delay;
         }
     }
 
@@ -54,7 +55,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private static final double SMOOTHING = 0.2;
 
     /** Shorter metadata outages are not logged, because one occurs at every startup and election. */
-    private static final Duration UNTOLD_OUTAGE = Duration.ofSeconds(10);
+    private static final Duration MIN_LOGGED_OUTAGE = Duration.ofSeconds(10);
 
     private final TimerScheduler<Command> timers;
     private final Worker worker;
@@ -84,7 +85,7 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
         this.nanoTime = nanoTime;
         this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
         this.lastNanos = nanoTime.getAsLong();
-        context.getSelf().tell(Go.STEP);
+        context.getSelf().tell(Trigger.STEP);
     }
 
     static Behavior<Command> create(Worker worker, Pace pace, ProgressBoard board, LongSupplier nanoTime) {
@@ -95,8 +96,8 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Go.class, go -> step())
-                .onMessage(Ended.class, this::ended)
+                .onMessage(Trigger.class, go -> step())
+                .onMessage(StepFinished.class, this::onStepFinished)
                 .onSignal(PostStop.class, signal -> {
                     board.stopped(worker.name());
                     return this;
@@ -110,47 +111,47 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
         getContext()
                 .pipeToSelf(
                         CompletableFuture.supplyAsync(this::stepOnce, blocking),
-                        (ended, failure) -> ended != null ? ended : new Ended(null, failure, Tally.NOTHING));
+                        (result, failure) -> result != null ? result : new StepFinished(null, failure, Stats.NOTHING));
         return this;
     }
 
-    private Ended stepOnce() {
+    private StepFinished stepOnce() {
         try {
             Step step = worker.step();
-            return new Ended(step, null, worker.tally());
+            return new StepFinished(step, null, worker.tally());
         } catch (RuntimeException e) {
-            return new Ended(null, e, worker.tally());
+            return new StepFinished(null, e, worker.tally());
         }
     }
 
-    private Behavior<Command> ended(Ended ended) {
-        measure(ended.tally);
-        Step step = ended.step;
+    private Behavior<Command> onStepFinished(StepFinished result) {
+        updateRate(result.tally);
+        Step step = result.step;
         failingSinceNanos =
                 step == null ? OptionalLong.of(failingSinceNanos.orElse(startedNanos)) : OptionalLong.empty();
         if (step == null) {
-            tell(ended.failure);
-            publish(State.FAILING, ended.tally, String.valueOf(ended.failure));
-            goOnAfter(pace.retry());
+            logFailure(result.failure);
+            publish(State.FAILING, result.tally, String.valueOf(result.failure));
+            scheduleStep(pace.retry());
         } else if (step instanceof Step.Busy busy) {
-            publish(State.BUSY, ended.tally, ended.tally.note());
-            goOnAfter(pace.restAfter(busy, nanoTime.getAsLong() - startedNanos));
+            publish(State.BUSY, result.tally, result.tally.note());
+            scheduleStep(pace.delayAfter(busy, nanoTime.getAsLong() - startedNanos));
         } else if (step instanceof Step.Paced paced) {
-            publish(State.BUSY, ended.tally, ended.tally.note());
-            goOnAfter(paced.pause());
+            publish(State.BUSY, result.tally, result.tally.note());
+            scheduleStep(paced.pause());
         } else if (step instanceof Step.Idle idle) {
-            publish(State.IDLE, ended.tally, ended.tally.note());
-            goOnAfter(idle.pause());
+            publish(State.IDLE, result.tally, result.tally.note());
+            scheduleStep(idle.pause());
         } else {
-            publish(State.DONE, ended.tally, ended.tally.note());
+            publish(State.DONE, result.tally, result.tally.note());
         }
         return this;
     }
 
     /** Logs a failed step. UNAVAILABLE is expected while there is no leader, so it gets no stack trace. */
-    private void tell(@Nullable Throwable failure) {
+    private void logFailure(@Nullable Throwable failure) {
         if (failure instanceof FlareException known && known.fault() == Fault.UNAVAILABLE) {
-            if (nanoTime.getAsLong() - failingSinceNanos.orElseThrow() >= UNTOLD_OUTAGE.toNanos()) {
+            if (nanoTime.getAsLong() - failingSinceNanos.orElseThrow() >= MIN_LOGGED_OUTAGE.toNanos()) {
                 getContext()
                         .getLog()
                         .warn(
@@ -164,26 +165,26 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
         }
     }
 
-    private void goOnAfter(Duration pause) {
+    private void scheduleStep(Duration pause) {
         if (pause.isZero()) {
-            getContext().getSelf().tell(Go.STEP);
+            getContext().getSelf().tell(Trigger.STEP);
         } else {
-            timers.startSingleTimer(Go.STEP, Go.STEP, pause);
+            timers.startSingleTimer(Trigger.STEP, Trigger.STEP, pause);
         }
     }
 
-    private void measure(Tally tally) {
+    private void updateRate(Stats stats) {
         long now = nanoTime.getAsLong();
         double seconds = (now - lastNanos) / 1e9;
         if (seconds > 0) {
-            double latest = Math.max(0, tally.done() - lastDone) / seconds;
+            double latest = Math.max(0, stats.done() - lastDone) / seconds;
             perSecond += SMOOTHING * (latest - perSecond);
         }
-        lastDone = tally.done();
+        lastDone = stats.done();
         lastNanos = now;
     }
 
-    private void publish(State state, Tally tally, String note) {
-        board.publish(Progress.of(worker.name(), state, tally, perSecond, note));
+    private void publish(State state, Stats stats, String note) {
+        board.publish(Progress.of(worker.name(), state, stats, perSecond, note));
     }
 }

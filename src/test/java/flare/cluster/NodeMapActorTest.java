@@ -78,7 +78,7 @@ class NodeMapActorTest {
         awaitHealth(ONE, Health.UNHEALTHY);
         assertThat(candidates()).containsExactly(candidate(ONE, false));
         assertThat(map.find(ONE.id()).orElseThrow().reason()).contains("refused by test");
-        assertThat(map.find(ONE.id()).orElseThrow().answers()).isFalse();
+        assertThat(map.find(ONE.id()).orElseThrow().responding()).isFalse();
         answer(ONE, Probe.Disk.OK);
         tick();
         assertThat(map.usableNodes()).isZero();
@@ -136,7 +136,7 @@ class NodeMapActorTest {
         assertThat(candidates()).containsExactly(candidate(ONE, false));
         NodeView view = map.find(ONE.id()).orElseThrow();
         assertThat(view.reason()).isEqualTo("disk failed");
-        assertThat(view.answers()).isTrue();
+        assertThat(view.responding()).isTrue();
         assertThat(view.diskFailed()).isTrue();
         list(with(ONE, NodeState.DRAINING));
         Awaitility.await()
@@ -162,7 +162,7 @@ class NodeMapActorTest {
         assertThat(candidates()).containsExactly(candidate(ONE, false));
         NodeView view = map.find(ONE.id()).orElseThrow();
         assertThat(view.reason()).contains("a different node responds", "found " + stranger);
-        assertThat(view.answers()).isFalse();
+        assertThat(view.responding()).isFalse();
     }
 
     @Test

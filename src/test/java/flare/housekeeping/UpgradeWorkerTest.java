@@ -56,7 +56,7 @@ class UpgradeWorkerTest {
         assertThatThrownBy(() -> ask.submit(OF_LEVEL_2)).hasMessage("node 1");
         pass(1);
         assertThat(worker.tally())
-                .isEqualTo(new Worker.Tally(1, 0, "1 of 2 API processes support feature level 3", Optional.empty()));
+                .isEqualTo(new Worker.Stats(1, 0, "1 of 2 API processes support feature level 3", Optional.empty()));
     }
 
     @Test
@@ -116,7 +116,7 @@ class UpgradeWorkerTest {
         }
         pass(0);
         pass(25);
-        assertThat(worker.tally()).isEqualTo(new Worker.Tally(0, 0, "", Optional.empty()));
+        assertThat(worker.tally()).isEqualTo(new Worker.Stats(0, 0, "", Optional.empty()));
     }
 
     @Test

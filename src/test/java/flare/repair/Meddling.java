@@ -45,7 +45,7 @@ final class Meddling {
     }
 
     /** Like {@link #meddle}, but may also kill the worker's process. */
-    void meddleWithWorker() {
+    void interleaveOrCrash() {
         if (happens(60)) {
             throw new Died();
         }

@@ -35,7 +35,7 @@ final class SimulatedFaults {
     }
 
     /** Loses or corrupts a copy of a chunk that has another good copy, and has readers report it. */
-    void rot() {
+    void damageCopy() {
         Set<Integer> lost = world.ask.read(new Query.ListNodes()).stream()
                 .map(Query.NodeUsage::node)
                 .filter(node -> node.state() == NodeState.LOST)

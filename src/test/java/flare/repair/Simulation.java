@@ -43,7 +43,7 @@ final class Simulation implements MemoryNode.Hooks {
         world = new World(NODES, SimulatedApis.WANTED, this);
         world.ask.submit(new Command.RaiseFeatureLevel(FeatureLevel.SUPPORTED));
         late = new LateCommands(random, world.ask);
-        Metadata meddled = new MeddledMetadata(world.metadata, meddling, late);
+        Metadata meddled = new InterleavedMetadata(world.metadata, meddling, late);
         coordinators = new SimulatedCoordinators(
                 random, world, () -> new SimulatedWorkers(world, random, meddled, reclaims.apply(world, meddled)));
         apis = new SimulatedApis(random, world, meddling, coordinators);
@@ -88,7 +88,7 @@ final class Simulation implements MemoryNode.Hooks {
             case 9, 10 -> apis.renewOne();
             case 11 -> apis.crashOne();
             case 12 -> changeNodes();
-            case 13 -> faults.rot();
+            case 13 -> faults.damageCopy();
             case 14 -> coordinators.elect();
             case 15 -> late.reportOne();
             case 16 -> late.landOne();
@@ -140,7 +140,7 @@ final class Simulation implements MemoryNode.Hooks {
 
     @Override
     public void before(String call) {
-        meddling.meddleWithWorker();
+        meddling.interleaveOrCrash();
     }
 
     @Override

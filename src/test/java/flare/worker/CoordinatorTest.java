@@ -3,8 +3,8 @@ package flare.worker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.RaftStatus;
+import flare.worker.Worker.Stats;
 import flare.worker.Worker.Step;
-import flare.worker.Worker.Tally;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,14 +110,14 @@ class CoordinatorTest {
     @Test
     void aWorkerThatWaitsHasNoEstimatedEnd() {
         Progress report = Progress.of(
-                "heal", Progress.State.IDLE, new Worker.Tally(3, 10, "node 4 is away", Optional.empty()), 0.5, "");
+                "heal", Progress.State.IDLE, new Worker.Stats(3, 10, "node 4 is away", Optional.empty()), 0.5, "");
         assertThat(report.estimatedEnd()).isEmpty();
     }
 
     private void coordinate(Supplier<Step> step) {
         kit.spawn(Coordinator.create(
                 () -> new RaftStatus("a", Optional.empty(), 1, leading, 1, 1, true, Set.of("a")),
-                new Coordinator.Duties(
+                new Coordinator.Workers(
                         List::of,
                         term -> {
                             Scripted worker = new Scripted(term, step);
@@ -151,8 +151,8 @@ class CoordinatorTest {
         }
 
         @Override
-        public Tally tally() {
-            return new Tally(steps.get(), 10, "", Optional.of("look here"));
+        public Stats tally() {
+            return new Stats(steps.get(), 10, "", Optional.of("look here"));
         }
     }
 }

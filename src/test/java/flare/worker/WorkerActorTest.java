@@ -87,8 +87,8 @@ class WorkerActorTest {
             }
 
             @Override
-            public Tally tally() {
-                return new Tally(0, 0, "", Optional.empty());
+            public Stats tally() {
+                return new Stats(0, 0, "", Optional.empty());
             }
         };
         kit.spawn(WorkerActor.create(worker, pace, new ProgressBoard(new SimpleMeterRegistry()), nowNanos::get));

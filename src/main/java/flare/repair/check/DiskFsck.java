@@ -38,12 +38,12 @@ import java.util.function.Supplier;
 public final class DiskFsck {
 
     /** Maximum number of findings listed, as in the metadata check. Further findings are only counted. */
-    private static final int MAX_KEPT = 1_000;
+    private static final int MAX_FINDINGS = 1_000;
 
-    private static final int TRIES = 30;
+    private static final int MAX_ATTEMPTS = 30;
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final DataNodes dataNodes;
     private final CopyVerifier verifier;
     private final Optional<DiskRepair> repair;
@@ -78,13 +78,13 @@ public final class DiskFsck {
      * @param batch chunks per page
      */
     public DiskFsck(
-            BlockingMetadata ask,
+            BlockingMetadata metadata,
             DataNodes dataNodes,
             CopyVerifier verifier,
             Optional<DiskRepair> repair,
             LostChunks.ReferentSearch referents,
             int batch) {
-        this.ask = ask;
+        this.metadata = metadata;
         this.dataNodes = dataNodes;
         this.verifier = verifier;
         this.repair = repair;
@@ -105,7 +105,7 @@ public final class DiskFsck {
         } else if (!compared) {
             comparePage();
         } else {
-            lostChunks.findReferents(ask, referents);
+            lostChunks.findReferents(metadata, referents);
             ended = true;
         }
         return true;
@@ -147,7 +147,7 @@ public final class DiskFsck {
         for (Query.NodeUsage usage : read(new Query.ListNodes())) {
             if (usage.node().state() != NodeState.REMOVED) {
                 walks.add(new InventoryWalk(
-                        ask, usage, dataNodes.find(usage.node().id()), batch));
+                        metadata, usage, dataNodes.find(usage.node().id()), batch));
             }
         }
         begun = true;
@@ -178,76 +178,78 @@ public final class DiskFsck {
         records.forEach(chunk -> page.put(chunk.id(), new SeenChunk(chunk)));
         walks.forEach(walk -> compare(walk, page, last));
         page.values().forEach(this::count);
-        repair.ifPresent(remedy -> repair(
-                remedy,
-                page.values().stream().filter(sight -> !sight.gone.isEmpty()).toList()));
+        repair.ifPresent(repairer -> repair(
+                repairer,
+                page.values().stream()
+                        .filter(observed -> !observed.gone.isEmpty())
+                        .toList()));
         after = last;
         compared = last.isEmpty();
     }
 
     private void compare(InventoryWalk walk, Map<ChunkId, SeenChunk> page, Optional<ChunkId> last) {
-        Map<ChunkId, SeenChunk> named = new HashMap<>();
-        page.forEach((id, sight) -> {
-            if (sight.chunk.nodes().contains(walk.id())) {
-                named.put(id, sight);
+        Map<ChunkId, SeenChunk> recordedHere = new HashMap<>();
+        page.forEach((id, observed) -> {
+            if (observed.chunk.nodes().contains(walk.id())) {
+                recordedHere.put(id, observed);
             }
         });
-        for (List<ChunkId> met = walk.next(last); !met.isEmpty(); met = walk.next(last)) {
-            onDisks += met.size();
-            List<ChunkId> unnamed = new ArrayList<>();
-            for (ChunkId chunk : met) {
-                SeenChunk sight = named.remove(chunk);
-                if (sight == null) {
-                    unnamed.add(chunk);
+        for (List<ChunkId> listed = walk.next(last); !listed.isEmpty(); listed = walk.next(last)) {
+            onDisks += listed.size();
+            List<ChunkId> unrecorded = new ArrayList<>();
+            for (ChunkId chunk : listed) {
+                SeenChunk observed = recordedHere.remove(chunk);
+                if (observed == null) {
+                    unrecorded.add(chunk);
                 } else {
-                    sight.seen++;
+                    observed.seen++;
                 }
             }
-            explain(walk.id(), unnamed, page);
+            explain(walk.id(), unrecorded, page);
         }
-        if (walk.failure().isEmpty() && !named.isEmpty()) {
-            lookAgain(walk.id(), named);
+        if (walk.failure().isEmpty() && !recordedHere.isEmpty()) {
+            recheckMissing(walk.id(), recordedHere);
         }
     }
 
     /** Rechecks copies missing from the node's inventory, which may have been written or moved since it was read. */
-    private void lookAgain(NodeId node, Map<ChunkId, SeenChunk> unseen) {
+    private void recheckMissing(NodeId node, Map<ChunkId, SeenChunk> unseen) {
         Map<ChunkId, Verdict> verdicts = verify(
                 node,
                 unseen.values().stream()
-                        .map(sight -> new ChunkRecord(
-                                sight.chunk.id(), sight.chunk.length(), sight.chunk.crc32c(), List.of(node)))
+                        .map(observed -> new ChunkRecord(
+                                observed.chunk.id(), observed.chunk.length(), observed.chunk.crc32c(), List.of(node)))
                         .toList());
         List<SeenChunk> gone = new ArrayList<>();
         verdicts.forEach((chunk, verdict) -> {
-            SeenChunk sight = Objects.requireNonNull(unseen.get(chunk));
+            SeenChunk observed = Objects.requireNonNull(unseen.get(chunk));
             switch (verdict) {
-                case GOOD -> sight.seen++;
-                case MISSING, CORRUPT -> gone.add(sight);
-                case UNANSWERED, SILENT -> unanswered++;
+                case GOOD -> observed.seen++;
+                case MISSING, CORRUPT -> gone.add(observed);
+                case UNKNOWN, SILENT -> unanswered++;
             }
         });
         if (gone.isEmpty()) {
             return;
         }
-        Map<ChunkId, CopyStatus> statuses =
-                statuses(node, gone.stream().map(sight -> sight.chunk.id()).toList());
-        for (SeenChunk sight : gone) {
-            if (statuses.get(sight.chunk.id()) == CopyStatus.LOCATED) {
-                sight.gone.add(node);
+        Map<ChunkId, CopyStatus> statuses = statuses(
+                node, gone.stream().map(observed -> observed.chunk.id()).toList());
+        for (SeenChunk observed : gone) {
+            if (statuses.get(observed.chunk.id()) == CopyStatus.LOCATED) {
+                observed.gone.add(node);
             } else {
-                sight.seen++;
+                observed.seen++;
             }
         }
     }
 
-    private void explain(NodeId node, List<ChunkId> unnamed, Map<ChunkId, SeenChunk> page) {
-        if (unnamed.isEmpty()) {
+    private void explain(NodeId node, List<ChunkId> unrecorded, Map<ChunkId, SeenChunk> page) {
+        if (unrecorded.isEmpty()) {
             return;
         }
-        Map<ChunkId, CopyStatus> statuses = statuses(node, unnamed);
+        Map<ChunkId, CopyStatus> statuses = statuses(node, unrecorded);
         inFlight += statuses.values().stream()
-                .filter(standing -> standing == CopyStatus.IN_FLIGHT)
+                .filter(status -> status == CopyStatus.IN_FLIGHT)
                 .count();
         statuses.values().removeIf(DiskFsck::isExplained);
         // Ignore copies that were deleted after the inventory was read, but keep those whose node does not respond.
@@ -258,25 +260,25 @@ public final class DiskFsck {
                         .map(chunk -> new ChunkRecord(chunk, 1, 0, List.of(node)))
                         .toList());
         statuses.keySet().removeIf(chunk -> there.get(chunk) == Verdict.MISSING);
-        statuses.forEach((chunk, standing) -> {
-            switch (standing) {
+        statuses.forEach((chunk, status) -> {
+            switch (status) {
                 case ORPHAN -> {
                     orphans++;
-                    tell("chunk " + chunk + ": orphan copy on node " + node + " (nothing refers to the chunk)");
+                    addFinding("chunk " + chunk + ": orphan copy on node " + node + " (nothing refers to the chunk)");
                 }
                 case UNLOCATED -> {
                     unlocated++;
-                    Optional.ofNullable(page.get(chunk)).ifPresent(sight -> sight.spare.add(node));
-                    tell("chunk " + chunk + ": node " + node + " has a copy that is not in the chunk's record");
+                    Optional.ofNullable(page.get(chunk)).ifPresent(observed -> observed.spare.add(node));
+                    addFinding("chunk " + chunk + ": node " + node + " has a copy that is not in the chunk's record");
                 }
                 case UNKNOWN_SESSION -> {
                     foreign++;
-                    tell("chunk " + chunk + ": node " + node
+                    addFinding("chunk " + chunk + ": node " + node
                             + " has a copy from an unknown session; the disk belongs to another cluster, or "
                             + "metadata was lost");
                 }
                 case LOCATED, PENDING, FREED, IN_FLIGHT ->
-                    throw new IllegalStateException("Unexpected copy status " + standing);
+                    throw new IllegalStateException("Unexpected copy status " + status);
             }
         });
     }
@@ -288,82 +290,83 @@ public final class DiskFsck {
         return verdicts;
     }
 
-    private static boolean isExplained(CopyStatus standing) {
-        return switch (standing) {
+    private static boolean isExplained(CopyStatus status) {
+        return switch (status) {
             case LOCATED, PENDING, FREED, IN_FLIGHT -> true;
             case UNLOCATED, ORPHAN, UNKNOWN_SESSION -> false;
         };
     }
 
     private Map<ChunkId, CopyStatus> statuses(NodeId node, Collection<ChunkId> chunks) {
-        List<ChunkId> asked = List.copyOf(chunks);
-        List<CopyStatus> answers = read(new Query.ExplainCopies(node, asked));
+        List<ChunkId> ids = List.copyOf(chunks);
+        List<CopyStatus> results = read(new Query.ExplainCopies(node, ids));
         Map<ChunkId, CopyStatus> statuses = new LinkedHashMap<>();
-        for (int i = 0; i < asked.size(); i++) {
-            statuses.put(asked.get(i), answers.get(i));
+        for (int i = 0; i < ids.size(); i++) {
+            statuses.put(ids.get(i), results.get(i));
         }
         return statuses;
     }
 
-    private void repair(DiskRepair remedy, List<SeenChunk> lacking) {
-        for (int from = 0; from < lacking.size(); from += DiskRepair.AT_ONCE) {
-            List<SeenChunk> some = lacking.subList(from, Math.min(from + DiskRepair.AT_ONCE, lacking.size()));
+    private void repair(DiskRepair repairer, List<SeenChunk> lacking) {
+        for (int from = 0; from < lacking.size(); from += DiskRepair.BATCH_SIZE) {
+            List<SeenChunk> some = lacking.subList(from, Math.min(from + DiskRepair.BATCH_SIZE, lacking.size()));
             Map<ChunkRecord, List<NodeId>> missed = new LinkedHashMap<>();
-            some.forEach(sight -> missed.put(sight.chunk, sight.gone));
-            DiskRepair.Outcome outcome = patiently(() -> remedy.repair(missed));
+            some.forEach(observed -> missed.put(observed.chunk, observed.gone));
+            DiskRepair.Outcome outcome = withRetry(() -> repairer.repair(missed));
             repaired += outcome.repaired();
             some.stream()
-                    .filter(sight -> !sight.isGone() && outcome.damaged().contains(sight.chunk.id()))
-                    .forEach(sight -> lose(sight, "no copy is good; missing on nodes " + sight.gone));
+                    .filter(observed -> !observed.isGone() && outcome.damaged().contains(observed.chunk.id()))
+                    .forEach(observed -> reportLost(observed, "no copy is good; missing on nodes " + observed.gone));
         }
     }
 
-    private void count(SeenChunk sight) {
+    private void count(SeenChunk observed) {
         // A dead blob's chunk lists no nodes, because its copies are being freed.
-        List<NodeId> recorded = sight.chunk.nodes();
+        List<NodeId> recorded = observed.chunk.nodes();
         chunks++;
         copies += recorded.size();
         if (recorded.isEmpty()) {
             return;
         }
-        missing += sight.gone.size();
-        if (sight.isGone()) {
-            lose(
-                    sight,
+        missing += observed.gone.size();
+        if (observed.isGone()) {
+            reportLost(
+                    observed,
                     "missing on all of its nodes " + recorded
-                            + (sight.spare.isEmpty()
+                            + (observed.spare.isEmpty()
                                     ? ""
-                                    : ", but nodes " + sight.spare
+                                    : ", but nodes " + observed.spare
                                             + " have an unrecorded copy, which the orphan sweep will adopt"));
             return;
         }
-        doubtful += sight.seen == 0 ? 1 : 0;
-        sight.gone.forEach(node -> tell("chunk " + sight.chunk.id() + ": the copy on node " + node + " is missing"));
+        doubtful += observed.seen == 0 ? 1 : 0;
+        observed.gone.forEach(
+                node -> addFinding("chunk " + observed.chunk.id() + ": the copy on node " + node + " is missing"));
     }
 
-    private void lose(SeenChunk sight, String why) {
+    private void reportLost(SeenChunk observed, String why) {
         lost++;
-        lostChunks.add(sight.chunk.id());
-        tell("chunk " + sight.chunk.id() + ": lost, " + why);
+        lostChunks.add(observed.chunk.id());
+        addFinding("chunk " + observed.chunk.id() + ": lost, " + why);
     }
 
-    private void tell(String sentence) {
-        if (first.size() < MAX_KEPT) {
-            first.add(sentence);
+    private void addFinding(String finding) {
+        if (first.size() < MAX_FINDINGS) {
+            first.add(finding);
         }
     }
 
     private <R> R read(Query<R> query) {
-        return patiently(() -> ask.read(query));
+        return withRetry(() -> metadata.read(query));
     }
 
     /** Retries through a leader change, so that hours of progress are not lost. */
-    private static <R> R patiently(Supplier<R> work) {
+    private static <R> R withRetry(Supplier<R> work) {
         for (int tries = 1; ; tries++) {
             try {
                 return work.get();
             } catch (FlareException e) {
-                if (e.fault() != Fault.UNAVAILABLE || tries == TRIES) {
+                if (e.fault() != Fault.UNAVAILABLE || tries == MAX_ATTEMPTS) {
                     throw e;
                 }
                 pause(e);

@@ -19,14 +19,14 @@ import java.util.function.Consumer;
 public final class DiskRepair {
 
     /** Number of chunks that are verified concurrently. */
-    static final int AT_ONCE = 8;
+    static final int BATCH_SIZE = 8;
 
-    private final BadCopyHandler judge;
+    private final BadCopyHandler badCopies;
     private final long bytesPerSecond;
     private final Consumer<Duration> pause;
 
-    public DiskRepair(BadCopyHandler judge, RepairSettings settings, Consumer<Duration> pause) {
-        this.judge = judge;
+    public DiskRepair(BadCopyHandler badCopies, RepairSettings settings, Consumer<Duration> pause) {
+        this.badCopies = badCopies;
         this.bytesPerSecond = settings.rate().bytes();
         this.pause = pause;
     }
@@ -45,16 +45,16 @@ public final class DiskRepair {
     Outcome repair(Map<ChunkRecord, List<NodeId>> missing) {
         long bytes = 0;
         Set<ChunkId> damaged = new HashSet<>();
-        for (BadCopyHandler.Judged judged : judge.judge(List.copyOf(missing.keySet()), judge.lostNodes())) {
-            bytes += judged.found().bytes();
-            if (judged.found().damaged() > 0) {
-                damaged.add(judged.chunk());
+        for (BadCopyHandler.Result result : badCopies.check(List.copyOf(missing.keySet()), badCopies.lostNodes())) {
+            bytes += result.found().bytes();
+            if (result.found().damaged() > 0) {
+                damaged.add(result.chunk());
             }
         }
         int repaired = 0;
         for (Map.Entry<ChunkRecord, List<NodeId>> chunk : missing.entrySet()) {
             for (NodeId node : chunk.getValue()) {
-                repaired += judge.isLocated(chunk.getKey().id(), node) ? 0 : 1;
+                repaired += badCopies.isLocated(chunk.getKey().id(), node) ? 0 : 1;
             }
         }
         pause.accept(Duration.ofMillis(1000 * bytes / bytesPerSecond));

@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
 /** Iterates over one node's inventory, fetching pages on demand. Ends early if the node stops responding. */
 final class InventoryWalk {
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final Query.NodeUsage usage;
     private final @Nullable DataNode node;
     private final int batch;
-    private final Deque<ChunkId> read = new ArrayDeque<>();
+    private final Deque<ChunkId> buffered = new ArrayDeque<>();
     private Optional<ChunkId> after = Optional.empty();
     private boolean ended;
     private Optional<String> failure = Optional.empty();
 
     /** @param node empty if the node cannot be contacted */
-    InventoryWalk(BlockingMetadata ask, Query.NodeUsage usage, Optional<DataNode> node, int batch) {
-        this.ask = ask;
+    InventoryWalk(BlockingMetadata metadata, Query.NodeUsage usage, Optional<DataNode> node, int batch) {
+        this.metadata = metadata;
         this.usage = usage;
         this.node = node.orElse(null);
         this.batch = batch;
@@ -52,23 +52,23 @@ final class InventoryWalk {
 
     /** Returns at most one page of ids up to and including {@code last}, or an empty list if there are no more. */
     List<ChunkId> next(Optional<ChunkId> last) {
-        if (read.isEmpty() && !ended) {
-            readOn();
+        if (buffered.isEmpty() && !ended) {
+            fetchPage();
         }
         List<ChunkId> next = new ArrayList<>();
-        while (!read.isEmpty() && (last.isEmpty() || read.peek().compareTo(last.get()) <= 0)) {
-            next.add(read.remove());
+        while (!buffered.isEmpty() && (last.isEmpty() || buffered.peek().compareTo(last.get()) <= 0)) {
+            next.add(buffered.remove());
         }
         return next;
     }
 
-    private void readOn() {
+    private void fetchPage() {
         if (node == null) {
             return;
         }
         try {
             List<ChunkId> page = nextPage(node);
-            read.addAll(page);
+            buffered.addAll(page);
             ended = page.size() < batch;
             after = page.isEmpty() ? after : Optional.of(page.get(page.size() - 1));
         } catch (DataNodeException | FlareException e) {
@@ -79,9 +79,9 @@ final class InventoryWalk {
     private List<ChunkId> nextPage(DataNode from) {
         for (int tries = 1; ; tries++) {
             try {
-                return ask.await(from.inventory(after, batch));
+                return metadata.await(from.inventory(after, batch));
             } catch (FlareException e) {
-                if (tries == OrphanSweep.MAX_UNANSWERED) {
+                if (tries == OrphanSweep.MAX_TIMEOUTS) {
                     throw e;
                 }
             }

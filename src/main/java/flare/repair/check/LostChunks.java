@@ -15,11 +15,11 @@ import java.util.concurrent.CompletionStage;
 public final class LostChunks {
 
     /** Maximum number of lost chunks whose objects are looked up. */
-    private static final int MAX_KEPT = 100_000;
+    private static final int MAX_CHUNKS = 100_000;
 
     private static final int MAX_REFERENTS = 1_000;
     /** The timeout is long because the search scans all objects. */
-    private static final Duration LIMIT = Duration.ofHours(1);
+    private static final Duration SEARCH_TIMEOUT = Duration.ofHours(1);
 
     /** Finds up to {@code limit} objects or parts that have data in any of the chunks. */
     public interface ReferentSearch {
@@ -31,18 +31,18 @@ public final class LostChunks {
     private Optional<String> failure = Optional.empty();
 
     void add(ChunkId chunk) {
-        if (chunks.size() < MAX_KEPT) {
+        if (chunks.size() < MAX_CHUNKS) {
             chunks.add(chunk);
         }
     }
 
     /** Blocks. A failure is recorded instead of thrown, so that the results of a long check are not lost. */
-    void findReferents(BlockingMetadata ask, ReferentSearch search) {
+    void findReferents(BlockingMetadata metadata, ReferentSearch search) {
         if (chunks.isEmpty()) {
             return;
         }
         try {
-            referents = ask.await(search.of(chunks, MAX_REFERENTS), LIMIT);
+            referents = metadata.await(search.of(chunks, MAX_REFERENTS), SEARCH_TIMEOUT);
         } catch (FlareException e) {
             failure = Optional.of("cannot determine which objects use the lost chunks: " + e.getMessage());
         }

@@ -47,14 +47,14 @@ public final class OrphanSweep implements Worker {
     /** The results of one pass over all nodes. */
     record Findings(long checked, long orphans, long inFlight, List<String> skippedNodes) {
 
-        private String sentence() {
+        private String summary() {
             return "last pass: " + orphans + " orphans among " + checked + " chunks, " + inFlight + " being written"
                     + (skippedNodes.isEmpty() ? "" : "; skipped: " + String.join(", ", skippedNodes));
         }
     }
 
     /** Attempts per inventory page. On a large node the first page takes minutes, longer than the call timeout. */
-    static final int MAX_UNANSWERED = 40;
+    static final int MAX_TIMEOUTS = 40;
 
     /** Scan progress on one node. */
     private static final class Visit {
@@ -75,7 +75,7 @@ public final class OrphanSweep implements Worker {
         }
     }
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final DataNodes dataNodes;
     private final UnlocatedCopies unlocated;
     private final RepairSettings settings;
@@ -84,7 +84,7 @@ public final class OrphanSweep implements Worker {
 
     private final Deque<Visit> nodesLeft = new ArrayDeque<>();
     private @Nullable Visit node;
-    private boolean anyNumber;
+    private boolean limitLifted;
 
     private boolean freeing;
     private final Deque<Query.NodeUsage> withOrphans = new ArrayDeque<>();
@@ -99,19 +99,19 @@ public final class OrphanSweep implements Worker {
     private long nextPassNanos;
     private Optional<String> alarm = Optional.empty();
     /** The last start command seen when the alarm was raised. Only a later command can acknowledge the alarm. */
-    private OptionalLong orderBefore = OptionalLong.empty();
+    private OptionalLong startBeforeAlarm = OptionalLong.empty();
 
     private long freed;
     private long adopted;
 
     public OrphanSweep(
-            BlockingMetadata ask,
+            BlockingMetadata metadata,
             DataNodes dataNodes,
             UnlocatedCopies unlocated,
             RepairSettings settings,
             LongSupplier nanoTime,
             long term) {
-        this.ask = ask;
+        this.metadata = metadata;
         this.dataNodes = dataNodes;
         this.unlocated = unlocated;
         this.settings = settings;
@@ -129,7 +129,7 @@ public final class OrphanSweep implements Worker {
     @Override
     public Step step() {
         if (alarm.isPresent()) {
-            return awaitOrder();
+            return awaitConfirmation();
         }
         if (node == null) {
             return nextNode();
@@ -156,17 +156,17 @@ public final class OrphanSweep implements Worker {
     }
 
     /** Waits for an operator to restart the stopped sweep, then starts a pass without a limit on orphans. */
-    private Step awaitOrder() {
-        long order = ask.read(new Query.GetWorker(NAME)).started();
-        if (orderBefore.isEmpty()) {
-            orderBefore = OptionalLong.of(order);
+    private Step awaitConfirmation() {
+        long lastStart = metadata.read(new Query.GetWorker(NAME)).started();
+        if (startBeforeAlarm.isEmpty()) {
+            startBeforeAlarm = OptionalLong.of(lastStart);
         }
-        if (orderBefore.getAsLong() == order) {
+        if (startBeforeAlarm.getAsLong() == lastStart) {
             return new Step.Idle(settings.interval());
         }
-        anyNumber = true;
+        limitLifted = true;
         beginPass();
-        orderBefore = OptionalLong.empty();
+        startBeforeAlarm = OptionalLong.empty();
         alarm = Optional.empty();
         return new Step.Busy(0);
     }
@@ -197,54 +197,56 @@ public final class OrphanSweep implements Worker {
         unexpected = 0;
         inFlight = 0;
         freedInPass = 0;
-        for (Query.NodeUsage usage : ask.read(new Query.ListNodes())) {
+        for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {
             if (serves(usage.node())) {
                 nodesLeft.add(new Visit(usage));
                 copies += usage.copies();
             }
         }
         nextPassNanos = nanoTime.getAsLong() + settings.orphanInterval().toNanos();
-        goOnIfNoNodeIsLeft();
+        advancePhaseIfDone();
     }
 
     private static boolean serves(NodeInfo node) {
         return node.state() == NodeState.ACTIVE || node.state() == NodeState.DRAINING;
     }
 
-    private Step sweepPage(Visit swept) {
-        Optional<DataNode> dataNode = dataNodes.find(swept.node());
+    private Step sweepPage(Visit visit) {
+        Optional<DataNode> dataNode = dataNodes.find(visit.node());
         List<ChunkId> page;
         try {
-            page = dataNode.isEmpty() ? List.of() : ask.await(dataNode.get().inventory(swept.after, settings.batch()));
+            page = dataNode.isEmpty()
+                    ? List.of()
+                    : metadata.await(dataNode.get().inventory(visit.after, settings.batch()));
         } catch (DataNodeException e) {
-            skip("node " + swept.node() + ": " + e.getMessage());
+            skip("node " + visit.node() + ": " + e.getMessage());
             return new Step.Busy(0);
         } catch (FlareException e) {
-            return askLater(swept, e);
+            return retryLater(visit, e);
         }
         if (dataNode.isEmpty()) {
-            skip("node " + swept.node() + " is unknown to this process");
+            skip("node " + visit.node() + " is unknown to this process");
             return new Step.Busy(0);
         }
-        swept.unanswered = 0;
-        Found found = orphans(swept, page);
+        visit.unanswered = 0;
+        Found found = orphans(visit, page);
         long bytes = 0;
         if (freeing) {
-            bytes = judge(swept, found.unlocated);
+            bytes = resolveUnlocated(visit, found.unlocated);
         } else {
             found.orphans.addAll(found.unlocated);
         }
         if (alarm.isEmpty()) {
-            take(swept, found.orphans);
+            countOrFree(visit, found.orphans);
         }
         if (alarm.isPresent()) {
             return new Step.Busy(bytes);
         }
         if (page.size() < settings.batch()) {
             node = null;
-            goOnIfNoNodeIsLeft();
+            advancePhaseIfDone();
         } else {
-            swept.after = Optional.of(page.get(page.size() - 1));
+            visit.after = Optional.of(page.get(page.size() - 1));
         }
         return new Step.Busy(bytes);
     }
@@ -252,12 +254,12 @@ public final class OrphanSweep implements Worker {
     /** The candidates on one inventory page. */
     private record Found(List<ChunkId> orphans, List<ChunkId> unlocated) {}
 
-    private Found orphans(Visit swept, List<ChunkId> page) {
+    private Found orphans(Visit visit, List<ChunkId> page) {
         Found found = new Found(new ArrayList<>(), new ArrayList<>());
         if (page.isEmpty()) {
             return found;
         }
-        List<CopyStatus> statuses = ask.read(new Query.ExplainCopies(swept.node(), page));
+        List<CopyStatus> statuses = metadata.read(new Query.ExplainCopies(visit.node(), page));
         checked += freeing ? 0 : page.size();
         for (int i = 0; i < page.size(); i++) {
             switch (statuses.get(i)) {
@@ -265,7 +267,7 @@ public final class OrphanSweep implements Worker {
                 case UNLOCATED -> found.unlocated.add(page.get(i));
                 case IN_FLIGHT -> inFlight += freeing ? 0 : 1;
                 case UNKNOWN_SESSION ->
-                    stop("node " + swept.node() + " has chunk " + page.get(i)
+                    stop("node " + visit.node() + " has chunk " + page.get(i)
                             + " from an unknown session; the disk belongs to another cluster, or metadata was lost");
                 case LOCATED, PENDING, FREED -> {}
             }
@@ -277,41 +279,41 @@ public final class OrphanSweep implements Worker {
      * Adopts or frees unrecorded copies and returns the bytes read. Works in small batches, because a copy is redundant
      * only while the other copies are good, and verifying a whole page can take minutes.
      */
-    private long judge(Visit swept, List<ChunkId> copies) {
+    private long resolveUnlocated(Visit visit, List<ChunkId> copies) {
         Set<NodeId> silent = new HashSet<>();
         long bytes = 0;
         for (int from = 0; from < copies.size() && alarm.isEmpty(); from += settings.parallel()) {
-            List<ChunkId> few = copies.subList(from, Math.min(copies.size(), from + settings.parallel()));
-            UnlocatedCopies.Sorted sorted = unlocated.sort(few, swept.node(), silent);
+            List<ChunkId> batch = copies.subList(from, Math.min(copies.size(), from + settings.parallel()));
+            UnlocatedCopies.Resolution sorted = unlocated.resolve(batch, visit.node(), silent);
             bytes += sorted.bytes();
             adopted += sorted.adopted();
-            take(swept, sorted.spare());
+            countOrFree(visit, sorted.spare());
         }
         return bytes;
     }
 
     /** Counts the orphans in the first phase and frees them in the second. Stops the sweep if there are too many. */
-    private void take(Visit swept, List<ChunkId> found) {
+    private void countOrFree(Visit visit, List<ChunkId> found) {
         if (found.isEmpty()) {
             return;
         }
-        long expected = Math.min(swept.expected, found.size());
-        swept.expected -= expected;
+        long expected = Math.min(visit.expected, found.size());
+        visit.expected -= expected;
         long inPass = found.size() - expected + (freeing ? freedInPass : unexpected);
         long limit = Math.max(settings.orphanStopCount(), (long) (settings.orphanStopShare() * copies));
-        if (!anyNumber && inPass > limit) {
-            stop("found more than " + limit + " orphans, most recently on node " + swept.node()
+        if (!limitLifted && inPass > limit) {
+            stop("found more than " + limit + " orphans, most recently on node " + visit.node()
                     + "; if they can be deleted, run 'flare repair resume --orphans'");
         } else if (freeing) {
-            freed += ask.submit(new Command.FreeOrphans(swept.node(), found, term))
+            freed += metadata.submit(new Command.FreeOrphans(visit.node(), found, term))
                     .size();
             freedInPass = inPass;
             CrashPoint.FREED_COMMITTED.reached();
         } else {
             orphans += found.size();
             unexpected = inPass;
-            if (!withOrphans.contains(swept.usage)) {
-                withOrphans.add(swept.usage);
+            if (!withOrphans.contains(visit.usage)) {
+                withOrphans.add(visit.usage);
             }
         }
     }
@@ -323,11 +325,11 @@ public final class OrphanSweep implements Worker {
     }
 
     /** Retries a slow node after the others. The node keeps building its inventory in the meantime. */
-    private Step askLater(Visit slow, FlareException why) {
+    private Step retryLater(Visit slow, FlareException failure) {
         boolean othersAreLeft = !nodesLeft.isEmpty();
         slow.unanswered++;
-        if (slow.unanswered == MAX_UNANSWERED) {
-            skip("node " + slow.node() + ": " + why.getMessage());
+        if (slow.unanswered == MAX_TIMEOUTS) {
+            skip("node " + slow.node() + ": " + failure.getMessage());
         } else {
             nodesLeft.add(slow);
             node = null;
@@ -338,10 +340,10 @@ public final class OrphanSweep implements Worker {
     private void skip(String reason) {
         skipped.add(reason);
         node = null;
-        goOnIfNoNodeIsLeft();
+        advancePhaseIfDone();
     }
 
-    private void goOnIfNoNodeIsLeft() {
+    private void advancePhaseIfDone() {
         if (!nodesLeft.isEmpty()) {
             return;
         }
@@ -350,7 +352,7 @@ public final class OrphanSweep implements Worker {
             withOrphans.forEach(usage -> nodesLeft.add(new Visit(usage)));
             return;
         }
-        anyNumber = false;
+        limitLifted = false;
         lastPass = Optional.of(new Findings(checked, orphans, inFlight, List.copyOf(skipped)));
     }
 
@@ -360,9 +362,9 @@ public final class OrphanSweep implements Worker {
     }
 
     @Override
-    public Tally tally() {
+    public Stats tally() {
         String note = alarm.map(reason -> "stopped")
-                .orElseGet(() -> node == null ? lastPass.map(Findings::sentence).orElse("") : "node " + node.node());
-        return new Tally(freed, nodesLeft.size() + (node == null ? 0 : 1), note, alarm);
+                .orElseGet(() -> node == null ? lastPass.map(Findings::summary).orElse("") : "node " + node.node());
+        return new Stats(freed, nodesLeft.size() + (node == null ? 0 : 1), note, alarm);
     }
 }

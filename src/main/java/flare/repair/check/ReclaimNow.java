@@ -34,7 +34,7 @@ public final class ReclaimNow {
         }
     }
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final DataNodes dataNodes;
     private final ReclaimWorker reclaim;
     private final OrphanSweep sweep;
@@ -42,19 +42,19 @@ public final class ReclaimNow {
     private long orphans;
 
     public ReclaimNow(
-            BlockingMetadata ask, DataNodes dataNodes, ReclaimWorker reclaim, OrphanSweep sweep, Timing timing) {
-        this.ask = ask;
+            BlockingMetadata metadata, DataNodes dataNodes, ReclaimWorker reclaim, OrphanSweep sweep, Timing timing) {
+        this.metadata = metadata;
         this.dataNodes = dataNodes;
         this.reclaim = reclaim;
         this.sweep = sweep;
         this.timing = timing;
     }
 
-    public ReclaimReport run(Duration limit) {
-        long end = timing.nanoTime.getAsLong() + limit.toNanos();
+    public ReclaimReport run(Duration timeout) {
+        long end = timing.nanoTime.getAsLong() + timeout.toNanos();
         Duration pause = timing.pace.retry();
         while (true) {
-            List<String> remains = turn(end);
+            List<String> remains = runRound(end);
             boolean stopped = sweep.alarm().isPresent();
             // Don't start a round that would time out immediately, because its report would replace this one.
             if (remains.isEmpty() || stopped || timing.isOver(end - pause.toNanos())) {
@@ -65,7 +65,7 @@ public final class ReclaimNow {
     }
 
     /** Runs one round and returns descriptions of the remaining work. */
-    private List<String> turn(long end) {
+    private List<String> runRound(long end) {
         drainReclaim(end);
         List<String> remains = new ArrayList<>(sweepOnce(end));
         drainReclaim(end);
@@ -79,11 +79,11 @@ public final class ReclaimNow {
     /** The trash protects against mistakes, but an operator who reclaims on demand wants that space too. */
     private List<String> emptyTrash() {
         List<String> remains = new ArrayList<>();
-        for (Query.NodeUsage usage : ask.read(new Query.ListNodes())) {
+        for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {
             Optional<DataNode> node = dataNodes.find(usage.node().id());
             if (node.isPresent()) {
                 try {
-                    ask.await(node.get().emptyTrash());
+                    metadata.await(node.get().emptyTrash());
                 } catch (DataNodeException | FlareException e) {
                     remains.add("cannot empty the trash of node " + usage.node().id() + ": " + e.getMessage());
                 }
@@ -131,33 +131,33 @@ public final class ReclaimNow {
         Step step = sweep.step();
         if (step instanceof Step.Busy busy && busy.bytesMoved() > 0) {
             long now = timing.nanoTime.getAsLong();
-            Duration rest = timing.pace.restAfter(busy, now - started);
+            Duration delay = timing.pace.delayAfter(busy, now - started);
             Duration left = Duration.ofNanos(Math.max(0, end - now));
-            timing.sleep.accept(rest.compareTo(left) < 0 ? rest : left);
+            timing.sleep.accept(delay.compareTo(left) < 0 ? delay : left);
         }
         return step;
     }
 
     private List<String> unreclaimed() {
         List<String> remains = new ArrayList<>();
-        if (!ask.read(new Query.ListDeadBlobs(1)).isEmpty()) {
+        if (!metadata.read(new Query.ListDeadBlobs(1)).isEmpty()) {
             remains.add("some unreferenced blobs have not been freed yet");
         }
-        if (!ask.read(new Query.ListPending(1)).isEmpty()) {
+        if (!metadata.read(new Query.ListPending(1)).isEmpty()) {
             remains.add("some copies are still being created");
         }
-        Query.Sessions sessions = ask.read(new Query.ListSessions());
-        for (Query.NodeUsage usage : ask.read(new Query.ListNodes())) {
+        Query.Sessions sessions = metadata.read(new Query.ListSessions());
+        for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {
             if (usage.node().state() != NodeState.REMOVED) {
                 List<Command.FreedCopy> rows =
-                        ask.read(new Query.ListFreed(usage.node().id(), Optional.empty(), 1));
-                rows.forEach(row -> remains.add("node " + row.node() + ", " + why(row, sessions)));
+                        metadata.read(new Query.ListFreed(usage.node().id(), Optional.empty(), 1));
+                rows.forEach(row -> remains.add("node " + row.node() + ", " + describeDelay(row, sessions)));
             }
         }
         return remains;
     }
 
-    private String why(Command.FreedCopy row, Query.Sessions sessions) {
+    private String describeDelay(Command.FreedCopy row, Query.Sessions sessions) {
         Query.@Nullable SessionInfo oldest = sessions.live().stream()
                 .min(Comparator.comparingLong(Query.SessionInfo::readMark))
                 .orElse(null);

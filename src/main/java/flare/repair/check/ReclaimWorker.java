@@ -37,20 +37,20 @@ import java.util.function.LongSupplier;
  */
 public class ReclaimWorker implements Worker {
 
-    private static final Duration HUNG_FOR = Duration.ofMinutes(1);
+    private static final Duration HUNG_BACKOFF = Duration.ofMinutes(1);
     /** Backoff for a node whose calls fail slowly, as calls to a powered-off machine do. */
-    private static final Duration SILENT_FOR = Duration.ofSeconds(15);
+    private static final Duration UNREACHABLE_BACKOFF = Duration.ofSeconds(15);
 
     /**
      * Deletions are batched for the interval divided by this, because each step has to skip all recently cleared rows
      * and costs one or two log entries.
      */
-    private static final int GATHERING = 10;
+    private static final int BATCHES_PER_INTERVAL = 10;
 
     /** Time budget per node and step, because the other nodes wait for the step to end. */
-    private static final Duration STEP = Duration.ofSeconds(1);
+    private static final Duration STEP_BUDGET = Duration.ofSeconds(1);
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final DataNodes dataNodes;
     private final RepairSettings settings;
     private final LongSupplier nanoTime;
@@ -63,9 +63,9 @@ public class ReclaimWorker implements Worker {
      * Consecutive failures of nodes that confirmed none of their last deletions. Such a node is asked to delete a
      * single copy, and a different one each time, because that copy may be the cause.
      */
-    private final Map<NodeId, Integer> unconfirming = new HashMap<>();
+    private final Map<NodeId, Integer> consecutiveFailures = new HashMap<>();
     /** End of the backoff for each node that timed out. */
-    private final Map<NodeId, Long> restUntilNanos = new HashMap<>();
+    private final Map<NodeId, Long> backoffUntilNanos = new HashMap<>();
 
     /** Number of rows per node that the current scan has seen but not cleared. */
     private final Map<NodeId, Integer> waiting = new HashMap<>();
@@ -76,8 +76,8 @@ public class ReclaimWorker implements Worker {
     private String note = "";
 
     public ReclaimWorker(
-            BlockingMetadata ask, DataNodes dataNodes, RepairSettings settings, LongSupplier nanoTime, long term) {
-        this.ask = ask;
+            BlockingMetadata metadata, DataNodes dataNodes, RepairSettings settings, LongSupplier nanoTime, long term) {
+        this.metadata = metadata;
         this.dataNodes = dataNodes;
         this.settings = settings;
         this.nanoTime = nanoTime;
@@ -94,9 +94,9 @@ public class ReclaimWorker implements Worker {
         progress |= freeDeadBlobs();
         boolean more = false;
         // Read the sessions first. A session opened after this read cannot pin any row listed below (I13).
-        long below = freeableBelow(ask.read(new Query.ListSessions()));
+        long below = freeableBelow(metadata.read(new Query.ListSessions()));
         List<Deletion> deletions = new ArrayList<>();
-        for (Query.NodeUsage usage : ask.read(new Query.ListNodes())) {
+        for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {
             if (usage.node().state() != NodeState.REMOVED
                     && !walked.contains(usage.node().id())) {
                 deletions.add(begin(usage.node(), below));
@@ -106,17 +106,19 @@ public class ReclaimWorker implements Worker {
         clear(deletions);
         List<String> silent = new ArrayList<>();
         for (Deletion deletion : deletions) {
-            more |= goOn(deletion);
-            silent.addAll(deletion.silent);
+            more |= advanceCursor(deletion);
+            silent.addAll(deletion.errors);
         }
         note = silent.isEmpty() ? "" : "waiting for nodes that cannot delete now: " + String.join("; ", silent);
         if (more || (progress && lastDead.size() == settings.batch())) {
             return new Step.Busy(0);
         }
-        boolean goOn = progress;
+        boolean madeProgress = progress;
         progress = false;
         walked.clear();
-        return goOn ? new Step.Paced(settings.interval().dividedBy(GATHERING)) : new Step.Idle(settings.interval());
+        return madeProgress
+                ? new Step.Paced(settings.interval().dividedBy(BATCHES_PER_INTERVAL))
+                : new Step.Idle(settings.interval());
     }
 
     /** Returns the log index below which FREED copies may be deleted. */
@@ -126,17 +128,17 @@ public class ReclaimWorker implements Worker {
 
     /** Frees the chunks of a batch of dead blobs. Returns true if anything changed. */
     private boolean freeDeadBlobs() {
-        List<BlobId> dead = ask.read(new Query.ListDeadBlobs(settings.batch()));
+        List<BlobId> dead = metadata.read(new Query.ListDeadBlobs(settings.batch()));
         boolean changed = !dead.equals(lastDead);
         lastDead = dead;
         // The commands share one log entry, which is applied as a unit, so divide the batch size among them.
         int chunksEach = settings.batch() / Math.max(1, dead.size());
-        List<CompletionStage<Boolean>> orders = new ArrayList<>();
+        List<CompletionStage<Boolean>> commands = new ArrayList<>();
         for (BlobId blob : dead) {
-            orders.add(ask.start(new Command.FreeBlob(blob, chunksEach, term)));
+            commands.add(metadata.start(new Command.FreeBlob(blob, chunksEach, term)));
         }
-        for (CompletionStage<Boolean> order : orders) {
-            changed |= ask.await(order);
+        for (CompletionStage<Boolean> command : commands) {
+            changed |= metadata.await(command);
         }
         if (!dead.isEmpty()) {
             CrashPoint.FREED_COMMITTED.reached();
@@ -150,11 +152,11 @@ public class ReclaimWorker implements Worker {
         final List<Command.FreedCopy> rows;
         final boolean firstPage;
         final long listedNanos;
-        final List<Command.FreedCopy> gone = new ArrayList<>();
-        final List<String> silent = new ArrayList<>();
+        final List<Command.FreedCopy> deleted = new ArrayList<>();
+        final List<String> errors = new ArrayList<>();
         List<Command.FreedCopy> due = List.of();
-        int atOnce;
-        int refusals = -1;
+        int parallelism;
+        int failures = -1;
         boolean unconfirmed;
         boolean hangs;
         long beganNanos;
@@ -169,25 +171,25 @@ public class ReclaimWorker implements Worker {
 
         /** Collects the results of the calls. Returns true if the node confirmed at least one deletion. */
         boolean confirm(List<CompletableFuture<Boolean>> calls, int nextAtOnce) {
-            int before = gone.size();
+            int before = deleted.size();
             for (int i = 0; i < calls.size(); i++) {
                 try {
                     // Either result means that the freed copy is gone. The node may hold a newer copy that restored
                     // metadata doesn't know; the sweep handles that copy once the row is cleared.
                     var unused = calls.get(i).join();
-                    gone.add(due.get(i));
+                    deleted.add(due.get(i));
                 } catch (CompletionException | CancellationException e) {
                     Throwable cause = FlareException.unwrap(e);
                     hangs |= cause instanceof TimeoutException;
-                    if (silent.isEmpty()) {
-                        silent.add(
+                    if (errors.isEmpty()) {
+                        errors.add(
                                 hangs ? "node " + node.id() + " does not respond" : String.valueOf(cause.getMessage()));
                     }
                 }
             }
             due = due.subList(calls.size(), due.size());
-            atOnce = nextAtOnce;
-            unconfirmed = gone.size() == before;
+            parallelism = nextAtOnce;
+            unconfirmed = deleted.size() == before;
             return !unconfirmed;
         }
     }
@@ -195,35 +197,35 @@ public class ReclaimWorker implements Worker {
     private Deletion begin(NodeInfo node, long below) {
         Optional<ChunkId> after = Optional.ofNullable(cursors.get(node.id()));
         long listedNanos = nanoTime.getAsLong();
-        List<Command.FreedCopy> rows = ask.read(new Query.ListFreed(node.id(), after, settings.batch()));
+        List<Command.FreedCopy> rows = metadata.read(new Query.ListFreed(node.id(), after, settings.batch()));
         Deletion deletion = new Deletion(node, rows, after.isEmpty(), listedNanos);
         List<Command.FreedCopy> due =
                 rows.stream().filter(row -> row.index() < below).toList();
         if (node.state() == NodeState.LOST) {
             // A LOST node cannot confirm. If it returns, its files have no rows, and the sweep finds them as orphans.
-            deletion.gone.addAll(due);
+            deletion.deleted.addAll(due);
         } else if (isHung(node.id())) {
-            deletion.silent.add("node " + node.id() + " did not respond recently");
-            unconfirming.putIfAbsent(node.id(), 0);
+            deletion.errors.add("node " + node.id() + " did not respond recently");
+            consecutiveFailures.putIfAbsent(node.id(), 0);
         } else if (dataNodes.find(node.id()).isPresent()) {
             deletion.due = due;
-            deletion.atOnce = settings.parallel();
-            Integer refusals = unconfirming.remove(node.id());
-            if (refusals != null && !due.isEmpty()) {
-                deletion.refusals = refusals;
-                deletion.due = due.subList(refusals % due.size(), due.size());
-                deletion.atOnce = 1;
+            deletion.parallelism = settings.parallel();
+            Integer failures = consecutiveFailures.remove(node.id());
+            if (failures != null && !due.isEmpty()) {
+                deletion.failures = failures;
+                deletion.due = due.subList(failures % due.size(), due.size());
+                deletion.parallelism = 1;
             }
         } else if (!due.isEmpty()) {
-            deletion.silent.add("node " + node.id() + " is unknown to this process");
-            unconfirming.putIfAbsent(node.id(), 0);
+            deletion.errors.add("node " + node.id() + " is unknown to this process");
+            consecutiveFailures.putIfAbsent(node.id(), 0);
         }
         return deletion;
     }
 
     /** Returns true if the node is in backoff after a timeout. Waiting for it would delay all other nodes. */
     private boolean isHung(NodeId node) {
-        Long until = restUntilNanos.get(node);
+        Long until = backoffUntilNanos.get(node);
         return until != null && nanoTime.getAsLong() - until < 0;
     }
 
@@ -237,14 +239,14 @@ public class ReclaimWorker implements Worker {
                 })
                 .toList();
         // The last calls may start just before the list of rows expires.
-        chains.forEach(chain -> ask.await(chain, limit.multipliedBy(3)));
+        chains.forEach(chain -> metadata.await(chain, limit.multipliedBy(3)));
         for (Deletion one : deletions) {
             if (one.unconfirmed) {
-                unconfirming.put(one.node.id(), one.refusals + 1);
+                consecutiveFailures.put(one.node.id(), one.failures + 1);
             }
-            if (one.hangs || (one.unconfirmed && one.tookNanos > STEP.toNanos())) {
-                Duration rest = one.hangs ? HUNG_FOR : SILENT_FOR;
-                restUntilNanos.put(one.node.id(), nanoTime.getAsLong() + rest.toNanos());
+            if (one.hangs || (one.unconfirmed && one.tookNanos > STEP_BUDGET.toNanos())) {
+                Duration backoff = one.hangs ? HUNG_BACKOFF : UNREACHABLE_BACKOFF;
+                backoffUntilNanos.put(one.node.id(), nanoTime.getAsLong() + backoff.toNanos());
             }
         }
     }
@@ -256,12 +258,12 @@ public class ReclaimWorker implements Worker {
     private CompletionStage<Void> deleteOn(Deletion one, long limitNanos) {
         Optional<DataNode> node = dataNodes.find(one.node.id());
         long now = nanoTime.getAsLong();
-        boolean isOver = now - one.listedNanos > limitNanos || one.tookNanos > STEP.toNanos();
+        boolean isOver = now - one.listedNanos > limitNanos || one.tookNanos > STEP_BUDGET.toNanos();
         if (one.due.isEmpty() || node.isEmpty() || isOver) {
             return CompletableFuture.completedFuture(null);
         }
         List<CompletableFuture<Boolean>> calls = one.due.stream()
-                .limit(one.atOnce)
+                .limit(one.parallelism)
                 .map(row -> node.get()
                         .delete(row.chunk(), row.index())
                         .toCompletableFuture()
@@ -273,29 +275,30 @@ public class ReclaimWorker implements Worker {
                     one.tookNanos = nanoTime.getAsLong() - one.beganNanos;
                     return one.confirm(calls, settings.parallel());
                 })
-                .thenCompose(goesOn -> goesOn ? deleteOn(one, limitNanos) : CompletableFuture.completedStage(null));
+                .thenCompose(
+                        confirmed -> confirmed ? deleteOn(one, limitNanos) : CompletableFuture.completedStage(null));
     }
 
     private void clear(List<Deletion> deletions) {
         List<CompletionStage<Command.Done>> cleared = new ArrayList<>();
         for (Deletion one : deletions) {
-            if (!one.gone.isEmpty()) {
+            if (!one.deleted.isEmpty()) {
                 CrashPoint.FREED_CONFIRMED.reached();
-                cleared.add(ask.start(new Command.ClearFreed(one.gone)));
-                done += one.gone.size();
+                cleared.add(metadata.start(new Command.ClearFreed(one.deleted)));
+                done += one.deleted.size();
                 progress = true;
             }
         }
-        cleared.forEach(ask::await);
+        cleared.forEach(metadata::await);
     }
 
     /** Advances the node's cursor. Returns true if more work can be done immediately. */
-    private boolean goOn(Deletion one) {
+    private boolean advanceCursor(Deletion one) {
         NodeId node = one.node.id();
-        boolean answering = !unconfirming.containsKey(node);
-        boolean isBehind = answering && !one.due.isEmpty();
+        boolean responding = !consecutiveFailures.containsKey(node);
+        boolean isBehind = responding && !one.due.isEmpty();
         int seen = isBehind ? one.rows.indexOf(one.due.get(0)) : one.rows.size();
-        int left = seen - one.gone.size();
+        int left = seen - one.deleted.size();
         waiting.merge(node, left, (before, now) -> one.firstPage ? now : before + now);
         boolean lastPage = one.rows.size() < settings.batch();
         if (isBehind) {
@@ -306,18 +309,18 @@ public class ReclaimWorker implements Worker {
             walked.clear();
             return true;
         }
-        if (lastPage || !answering) {
+        if (lastPage || !responding) {
             cursors.remove(node);
             walked.add(node);
         } else {
             cursors.put(node, one.rows.get(one.rows.size() - 1).chunk());
         }
-        return !lastPage && answering;
+        return !lastPage && responding;
     }
 
     @Override
-    public Tally tally() {
+    public Stats tally() {
         long left = waiting.values().stream().mapToLong(Integer::intValue).sum();
-        return new Tally(done, left, note, Optional.empty());
+        return new Stats(done, left, note, Optional.empty());
     }
 }

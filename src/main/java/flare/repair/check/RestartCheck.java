@@ -7,7 +7,7 @@ import flare.metadata.Command;
 import flare.metadata.Query;
 import flare.metadata.WorkerCursor;
 import flare.model.NodeId;
-import flare.repair.check.StartWalk.Visit;
+import flare.repair.check.RestartScan.Visit;
 import flare.repair.copies.BadCopyHandler;
 import flare.worker.BlockingMetadata;
 import flare.worker.Worker;
@@ -33,21 +33,21 @@ public final class RestartCheck implements Worker {
     private static final Logger LOG = LoggerFactory.getLogger(RestartCheck.class);
 
     /** Initial backoff, in intervals, before an incomplete check is repeated. A check reads all chunk records. */
-    static final int OPEN_INTERVALS = 150;
+    static final int RETRY_INTERVALS = 150;
 
     /**
      * Backoff for an incomplete check.
      *
      * @param until the poll number at which the check is repeated
-     * @param looks the length of the backoff in polls
+     * @param polls the length of the backoff in polls
      */
-    private record Wait(String start, long until, long looks) {}
+    private record Wait(String start, long until, long polls) {}
 
     private record Called(DataNode node, CompletionStage<NodeHealth> health) {}
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final DataNodes dataNodes;
-    private final BadCopyHandler judge;
+    private final BadCopyHandler badCopies;
     private final Duration interval;
     private final int batch;
     private final long term;
@@ -59,16 +59,21 @@ public final class RestartCheck implements Worker {
     /** Number of chunks without a good copy that each node's check found. */
     private final Map<NodeId, Long> damaged = new TreeMap<>();
 
-    private long looks;
-    private @Nullable StartWalk walk;
+    private long polls;
+    private @Nullable RestartScan walk;
     private long done;
 
     /** @param batch chunks per page */
     public RestartCheck(
-            BlockingMetadata ask, DataNodes dataNodes, BadCopyHandler judge, Duration interval, int batch, long term) {
-        this.ask = ask;
+            BlockingMetadata metadata,
+            DataNodes dataNodes,
+            BadCopyHandler badCopies,
+            Duration interval,
+            int batch,
+            long term) {
+        this.metadata = metadata;
         this.dataNodes = dataNodes;
-        this.judge = judge;
+        this.badCopies = badCopies;
         this.interval = interval;
         this.batch = batch;
         this.term = term;
@@ -81,13 +86,13 @@ public final class RestartCheck implements Worker {
 
     @Override
     public Step step() {
-        StartWalk now = walk;
+        RestartScan now = walk;
         if (now == null) {
-            Map<NodeId, Visit> started = started();
+            Map<NodeId, Visit> started = findRestarted();
             if (started.isEmpty()) {
                 return new Step.Idle(interval);
             }
-            walk = new StartWalk(ask, judge, started, batch);
+            walk = new RestartScan(metadata, badCopies, started, batch);
             return new Step.Busy(0);
         }
         if (!now.hasEnded()) {
@@ -99,10 +104,10 @@ public final class RestartCheck implements Worker {
     }
 
     /** Returns the nodes whose current process has not been checked completely and is not in backoff. */
-    private Map<NodeId, Visit> started() {
-        looks++;
+    private Map<NodeId, Visit> findRestarted() {
+        polls++;
         Map<NodeId, Called> called = new TreeMap<>();
-        for (Query.NodeUsage usage : ask.read(new Query.ListNodes())) {
+        for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {
             NodeId id = usage.node().id();
             dataNodes.find(id).ifPresent(node -> called.put(id, new Called(node, node.health())));
         }
@@ -118,7 +123,7 @@ public final class RestartCheck implements Worker {
     /** Returns the node's process id, or empty if the node does not respond (it may be starting). */
     private Optional<String> startOf(CompletionStage<NodeHealth> health) {
         try {
-            return Optional.of(ask.await(health).process().toString());
+            return Optional.of(metadata.await(health).process().toString());
         } catch (RuntimeException e) {
             LOG.debug("A data node did not respond to the restart check", e);
             return Optional.empty();
@@ -127,12 +132,12 @@ public final class RestartCheck implements Worker {
 
     private boolean isDue(NodeId node, String start) {
         Wait wait = waits.get(node);
-        return !checked.computeIfAbsent(node, this::kept).equals(start)
-                && (wait == null || !wait.start.equals(start) || looks >= wait.until);
+        return !checked.computeIfAbsent(node, this::storedProcess).equals(start)
+                && (wait == null || !wait.start.equals(start) || polls >= wait.until);
     }
 
-    private String kept(NodeId node) {
-        return ask.read(new Query.GetWorker(cursor(node))).cursor().position();
+    private String storedProcess(NodeId node) {
+        return metadata.read(new Query.GetWorker(cursor(node))).cursor().position();
     }
 
     /** Returns the node's cursor name. Names may contain only letters, so digits are mapped to a to j. */
@@ -144,13 +149,13 @@ public final class RestartCheck implements Worker {
 
     private void end(Map<NodeId, Visit> visits) {
         visits.forEach((node, visit) -> {
-            if (!visit.open) {
-                ask.submit(new Command.SaveCursor(cursor(node), new WorkerCursor(visit.start, Map.of()), term));
+            if (!visit.incomplete) {
+                metadata.submit(new Command.SaveCursor(cursor(node), new WorkerCursor(visit.start, Map.of()), term));
             }
         });
         visits.forEach((node, visit) -> {
-            if (visit.open) {
-                waits.put(node, longer(waits.get(node), visit.start));
+            if (visit.incomplete) {
+                waits.put(node, nextBackoff(waits.get(node), visit.start));
             } else {
                 checked.put(node, visit.start);
                 waits.remove(node);
@@ -169,14 +174,14 @@ public final class RestartCheck implements Worker {
         });
     }
 
-    private Wait longer(@Nullable Wait before, String start) {
-        long next = before != null && before.start.equals(start) ? 2 * before.looks : OPEN_INTERVALS;
-        return new Wait(start, looks + next, next);
+    private Wait nextBackoff(@Nullable Wait before, String start) {
+        long next = before != null && before.start.equals(start) ? 2 * before.polls : RETRY_INTERVALS;
+        return new Wait(start, polls + next, next);
     }
 
     @Override
-    public Tally tally() {
-        StartWalk now = walk;
+    public Stats tally() {
+        RestartScan now = walk;
         String note = "";
         if (now != null) {
             note = "checking the copies on restarted nodes " + now.visits().keySet();
@@ -187,6 +192,6 @@ public final class RestartCheck implements Worker {
         Optional<String> alarm = without == 0
                 ? Optional.empty()
                 : Optional.of(without + " chunks have no good copy after a node restart; see the log for their ids");
-        return new Tally(done, now == null ? waits.size() : now.visits().size(), note, alarm);
+        return new Stats(done, now == null ? waits.size() : now.visits().size(), note, alarm);
     }
 }

@@ -25,7 +25,7 @@ final class ScrubMetrics {
         corrupt = found(metrics, "corrupt");
         missing = found(metrics, "missing");
         damaged = found(metrics, "damaged");
-        Gauge.builder("flare.scrub.last.pass.end", this, figures -> figures.lastPassSeconds)
+        Gauge.builder("flare.scrub.last.pass.end", this, self -> self.lastPassSeconds)
                 .description("End of the last complete scrub pass, Unix time")
                 .register(metrics);
     }

@@ -11,7 +11,7 @@ final class ScrubPace {
     /** Fraction of the period in which a pass should finish. The rest is a margin for delays. */
     static final double PLANNED_SHARE = 0.8;
     /** Fraction of the period after which an incomplete pass is repeated. */
-    static final double AGAIN_SHARE = 0.125;
+    static final double RETRY_SHARE = 0.125;
     /** Maximum speedup of a delayed pass over the even rate, so that catching up does not overload the disks. */
     static final int MAX_CATCH_UP = 4;
     /** Timestamps further in the future than this came from a wrong clock and are ignored. */
@@ -40,14 +40,14 @@ final class ScrubPace {
      * @param heldBytes total size of all copies
      */
     long bytesPerSecond(ScrubState state, long heldBytes, long nowMillis) {
-        if (state.byHand()) {
+        if (state.manual()) {
             return repair.rate().bytes();
         }
         double evenly = perSecond(heldBytes, plannedMillis());
         long leftMillis = dueMillis(state, nowMillis) - nowMillis;
         long leftBytes = Math.max(0, heldBytes - state.pass().bytes());
-        double most = MAX_CATCH_UP * evenly;
-        double needed = leftMillis <= 0 ? most : Math.min(most, perSecond(leftBytes, leftMillis));
+        double maxRate = MAX_CATCH_UP * evenly;
+        double needed = leftMillis <= 0 ? maxRate : Math.min(maxRate, perSecond(leftBytes, leftMillis));
         return Math.max(settings.floor().bytes(), (long) Math.ceil(Math.max(evenly, needed)));
     }
 
@@ -66,7 +66,7 @@ final class ScrubPace {
         if (last.startedMillis() == 0) {
             return 0;
         }
-        double share = last.isIncomplete() ? AGAIN_SHARE : PLANNED_SHARE;
+        double share = last.isIncomplete() ? RETRY_SHARE : PLANNED_SHARE;
         return Math.max(last.endedMillis(), last.startedMillis() + (long) (share * periodMillis()));
     }
 

@@ -38,8 +38,8 @@ public record ScrubReport(
         OFF
     }
 
-    static ScrubReport of(Query.WorkerState kept, List<Query.NodeUsage> usages, ScrubPace pace, long nowMillis) {
-        ScrubState state = ScrubState.of(kept.cursor());
+    static ScrubReport of(Query.WorkerState stored, List<Query.NodeUsage> usages, ScrubPace pace, long nowMillis) {
+        ScrubState state = ScrubState.of(stored.cursor());
         long copies = 0;
         long bytes = 0;
         for (Query.NodeUsage usage : usages) {
@@ -47,10 +47,10 @@ public record ScrubReport(
             copies += lost ? 0 : usage.copies();
             bytes += lost ? 0 : usage.bytes();
         }
-        State at = state(kept, state, pace);
+        State at = state(stored, state, pace);
         return new ScrubReport(
                 at,
-                state.running() && state.byHand(),
+                state.running() && state.manual(),
                 state.running() ? Optional.of(state.pass()) : Optional.empty(),
                 state.last().startedMillis() > 0 ? Optional.of(state.last()) : Optional.empty(),
                 copies,
@@ -61,12 +61,12 @@ public record ScrubReport(
                         : Optional.empty());
     }
 
-    private static State state(Query.WorkerState kept, ScrubState state, ScrubPace pace) {
-        if (kept.started() > state.order()) {
+    private static State state(Query.WorkerState stored, ScrubState state, ScrubPace pace) {
+        if (stored.started() > state.lastStart()) {
             return State.ORDERED;
-        } else if (kept.paused()) {
+        } else if (stored.paused()) {
             return State.PAUSED;
-        } else if (!pace.isEnabled() && !(state.running() && state.byHand())) {
+        } else if (!pace.isEnabled() && !(state.running() && state.manual())) {
             return State.OFF;
         }
         return state.running() ? State.RUNNING : State.WAITING;

@@ -12,30 +12,31 @@ import java.util.TreeMap;
  * Scrub progress that is persisted across restarts and leader changes.
  *
  * @param running true while a pass is running
- * @param byHand true if an operator started that pass
- * @param order the last start command for which a pass was started
+ * @param manual true if an operator started that pass
+ * @param lastStart the last start command for which a pass was started
  * @param after the last chunk that the pass checked; empty at the start
  * @param pass the most recently started pass
  * @param last the last completed pass
  */
 record ScrubState(
-        boolean running, boolean byHand, long order, Optional<ChunkId> after, ScrubPass pass, ScrubPass last) {
+        boolean running, boolean manual, long lastStart, Optional<ChunkId> after, ScrubPass pass, ScrubPass last) {
 
     private static final String LAST = "last-";
 
     /** Starts a pass. The damaged count of an interrupted pass is kept until the new pass completes. */
-    ScrubState begin(long nowMillis, long newOrder) {
+    ScrubState begin(long nowMillis, long newStart) {
         ScrubPass known = running && pass.damaged() > last.damaged() ? last.withDamaged(pass.damaged()) : last;
-        return new ScrubState(true, newOrder > order, newOrder, Optional.empty(), ScrubPass.begun(nowMillis), known);
+        return new ScrubState(
+                true, newStart > lastStart, newStart, Optional.empty(), ScrubPass.begun(nowMillis), known);
     }
 
     ScrubState advance(ChunkId to, ScrubPass found) {
-        return new ScrubState(running, byHand, order, Optional.of(to), pass.plus(found), last);
+        return new ScrubState(running, manual, lastStart, Optional.of(to), pass.plus(found), last);
     }
 
     ScrubState end(long nowMillis) {
         ScrubPass ended = pass.ended(nowMillis);
-        return new ScrubState(false, byHand, order, Optional.empty(), ended, ended);
+        return new ScrubState(false, manual, lastStart, Optional.empty(), ended, ended);
     }
 
     static ScrubState of(WorkerCursor cursor) {
@@ -56,8 +57,8 @@ record ScrubState(
     WorkerCursor cursor() {
         Map<String, Long> numbers = new TreeMap<>();
         numbers.put("running", running ? 1L : 0);
-        numbers.put("by-hand", byHand ? 1L : 0);
-        numbers.put("order", order);
+        numbers.put("by-hand", manual ? 1L : 0);
+        numbers.put("order", lastStart);
         pass.putInto(numbers, "");
         last.putInto(numbers, LAST);
         return new WorkerCursor(after.map(ChunkId::toString).orElse(""), numbers);

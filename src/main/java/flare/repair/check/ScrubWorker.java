@@ -41,8 +41,8 @@ final class ScrubWorker implements Worker {
     /** @param millis the wall clock, needed because a pass can outlive this process and its monotonic clock */
     record Clocks(LongSupplier nanoTime, LongSupplier millis) {}
 
-    private final BlockingMetadata ask;
-    private final BadCopyHandler judge;
+    private final BlockingMetadata metadata;
+    private final BadCopyHandler badCopies;
     private final ScrubPace pace;
     private final ScrubMetrics metrics;
     private final Clocks clocks;
@@ -60,14 +60,14 @@ final class ScrubWorker implements Worker {
     private final List<ChunkId> damaged = new ArrayList<>();
 
     ScrubWorker(
-            BlockingMetadata ask,
-            BadCopyHandler judge,
+            BlockingMetadata metadata,
+            BadCopyHandler badCopies,
             ScrubPace pace,
             ScrubMetrics metrics,
             Clocks clocks,
             long term) {
-        this.ask = ask;
-        this.judge = judge;
+        this.metadata = metadata;
+        this.badCopies = badCopies;
         this.pace = pace;
         this.metrics = metrics;
         this.clocks = clocks;
@@ -81,27 +81,27 @@ final class ScrubWorker implements Worker {
 
     @Override
     public Step step() {
-        Query.WorkerState kept = ask.read(new Query.GetWorker(NAME));
-        ScrubState now = state == null ? ScrubState.of(kept.cursor()) : state;
+        Query.WorkerState stored = metadata.read(new Query.GetWorker(NAME));
+        ScrubState now = state == null ? ScrubState.of(stored.cursor()) : state;
         long nowMillis = clocks.millis().getAsLong();
         metrics.last(now.last());
-        boolean ordered = kept.started() > now.order();
-        if (ordered || (!kept.paused() && !now.running() && pace.isDue(now, nowMillis))) {
-            now = now.begin(nowMillis, kept.started());
+        boolean requested = stored.started() > now.lastStart();
+        if (requested || (!stored.paused() && !now.running() && pace.isDue(now, nowMillis))) {
+            now = now.begin(nowMillis, stored.started());
             page.clear();
             bounds = Optional.empty();
             damaged.clear();
             save(now);
-            LOG.info("Starting a scrub pass{}", ordered ? " at an operator's request" : "");
+            LOG.info("Starting a scrub pass{}", requested ? " at an operator's request" : "");
         }
         state = now;
-        boolean wanted = now.running() && !kept.paused() && (pace.isEnabled() || now.byHand());
-        Step step = wanted ? scrub(now) : rest(now, kept.paused());
-        alarm = alarm(state, nowMillis, kept.paused());
+        boolean wanted = now.running() && !stored.paused() && (pace.isEnabled() || now.manual());
+        Step step = wanted ? scrub(now) : idle(now, stored.paused());
+        alarm = alarm(state, nowMillis, stored.paused());
         return step;
     }
 
-    private Step rest(ScrubState now, boolean paused) {
+    private Step idle(ScrubState now, boolean paused) {
         left = now.running() ? left : 0;
         if (paused) {
             note = "paused";
@@ -130,7 +130,7 @@ final class ScrubWorker implements Worker {
         Held held = held();
         long nowMillis = clocks.millis().getAsLong();
         long rate = pace.bytesPerSecond(now, held.bytes, nowMillis);
-        List<ChunkRecord> taken = take(now, rate);
+        List<ChunkRecord> taken = nextChunks(now, rate);
         ScrubPass found = check(unlessNew(now, taken, nowMillis), held.lost);
         metrics.add(found);
         done += found.copies();
@@ -170,7 +170,7 @@ final class ScrubWorker implements Worker {
     }
 
     private void save(ScrubState now) {
-        ask.submit(new Command.SaveCursor(NAME, now.cursor(), term));
+        metadata.submit(new Command.SaveCursor(NAME, now.cursor(), term));
         savedNanos = clocks.nanoTime().getAsLong();
     }
 
@@ -181,7 +181,7 @@ final class ScrubWorker implements Worker {
         long bytes = 0;
         long copies = 0;
         Set<NodeId> lost = new HashSet<>();
-        for (Query.NodeUsage usage : ask.read(new Query.ListNodes())) {
+        for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {
             if (usage.node().state() == NodeState.LOST) {
                 lost.add(usage.node().id());
             } else {
@@ -193,9 +193,9 @@ final class ScrubWorker implements Worker {
     }
 
     /** Returns the next chunks whose copies total about {@code bytes}, and at least one unless none is left. */
-    private List<ChunkRecord> take(ScrubState now, long bytes) {
+    private List<ChunkRecord> nextChunks(ScrubState now, long bytes) {
         if (page.isEmpty()) {
-            List<ChunkRecord> read = ask.read(new Query.ScanChunks(now.after(), pace.batch()));
+            List<ChunkRecord> read = metadata.read(new Query.ScanChunks(now.after(), pace.batch()));
             lastPage = read.size() < pace.batch();
             page.addAll(read);
         }
@@ -213,7 +213,7 @@ final class ScrubWorker implements Worker {
     private List<ChunkRecord> unlessNew(ScrubState now, List<ChunkRecord> chunks, long nowMillis) {
         if (bounds.isEmpty()) {
             bounds = Optional.of(
-                    new PassBounds(ask.read(new Query.ListSessions()).live()));
+                    new PassBounds(metadata.read(new Query.ListSessions()).live()));
         }
         if (!pace.isLate(now, nowMillis)) {
             return chunks;
@@ -224,16 +224,16 @@ final class ScrubWorker implements Worker {
 
     private ScrubPass check(List<ChunkRecord> chunks, Set<NodeId> lost) {
         ScrubPass found = ScrubPass.NONE;
-        for (BadCopyHandler.Judged judged : judge.judge(chunks, lost)) {
-            found = found.plus(judged.found());
-            if (judged.found().damaged() > 0) {
-                tell(judged.chunk());
+        for (BadCopyHandler.Result result : badCopies.check(chunks, lost)) {
+            found = found.plus(result.found());
+            if (result.found().damaged() > 0) {
+                addExample(result.chunk());
             }
         }
         return found;
     }
 
-    private void tell(ChunkId chunk) {
+    private void addExample(ChunkId chunk) {
         if (damaged.size() < MAX_EXAMPLES && !damaged.contains(chunk)) {
             damaged.add(chunk);
         }
@@ -253,7 +253,7 @@ final class ScrubWorker implements Worker {
     }
 
     @Override
-    public Tally tally() {
-        return new Tally(done, left, note, alarm);
+    public Stats tally() {
+        return new Stats(done, left, note, alarm);
     }
 }

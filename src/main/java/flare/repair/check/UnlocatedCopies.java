@@ -29,14 +29,14 @@ public final class UnlocatedCopies {
      * @param adopted number of copies that were added to their records
      * @param bytes bytes read for verification
      */
-    record Sorted(List<ChunkId> spare, long adopted, long bytes) {}
+    record Resolution(List<ChunkId> spare, long adopted, long bytes) {}
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final Copier copier;
     private final long term;
 
-    public UnlocatedCopies(BlockingMetadata ask, Copier copier, long term) {
-        this.ask = ask;
+    public UnlocatedCopies(BlockingMetadata metadata, Copier copier, long term) {
+        this.metadata = metadata;
         this.copier = copier;
         this.term = term;
     }
@@ -48,16 +48,16 @@ public final class UnlocatedCopies {
      * @param on the node that holds the copies
      * @param silent nodes to skip; a node that does not respond is added, to avoid further timeouts
      */
-    Sorted sort(List<ChunkId> copies, NodeId on, Set<NodeId> silent) {
-        int wanted = ask.read(new Query.GetCluster())
+    Resolution resolve(List<ChunkId> copies, NodeId on, Set<NodeId> silent) {
+        int wanted = metadata.read(new Query.GetCluster())
                 .orElseThrow(() -> new IllegalStateException("The cluster has chunks but no settings"))
                 .settings()
                 .wantedCopies();
         List<ChunkId> spare = new ArrayList<>();
-        List<ChunkId> missed = new ArrayList<>();
+        List<ChunkId> needed = new ArrayList<>();
         long bytes = 0;
         for (ChunkId copy : copies) {
-            List<ChunkRecord> records = ask.read(new Query.ListChunks(copy.blob(), copy.ordinal(), 1));
+            List<ChunkRecord> records = metadata.read(new Query.ListChunks(copy.blob(), copy.ordinal(), 1));
             if (records.isEmpty() || !records.get(0).id().equals(copy)) {
                 continue;
             }
@@ -70,24 +70,24 @@ public final class UnlocatedCopies {
             if (good >= wanted) {
                 spare.add(copy);
             } else if (isGoodOn(chunk, on, silent)) {
-                missed.add(copy);
+                needed.add(copy);
             }
         }
-        long adopted = missed.isEmpty() ? 0 : ask.submit(new Command.AdoptCopies(on, missed, term));
+        long adopted = needed.isEmpty() ? 0 : metadata.submit(new Command.AdoptCopies(on, needed, term));
         if (adopted > 0) {
             LOG.info(
                     "Adopted {} unrecorded copies on node {} because their chunks had too few good copies",
                     adopted,
                     on);
         }
-        return new Sorted(spare, adopted, bytes);
+        return new Resolution(spare, adopted, bytes);
     }
 
     private boolean isGoodOn(ChunkRecord chunk, NodeId node, Set<NodeId> silent) {
         if (silent.contains(node)) {
             return false;
         }
-        Verdict found = copier.look(chunk, node);
+        Verdict found = copier.verifyCopy(chunk, node);
         if (found == Verdict.SILENT) {
             silent.add(node);
         }

@@ -25,22 +25,22 @@ public final class BadCopyHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(BadCopyHandler.class);
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final CopyVerifier verifier;
-    private final CopyRemoval retirement;
+    private final CopyRemoval removal;
 
-    public BadCopyHandler(BlockingMetadata ask, CopyVerifier verifier) {
-        this.ask = ask;
+    public BadCopyHandler(BlockingMetadata metadata, CopyVerifier verifier) {
+        this.metadata = metadata;
         this.verifier = verifier;
-        this.retirement = new CopyRemoval(ask);
+        this.removal = new CopyRemoval(metadata);
     }
 
     /** The verification result for one chunk. */
-    public record Judged(ChunkId chunk, ScrubPass found) {}
+    public record Result(ChunkId chunk, ScrubPass found) {}
 
     /** Returns the LOST nodes, whose copies are treated as gone. */
     public Set<NodeId> lostNodes() {
-        return ask.read(new Query.ListNodes()).stream()
+        return metadata.read(new Query.ListNodes()).stream()
                 .map(Query.NodeUsage::node)
                 .filter(node -> node.state() == NodeState.LOST)
                 .map(NodeInfo::id)
@@ -48,19 +48,19 @@ public final class BadCopyHandler {
     }
 
     /** Verifies the chunks' copies and drops bad ones. Skips {@code lost} nodes, whose copies healing replaces. */
-    public List<Judged> judge(List<ChunkRecord> chunks, Set<NodeId> lost) {
-        long checkedAt = ask.appliedIndex();
-        List<ChunkRecord> answering =
+    public List<Result> check(List<ChunkRecord> chunks, Set<NodeId> lost) {
+        long checkedAt = metadata.appliedIndex();
+        List<ChunkRecord> reachable =
                 chunks.stream().map(chunk -> without(lost, chunk)).toList();
-        Map<ChunkId, Map<NodeId, Verdict>> verdicts = verifier.verify(answering);
-        return answering.stream()
+        Map<ChunkId, Map<NodeId, Verdict>> verdicts = verifier.verify(reachable);
+        return reachable.stream()
                 .map(chunk ->
-                        new Judged(chunk.id(), judge(chunk, verdicts.getOrDefault(chunk.id(), Map.of()), checkedAt)))
+                        new Result(chunk.id(), check(chunk, verdicts.getOrDefault(chunk.id(), Map.of()), checkedAt)))
                 .toList();
     }
 
     /** Returns the chunks for which the node has no good copy or does not respond. */
-    public List<ChunkRecord> lacking(NodeId node, List<ChunkRecord> chunks) {
+    public List<ChunkRecord> withoutGoodCopy(NodeId node, List<ChunkRecord> chunks) {
         Map<ChunkId, Map<NodeId, Verdict>> verdicts = verifier.verify(chunks.stream()
                 .map(chunk -> new ChunkRecord(chunk.id(), chunk.length(), chunk.crc32c(), List.of(node)))
                 .toList());
@@ -75,7 +75,7 @@ public final class BadCopyHandler {
         return new ChunkRecord(chunk.id(), chunk.length(), chunk.crc32c(), nodes);
     }
 
-    private ScrubPass judge(ChunkRecord chunk, Map<NodeId, Verdict> verdicts, long checkedAt) {
+    private ScrubPass check(ChunkRecord chunk, Map<NodeId, Verdict> verdicts, long checkedAt) {
         List<NodeId> corrupt = located(chunk, verdicts, Verdict.CORRUPT);
         List<NodeId> missing = located(chunk, verdicts, Verdict.MISSING);
         long answered = verdicts.values().stream().filter(Verdict::isKnown).count();
@@ -90,7 +90,7 @@ public final class BadCopyHandler {
                     chunk.id(),
                     node,
                     corrupt.contains(node) ? "corrupt" : "missing");
-            kept += anyGood && isGone(chunk, node, checkedAt) ? 0 : 1;
+            kept += anyGood && dropIfStillBad(chunk, node, checkedAt) ? 0 : 1;
         }
         // A copy that has moved since the record was read may be good in its new location.
         boolean isDamaged = !bad.isEmpty() && !anyGood && bad.size() == verdicts.size();
@@ -115,21 +115,21 @@ public final class BadCopyHandler {
     }
 
     /** Drops a bad copy. If the chunk has gained a copy since the check, verifies this one again first. */
-    private boolean isGone(ChunkRecord chunk, NodeId node, long checkedAt) {
-        if (retirement.dropBad(chunk.id(), node, checkedAt)) {
+    private boolean dropIfStillBad(ChunkRecord chunk, NodeId node, long checkedAt) {
+        if (removal.dropBad(chunk.id(), node, checkedAt)) {
             return true;
         }
-        long again = ask.appliedIndex();
+        long again = metadata.appliedIndex();
         ChunkRecord alone = new ChunkRecord(chunk.id(), chunk.length(), chunk.crc32c(), List.of(node));
         Verdict now = verifier.verify(List.of(alone))
                 .getOrDefault(chunk.id(), Map.of())
-                .getOrDefault(node, Verdict.UNANSWERED);
-        return now == Verdict.GOOD || (now.isKnown() && retirement.dropBad(chunk.id(), node, again));
+                .getOrDefault(node, Verdict.UNKNOWN);
+        return now == Verdict.GOOD || (now.isKnown() && removal.dropBad(chunk.id(), node, again));
     }
 
     /** Returns true if the chunk's current record lists a copy on the node. */
     public boolean isLocated(ChunkId chunk, NodeId node) {
-        return ask.read(new Query.ExplainCopies(node, List.of(chunk))).equals(List.of(CopyStatus.LOCATED));
+        return metadata.read(new Query.ExplainCopies(node, List.of(chunk))).equals(List.of(CopyStatus.LOCATED));
     }
 
     /** Returns the nodes with the given verdict, except those whose copy was moved or deleted meanwhile. */

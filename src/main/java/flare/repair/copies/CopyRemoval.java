@@ -28,32 +28,32 @@ public final class CopyRemoval {
      *
      * @param others the nodes whose copies must still be recorded for this copy to be removed
      */
-    public record Spare(ChunkId chunk, NodeId node, List<NodeId> others) {
+    public record RedundantCopy(ChunkId chunk, NodeId node, List<NodeId> others) {
 
-        public Spare {
+        public RedundantCopy {
             others = List.copyOf(others);
         }
 
         /** Returns the copy on {@code node}, which a new copy on {@code by} replaces. */
-        public static Spare replaced(ChunkRecord chunk, NodeId node, NodeId by) {
+        public static RedundantCopy replaced(ChunkRecord chunk, NodeId node, NodeId by) {
             List<NodeId> others = new ArrayList<>(chunk.nodes());
             others.remove(node);
             others.add(by);
-            return new Spare(chunk.id(), node, others);
+            return new RedundantCopy(chunk.id(), node, others);
         }
     }
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
 
-    public CopyRemoval(BlockingMetadata ask) {
-        this.ask = ask;
+    public CopyRemoval(BlockingMetadata metadata) {
+        this.metadata = metadata;
     }
 
     /** Removes the copies in one log entry, fenced by the term. Returns those that were removed. */
-    public List<Spare> drop(List<Spare> spares, long term) {
-        Map<Spare, CompletionStage<Command.Done>> started = new LinkedHashMap<>();
-        for (Spare spare : spares) {
-            started.put(spare, ask.start(new Command.RetireCopy(spare.chunk, spare.node, spare.others, term)));
+    public List<RedundantCopy> drop(List<RedundantCopy> copies, long term) {
+        Map<RedundantCopy, CompletionStage<Command.Done>> started = new LinkedHashMap<>();
+        for (RedundantCopy copy : copies) {
+            started.put(copy, metadata.start(new Command.RetireCopy(copy.chunk, copy.node, copy.others, term)));
         }
         return started.entrySet().stream()
                 .filter(one -> isDropped(one.getValue()))
@@ -67,7 +67,7 @@ public final class CopyRemoval {
      * @param checkedAt {@link BlockingMetadata#appliedIndex} before the copy was verified
      */
     public boolean dropBad(ChunkId chunk, NodeId node, long checkedAt) {
-        return isDropped(ask.start(new Command.DropCopy(chunk, node, OptionalLong.of(checkedAt))));
+        return isDropped(metadata.start(new Command.DropCopy(chunk, node, OptionalLong.of(checkedAt))));
     }
 
     /**
@@ -75,21 +75,21 @@ public final class CopyRemoval {
      * done while the deletion is blocked, possibly for hours, by a pause or by reads in flight. Otherwise the row
      * disappears soon anyway, and a deletion in flight could remove the new copy.
      */
-    public boolean makeWay(ChunkId chunk, NodeId node) {
+    public boolean clearBlockedDeletion(ChunkId chunk, NodeId node) {
         Optional<Command.FreedCopy> row =
-                ask.read(new Query.FindFreed(node, chunk)).filter(this::isKept);
-        row.ifPresent(freed -> ask.submit(new Command.ClearFreed(List.of(freed))));
+                metadata.read(new Query.FindFreed(node, chunk)).filter(this::isDeletionBlocked);
+        row.ifPresent(freed -> metadata.submit(new Command.ClearFreed(List.of(freed))));
         return row.isPresent();
     }
 
-    private boolean isKept(Command.FreedCopy freed) {
-        return freed.index() >= ask.read(new Query.ListSessions()).lowestReadMark()
-                || ask.isPaused(WorkerCursor.RECLAIM);
+    private boolean isDeletionBlocked(Command.FreedCopy freed) {
+        return freed.index() >= metadata.read(new Query.ListSessions()).lowestReadMark()
+                || metadata.isPaused(WorkerCursor.RECLAIM);
     }
 
     private boolean isDropped(CompletionStage<Command.Done> started) {
         try {
-            ask.await(started);
+            metadata.await(started);
             return true;
         } catch (FlareException e) {
             if (e.fault() != Fault.CONFLICT) {

@@ -34,63 +34,63 @@ public final class CopyVerifier {
         CORRUPT,
         MISSING,
         /** The node responded but could not check this copy, because it was busy or could not read the file. */
-        UNANSWERED,
+        UNKNOWN,
         /** The node did not respond, so its other copies cannot be checked either. */
         SILENT;
 
         public boolean isKnown() {
-            return this != UNANSWERED && this != SILENT;
+            return this != UNKNOWN && this != SILENT;
         }
 
-        public static Verdict of(DataNodeException refused) {
-            return switch (refused.kind()) {
+        public static Verdict of(DataNodeException error) {
+            return switch (error.kind()) {
                 case CORRUPT -> CORRUPT;
                 case NOT_FOUND -> MISSING;
                 case UNREACHABLE -> SILENT;
-                default -> UNANSWERED;
+                default -> UNKNOWN;
             };
         }
     }
 
-    private record Question(ChunkRecord chunk, Map<NodeId, Verdict> verdicts) {}
+    private record Check(ChunkRecord chunk, Map<NodeId, Verdict> verdicts) {}
 
     private final DataNodes dataNodes;
-    private final Predicate<NodeId> mayAnswer;
+    private final Predicate<NodeId> mayRespond;
     private final int perNode;
-    private final Duration limit;
+    private final Duration timeout;
 
     /**
-     * @param mayAnswer false for nodes that are known to be down
+     * @param mayRespond false for nodes that are known to be down
      * @param perNode maximum number of concurrent checks per node
-     * @param limit timeout for one check
+     * @param timeout timeout for one check
      */
-    public CopyVerifier(DataNodes dataNodes, Predicate<NodeId> mayAnswer, int perNode, Duration limit) {
+    public CopyVerifier(DataNodes dataNodes, Predicate<NodeId> mayRespond, int perNode, Duration timeout) {
         this.dataNodes = dataNodes;
-        this.mayAnswer = mayAnswer;
+        this.mayRespond = mayRespond;
         this.perNode = perNode;
-        this.limit = limit;
+        this.timeout = timeout;
     }
 
     /** Returns the verdict for every copy of each chunk. Blocks, and never throws. */
     public Map<ChunkId, Map<NodeId, Verdict>> verify(List<ChunkRecord> chunks) {
         Map<ChunkId, Map<NodeId, Verdict>> verdicts = new TreeMap<>();
-        Map<NodeId, List<Question>> byNode = new HashMap<>();
+        Map<NodeId, List<Check>> byNode = new HashMap<>();
         for (ChunkRecord chunk : chunks) {
             Map<NodeId, Verdict> ofChunk = new ConcurrentHashMap<>();
             verdicts.put(chunk.id(), ofChunk);
             chunk.nodes()
                     .forEach(node -> byNode.computeIfAbsent(node, id -> new ArrayList<>())
-                            .add(new Question(chunk, ofChunk)));
+                            .add(new Check(chunk, ofChunk)));
         }
-        Set<NodeId> silent = ConcurrentHashMap.newKeySet();
+        Set<NodeId> unreachable = ConcurrentHashMap.newKeySet();
         List<CompletableFuture<Void>> chains = new ArrayList<>();
         byNode.forEach((node, onNode) -> {
             for (int first = 0; first < Math.min(perNode, onNode.size()); first++) {
                 CompletableFuture<Void> chain = CompletableFuture.completedFuture(null);
                 for (int i = first; i < onNode.size(); i += perNode) {
-                    Question question = onNode.get(i);
-                    chain = chain.thenCompose(done -> verify(question.chunk, node, silent))
-                            .thenAccept(verdict -> question.verdicts.put(node, verdict));
+                    Check check = onNode.get(i);
+                    chain = chain.thenCompose(done -> verify(check.chunk, node, unreachable))
+                            .thenAccept(verdict -> check.verdicts.put(node, verdict));
                 }
                 chains.add(chain);
             }
@@ -99,18 +99,18 @@ public final class CopyVerifier {
         return verdicts;
     }
 
-    private CompletableFuture<Verdict> verify(ChunkRecord chunk, NodeId id, Set<NodeId> silent) {
+    private CompletableFuture<Verdict> verify(ChunkRecord chunk, NodeId id, Set<NodeId> unreachable) {
         Optional<DataNode> node = dataNodes.find(id);
-        if (node.isEmpty() || silent.contains(id) || !mayAnswer.test(id)) {
+        if (node.isEmpty() || unreachable.contains(id) || !mayRespond.test(id)) {
             return CompletableFuture.completedFuture(Verdict.SILENT);
         }
         return CompletableFuture.completedFuture(node.get())
-                .thenCompose(asked -> asked.verify(chunk.id()))
-                .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(dataNode -> dataNode.verify(chunk.id()))
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((receipt, failure) -> {
                     Verdict verdict = verdict(chunk, receipt, failure);
                     if (verdict == Verdict.SILENT) {
-                        silent.add(id);
+                        unreachable.add(id);
                     }
                     return verdict;
                 });
@@ -121,9 +121,9 @@ public final class CopyVerifier {
             return receipt.isOf(chunk) ? Verdict.GOOD : Verdict.CORRUPT;
         }
         Throwable cause = failure == null ? null : FlareException.unwrap(failure);
-        if (cause instanceof DataNodeException refused) {
-            return Verdict.of(refused);
+        if (cause instanceof DataNodeException error) {
+            return Verdict.of(error);
         }
-        return cause instanceof TimeoutException ? Verdict.SILENT : Verdict.UNANSWERED;
+        return cause instanceof TimeoutException ? Verdict.SILENT : Verdict.UNKNOWN;
     }
 }

@@ -15,9 +15,9 @@ import flare.model.NodeInfo;
 import flare.placement.ExcludedNodes;
 import flare.placement.Placement;
 import flare.repair.copies.CopyRemoval;
-import flare.repair.copies.CopyRemoval.Spare;
+import flare.repair.copies.CopyRemoval.RedundantCopy;
 import flare.repair.copies.CopyVerifier.Verdict;
-import flare.repair.heal.Pulls.Order;
+import flare.repair.heal.Pulls.PlannedPull;
 import flare.repair.heal.Pulls.Pulled;
 import flare.repair.heal.Pulls.Started;
 import flare.telemetry.CrashPoint;
@@ -52,22 +52,22 @@ public final class Copier {
      *
      * @param target the node of the new copy; empty if none was created
      * @param failed sources that failed before one succeeded
-     * @param why the reason if no copy was created; otherwise empty
+     * @param reason the reason if no copy was created; otherwise empty
      */
-    record Result(ChunkRecord chunk, Optional<NodeId> target, List<NodeId> failed, String why) {
+    record Result(ChunkRecord chunk, Optional<NodeId> target, List<NodeId> failed, String reason) {
 
-        static Result failure(ChunkRecord chunk, String why) {
-            return new Result(chunk, Optional.empty(), List.of(), why);
+        static Result failure(ChunkRecord chunk, String cause) {
+            return new Result(chunk, Optional.empty(), List.of(), cause);
         }
 
-        boolean made() {
+        boolean succeeded() {
             return target.isPresent();
         }
 
         /** Returns the node's copy if the new copy can replace it, which requires that no other source failed. */
-        Optional<Spare> spare(NodeId node) {
+        Optional<RedundantCopy> replacedCopy(NodeId node) {
             return target.filter(made -> failed.stream().allMatch(node::equals))
-                    .map(made -> Spare.replaced(chunk, node, made));
+                    .map(made -> RedundantCopy.replaced(chunk, node, made));
         }
     }
 
@@ -83,35 +83,35 @@ public final class Copier {
 
     private record Planned(ChunkRecord chunk, Optional<Target> target, Optional<CompletionStage<Long>> generation) {}
 
-    private record Committing(Order order, Pulled pulled, CompletionStage<Command.Done> commit) {}
+    private record Committing(PlannedPull plan, Pulled pulled, CompletionStage<Command.Done> commit) {}
 
     /** @param receipt empty if the node is unknown */
     private record Verification(ChunkRecord chunk, NodeId node, Optional<CompletionStage<CopyReceipt>> receipt) {}
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final DataNodes dataNodes;
     private final Placement placement;
     private final Sources sources;
     private final RepairSettings settings;
-    private final CopyRemoval retirement;
+    private final CopyRemoval removal;
     private final PullTargets pullTargets;
     private final Pulls pulls;
     private final FailedTargets failedTargets = new FailedTargets();
     private final long term;
 
     public Copier(
-            BlockingMetadata ask,
+            BlockingMetadata metadata,
             DataNodes dataNodes,
             Placement placement,
             Sources sources,
             RepairSettings settings,
             long term) {
-        this.ask = ask;
+        this.metadata = metadata;
         this.dataNodes = dataNodes;
         this.placement = placement;
         this.sources = sources;
         this.settings = settings;
-        this.retirement = new CopyRemoval(ask);
+        this.removal = new CopyRemoval(metadata);
         this.pullTargets = new PullTargets(sources.healthy, settings.pullTimeout());
         this.pulls = new Pulls(pullTargets, chunk -> healthyFirst(chunk.nodes()), settings);
         this.term = term;
@@ -123,15 +123,15 @@ public final class Copier {
         for (ChunkRecord chunk : chunks) {
             planned.add(plan(chunk, target(chunk, Set.of(), nodes)));
         }
-        return copyAll(planned, refused -> planElsewhere(refused, nodes), nodes);
+        return copyAll(planned, rejected -> planElsewhere(rejected, nodes), nodes);
     }
 
     /** Copies each chunk to the given node and keeps the old copies. */
     List<Result> copyTo(Map<ChunkRecord, NodeId> targets, Map<NodeId, NodeInfo> nodes) {
         List<Planned> planned = new ArrayList<>();
         targets.forEach((chunk, target) ->
-                planned.add(plan(chunk, reach(target).map(node -> new Target(target, node)))));
-        return copyAll(planned, refused -> Optional.empty(), nodes);
+                planned.add(plan(chunk, availableNode(target).map(node -> new Target(target, node)))));
+        return copyAll(planned, rejected -> Optional.empty(), nodes);
     }
 
     /**
@@ -140,16 +140,16 @@ public final class Copier {
      * finished before that failure is thrown.
      */
     private List<Result> copyAll(
-            List<Planned> planned, Function<Planned, Optional<Order>> elsewhere, Map<NodeId, NodeInfo> nodes) {
+            List<Planned> planned, Function<Planned, Optional<PlannedPull>> elsewhere, Map<NodeId, NodeInfo> nodes) {
         List<Result> results = new ArrayList<>();
         List<Started> started = new ArrayList<>();
         Optional<FlareException> unknown = Optional.empty();
         for (Planned one : planned) {
             try {
-                Optional<Order> order = order(one).or(() -> elsewhere.apply(one));
-                if (order.isPresent()) {
+                Optional<PlannedPull> plan = awaitPlan(one).or(() -> elsewhere.apply(one));
+                if (plan.isPresent()) {
                     CrashPoint.COPY_PLANNED.reached();
-                    started.add(pulls.begin(order.get(), started, nodes));
+                    started.add(pulls.begin(plan.get(), started, nodes));
                 } else {
                     results.add(Result.failure(one.chunk, "no node can accept a copy of chunk " + one.chunk.id()));
                 }
@@ -169,18 +169,19 @@ public final class Copier {
     }
 
     private Planned plan(ChunkRecord chunk, Optional<Target> target) {
-        return new Planned(chunk, target, target.map(to -> ask.start(new Command.PlanCopy(chunk.id(), to.id, term))));
+        return new Planned(
+                chunk, target, target.map(to -> metadata.start(new Command.PlanCopy(chunk.id(), to.id, term))));
     }
 
     /** Waits for the plan to commit. Returns empty if there is no target or the plan was rejected. */
-    private Optional<Order> order(Planned planned) {
+    private Optional<PlannedPull> awaitPlan(Planned planned) {
         if (planned.target.isEmpty() || planned.generation.isEmpty()) {
             return Optional.empty();
         }
         try {
-            long generation = ask.await(planned.generation.get());
+            long generation = metadata.await(planned.generation.get());
             Target target = planned.target.get();
-            return Optional.of(new Order(planned.chunk, target.id, target.node, generation));
+            return Optional.of(new PlannedPull(planned.chunk, target.id, target.node, generation));
         } catch (FlareException e) {
             if (e.fault() != Fault.CONFLICT) {
                 throw e;
@@ -194,41 +195,42 @@ public final class Copier {
         }
     }
 
-    private Optional<Order> planElsewhere(Planned refused, Map<NodeId, NodeInfo> nodes) {
+    private Optional<PlannedPull> planElsewhere(Planned rejected, Map<NodeId, NodeInfo> nodes) {
         Set<NodeId> excluded = new LinkedHashSet<>();
-        Optional<Target> last = refused.target;
+        Optional<Target> last = rejected.target;
         // The loop terminates because each iteration excludes one more node.
         while (last.isPresent()) {
             excluded.add(last.get().id);
-            last = target(refused.chunk, excluded, nodes);
-            Optional<Order> order = order(plan(refused.chunk, last));
-            if (order.isPresent()) {
-                return order;
+            last = target(rejected.chunk, excluded, nodes);
+            Optional<PlannedPull> plan = awaitPlan(plan(rejected.chunk, last));
+            if (plan.isPresent()) {
+                return plan;
             }
         }
         // The only obstacle may be a FREED copy, whose deletion can be blocked for hours or until an operator acts.
         return excluded.stream()
-                .filter(node -> retirement.makeWay(refused.chunk.id(), node))
+                .filter(node -> removal.clearBlockedDeletion(rejected.chunk.id(), node))
                 .findFirst()
-                .flatMap(node -> order(plan(refused.chunk, reach(node).map(to -> new Target(node, to)))));
+                .flatMap(node ->
+                        awaitPlan(plan(rejected.chunk, availableNode(node).map(to -> new Target(node, to)))));
     }
 
-    private Optional<Target> target(ChunkRecord chunk, Set<NodeId> refused, Map<NodeId, NodeInfo> nodes) {
+    private Optional<Target> target(ChunkRecord chunk, Set<NodeId> rejected, Map<NodeId, NodeInfo> nodes) {
         Set<NodeId> staying = new HashSet<>(chunk.nodes());
         // Copies on leaving nodes will be dropped, so the new copy may be placed in the same zone.
-        staying.removeIf(node -> Evacuation.leaves(nodes.get(node)));
+        staying.removeIf(node -> Evacuation.isLeaving(nodes.get(node)));
         Set<NodeId> avoided = new HashSet<>(chunk.nodes());
-        avoided.addAll(refused);
+        avoided.addAll(rejected);
         Set<NodeId> failed = failedTargets.of(chunk.id());
         avoided.addAll(failed);
         while (true) {
-            List<NodeId> targets = ask.await(placement.place(chunk.id(), 1, new ExcludedNodes(staying, avoided)));
+            List<NodeId> targets = metadata.await(placement.place(chunk.id(), 1, new ExcludedNodes(staying, avoided)));
             if (targets.isEmpty()) {
                 failedTargets.forget(chunk.id());
-                return failed.isEmpty() ? Optional.empty() : target(chunk, refused, nodes);
+                return failed.isEmpty() ? Optional.empty() : target(chunk, rejected, nodes);
             }
             NodeId target = targets.get(0);
-            Optional<DataNode> node = reach(target);
+            Optional<DataNode> node = availableNode(target);
             if (node.isPresent()) {
                 return Optional.of(new Target(target, node.get()));
             }
@@ -236,7 +238,7 @@ public final class Copier {
         }
     }
 
-    private Optional<DataNode> reach(NodeId target) {
+    private Optional<DataNode> availableNode(NodeId target) {
         return pullTargets.isHung(target) ? Optional.empty() : dataNodes.find(target);
     }
 
@@ -248,53 +250,53 @@ public final class Copier {
     }
 
     private void commit(Started started, List<Committing> committing, List<Result> results) {
-        Order order = started.order();
+        PlannedPull plan = started.plan();
         try {
-            Pulled pulled = ask.await(
+            Pulled pulled = metadata.await(
                     started.pull(),
-                    settings.pullTimeout().multipliedBy(order.chunk().nodes().size()));
+                    settings.pullTimeout().multipliedBy(plan.chunk().nodes().size()));
             CrashPoint.COPY_PULLED.reached();
             committing.add(new Committing(
-                    order,
+                    plan,
                     pulled,
-                    ask.start(new Command.CommitCopy(order.chunk().id(), order.target(), order.generation()))));
+                    metadata.start(new Command.CommitCopy(plan.chunk().id(), plan.target(), plan.generation()))));
         } catch (FlareException | DataNodeException e) {
-            failedTargets.add(order.chunk().id(), order.target());
-            results.add(unrecorded(order, order.chunk().nodes(), e));
+            failedTargets.add(plan.chunk().id(), plan.target());
+            results.add(unrecorded(plan, plan.chunk().nodes(), e));
         }
     }
 
     private Result finish(Committing committing) {
-        Order order = committing.order;
+        PlannedPull plan = committing.plan;
         try {
-            ask.await(committing.commit);
+            metadata.await(committing.commit);
             CrashPoint.COPY_COMMITTED.reached();
         } catch (FlareException e) {
-            return unrecorded(order, committing.pulled.failed(), e);
+            return unrecorded(plan, committing.pulled.failed(), e);
         }
-        return made(order, committing.pulled.failed());
+        return onCopied(plan, committing.pulled.failed());
     }
 
-    private Result made(Order order, List<NodeId> failed) {
-        failedTargets.forget(order.chunk().id());
-        failed.forEach(source -> dropIfBad(order.chunk(), source));
-        return new Result(order.chunk(), Optional.of(order.target()), failed, "");
+    private Result onCopied(PlannedPull plan, List<NodeId> failed) {
+        failedTargets.forget(plan.chunk().id());
+        failed.forEach(source -> dropIfBad(plan.chunk(), source));
+        return new Result(plan.chunk(), Optional.of(plan.target()), failed, "");
     }
 
-    private Result unrecorded(Order order, List<NodeId> failed, RuntimeException why) {
+    private Result unrecorded(PlannedPull plan, List<NodeId> failed, RuntimeException cause) {
         // Leave an unresponsive target to a later step, or every chunk in this step would wait for a timeout.
-        return pullTargets.answers(order.target())
-                        && settle(order.chunk(), order.target(), order.generation()) == Settled.RECORDED
-                ? made(order, failed)
-                : Result.failure(order.chunk(), String.valueOf(why.getMessage()));
+        return pullTargets.isAvailable(plan.target())
+                        && settle(plan.chunk(), plan.target(), plan.generation()) == Settled.RECORDED
+                ? onCopied(plan, failed)
+                : Result.failure(plan.chunk(), String.valueOf(cause.getMessage()));
     }
 
     /** The outcome of resolving a PENDING row. */
     enum Settled {
         RECORDED,
-        GIVEN_UP,
+        ABANDONED,
         /** The row stays PENDING until the target responds. */
-        OPEN
+        PENDING
     }
 
     /**
@@ -303,56 +305,56 @@ public final class Copier {
      * the last one, and abandoning the plan would delete it.
      */
     Settled settle(ChunkRecord chunk, NodeId target, long generation) {
-        Verdict found = pullTargets.isHung(target) ? Verdict.SILENT : look(chunk, target);
+        Verdict found = pullTargets.isHung(target) ? Verdict.SILENT : verifyCopy(chunk, target);
         if (!found.isKnown()) {
-            return Settled.OPEN;
+            return Settled.PENDING;
         }
         if (found == Verdict.GOOD) {
             try {
-                ask.submit(new Command.CommitCopy(chunk.id(), target, generation));
+                metadata.submit(new Command.CommitCopy(chunk.id(), target, generation));
                 return Settled.RECORDED;
             } catch (FlareException e) {
                 LOG.debug("Cannot commit the copy of chunk {} on node {}: {}", chunk.id(), target, e.getMessage());
                 if (e.fault() != Fault.CONFLICT) {
-                    return Settled.OPEN;
+                    return Settled.PENDING;
                 }
             }
         }
-        return giveUp(chunk.id(), target, generation);
+        return abandon(chunk.id(), target, generation);
     }
 
     /** Abandons the plan, so that reclaim deletes whatever the target has of the chunk. */
-    Settled giveUp(ChunkId chunk, NodeId target, long generation) {
+    Settled abandon(ChunkId chunk, NodeId target, long generation) {
         try {
-            ask.submit(new Command.AbandonCopy(chunk, target, generation));
+            metadata.submit(new Command.AbandonCopy(chunk, target, generation));
         } catch (FlareException e) {
             if (e.fault() != Fault.CONFLICT) {
                 LOG.debug("Cannot abandon the copy of chunk {} on node {}: {}", chunk, target, e.getMessage());
-                return Settled.OPEN;
+                return Settled.PENDING;
             }
             // The PENDING row is gone, because its commit was applied and the response was lost.
         }
-        return Settled.GIVEN_UP;
+        return Settled.ABANDONED;
     }
 
     private void dropIfBad(ChunkRecord chunk, NodeId source) {
-        long checkedAt = ask.appliedIndex();
-        Verdict found = look(chunk, source);
+        long checkedAt = metadata.appliedIndex();
+        Verdict found = verifyCopy(chunk, source);
         if (found != Verdict.MISSING && found != Verdict.CORRUPT) {
             return;
         }
         LOG.warn("Dropping the missing or corrupt copy of chunk {} on node {}", chunk.id(), source);
-        retirement.dropBad(chunk.id(), source, checkedAt);
+        removal.dropBad(chunk.id(), source, checkedAt);
     }
 
     /** Has the node read and verify every byte of its copy, and returns the verdict. */
-    public Verdict look(ChunkRecord chunk, NodeId id) {
+    public Verdict verifyCopy(ChunkRecord chunk, NodeId id) {
         Optional<DataNode> node = dataNodes.find(id);
         if (node.isEmpty()) {
             return Verdict.SILENT;
         }
         try {
-            return ask.await(node.get().verify(chunk.id())).isOf(chunk) ? Verdict.GOOD : Verdict.CORRUPT;
+            return metadata.await(node.get().verify(chunk.id())).isOf(chunk) ? Verdict.GOOD : Verdict.CORRUPT;
         } catch (DataNodeException e) {
             LOG.info("Cannot verify the copy of chunk {} on node {}: {}", chunk.id(), id, e.getMessage());
             return Verdict.of(e);
@@ -363,11 +365,11 @@ public final class Copier {
 
     /** Verifies all copies of the chunks in parallel, and returns the nodes with a good copy of each chunk. */
     Map<ChunkId, Set<NodeId>> goodNodes(List<ChunkRecord> chunks) {
-        List<Verification> asked = chunks.stream()
+        List<Verification> verifications = chunks.stream()
                 .flatMap(chunk -> chunk.nodes().stream().map(node -> verify(chunk, node)))
                 .toList();
         Map<ChunkId, Set<NodeId>> good = new HashMap<>();
-        asked.stream()
+        verifications.stream()
                 .filter(this::isGood)
                 .forEach(one -> good.computeIfAbsent(one.chunk.id(), any -> new HashSet<>())
                         .add(one.node));
@@ -378,17 +380,22 @@ public final class Copier {
         return new Verification(chunk, id, dataNodes.find(id).map(node -> node.verify(chunk.id())));
     }
 
-    private boolean isGood(Verification asked) {
+    private boolean isGood(Verification verifications) {
         try {
-            return asked.receipt.isPresent() && ask.await(asked.receipt.get()).isOf(asked.chunk);
+            return verifications.receipt.isPresent()
+                    && metadata.await(verifications.receipt.get()).isOf(verifications.chunk);
         } catch (DataNodeException | FlareException e) {
-            LOG.warn("Cannot verify the copy of chunk {} on node {}: {}", asked.chunk.id(), asked.node, e.getMessage());
+            LOG.warn(
+                    "Cannot verify the copy of chunk {} on node {}: {}",
+                    verifications.chunk.id(),
+                    verifications.node,
+                    e.getMessage());
             return false;
         }
     }
 
     /** Removes the copies from their records and returns those that were removed. */
-    List<Spare> drop(List<Spare> spares) {
-        return retirement.drop(spares, term);
+    List<RedundantCopy> drop(List<RedundantCopy> spares) {
+        return removal.drop(spares, term);
     }
 }

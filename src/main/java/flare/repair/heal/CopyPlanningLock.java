@@ -18,7 +18,7 @@ public final class CopyPlanningLock {
     }
 
     public Worker first(Worker heal) {
-        return new Taking(heal) {
+        return new Delegate(heal) {
             @Override
             public Step step() {
                 synchronized (CopyPlanningLock.this) {
@@ -31,7 +31,7 @@ public final class CopyPlanningLock {
     }
 
     public Worker second(Worker rebalance) {
-        return new Taking(rebalance) {
+        return new Delegate(rebalance) {
             private boolean waits;
 
             @Override
@@ -43,17 +43,17 @@ public final class CopyPlanningLock {
             }
 
             @Override
-            public Tally tally() {
-                Tally tally = worker.tally();
-                return waits ? new Tally(tally.done(), tally.left(), "waiting for healing", Optional.empty()) : tally;
+            public Stats tally() {
+                Stats stats = worker.tally();
+                return waits ? new Stats(stats.done(), stats.left(), "waiting for healing", Optional.empty()) : stats;
             }
         };
     }
 
-    private abstract static class Taking implements Worker {
+    private abstract static class Delegate implements Worker {
         final Worker worker;
 
-        Taking(Worker worker) {
+        Delegate(Worker worker) {
             this.worker = worker;
         }
 
@@ -63,7 +63,7 @@ public final class CopyPlanningLock {
         }
 
         @Override
-        public Tally tally() {
+        public Stats tally() {
             return worker.tally();
         }
     }

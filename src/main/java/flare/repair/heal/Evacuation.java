@@ -34,10 +34,10 @@ final class Evacuation {
     /** Minimum backoff, in intervals, after a scan that could not move some copies. */
     private static final int BLOCKED_INTERVALS = 5;
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final Copier copier;
     private final RepairSettings settings;
-    private final WalkBackoff<Standing> rest;
+    private final WalkBackoff<NodeSnapshot> backoff;
     private Optional<ChunkId> after = Optional.empty();
     private boolean urgentOnly = true;
     private Set<NodeId> lost = Set.of();
@@ -46,17 +46,17 @@ final class Evacuation {
     private int changedInWalk;
     private String obstacle = "";
     /** Source nodes that did not respond. The backoff ends when one of them returns. */
-    private final Set<NodeId> missed = new HashSet<>();
+    private final Set<NodeId> unreachableSources = new HashSet<>();
 
-    Evacuation(BlockingMetadata ask, Copier copier, RepairSettings settings, LongSupplier nanoTime) {
-        this.ask = ask;
+    Evacuation(BlockingMetadata metadata, Copier copier, RepairSettings settings, LongSupplier nanoTime) {
+        this.metadata = metadata;
         this.copier = copier;
         this.settings = settings;
-        this.rest = new WalkBackoff<>(settings.interval().multipliedBy(BLOCKED_INTERVALS), nanoTime);
+        this.backoff = new WalkBackoff<>(settings.interval().multipliedBy(BLOCKED_INTERVALS), nanoTime);
     }
 
     /** The state of the nodes that a scan is based on. */
-    private record Standing(Map<NodeId, NodeInfo> nodes, HealTargets prospects) {}
+    private record NodeSnapshot(Map<NodeId, NodeInfo> nodes, HealTargets targets) {}
 
     /**
      * @param bytes bytes moved
@@ -68,12 +68,12 @@ final class Evacuation {
     }
 
     /** @param trimming true if healing is removing excess copies, which drops copies on leaving nodes first */
-    Moved step(List<Query.NodeUsage> usages, HealTargets prospects, boolean trimming) {
+    Moved step(List<Query.NodeUsage> usages, HealTargets targets, boolean trimming) {
         Map<NodeId, NodeInfo> nodes = new HashMap<>();
         usages.forEach(usage -> nodes.put(usage.node().id(), usage.node()));
         Set<NodeId> lostBefore = lost;
         lost = lost(usages);
-        boolean any = usages.stream().anyMatch(usage -> leaves(usage.node()) && usage.copies() > 0);
+        boolean any = usages.stream().anyMatch(usage -> isLeaving(usage.node()) && usage.copies() > 0);
         if (!any) {
             obstacle = "";
             beginWalk(true);
@@ -83,19 +83,20 @@ final class Evacuation {
             // Chunks that the scan has already passed may now have only one copy.
             beginWalk(true);
         }
-        Standing standing = new Standing(nodes, prospects);
+        NodeSnapshot snapshot = new NodeSnapshot(nodes, targets);
         // Only a node that has become available can unblock a copy, so other health changes don't end the backoff.
-        boolean isBack = missed.stream().anyMatch(prospects.sources()::contains);
-        if (!isBack && rest.lasts(begun -> begun.nodes.equals(nodes) && !prospects.offerMoreThan(begun.prospects))) {
+        boolean isBack = unreachableSources.stream().anyMatch(targets.sources()::contains);
+        if (!isBack
+                && backoff.isActive(begun -> begun.nodes.equals(nodes) && !targets.hasNewNodesSince(begun.targets))) {
             return Moved.NOTHING;
         }
         if (after.isEmpty()) {
-            rest.walkBegins(standing);
-            missed.clear();
+            backoff.startWalk(snapshot);
+            unreachableSources.clear();
             urgentOnly &= !lost.isEmpty();
         }
         int enough = trimming ? wantedCopies() : Integer.MAX_VALUE;
-        Moved moved = rest.working(() -> walkOn(standing, enough));
+        Moved moved = backoff.timed(() -> scanPage(snapshot, enough));
         if (atEnd) {
             endWalk();
         }
@@ -115,31 +116,31 @@ final class Evacuation {
     }
 
     private int wantedCopies() {
-        return ask.read(new Query.GetCluster())
+        return metadata.read(new Query.GetCluster())
                 .map(cluster -> cluster.settings().wantedCopies())
                 .orElse(Integer.MAX_VALUE);
     }
 
     /** @param enough a chunk with this many copies on remaining nodes needs no new copy */
-    private Moved walkOn(Standing standing, int enough) {
-        Map<NodeId, NodeInfo> nodes = standing.nodes;
-        List<ChunkRecord> page = ask.read(new Query.ScanChunks(after, settings.batch()));
+    private Moved scanPage(NodeSnapshot snapshot, int enough) {
+        Map<NodeId, NodeInfo> nodes = snapshot.nodes;
+        List<ChunkRecord> page = metadata.read(new Query.ScanChunks(after, settings.batch()));
         atEnd = false;
         List<ChunkRecord> due = new ArrayList<>();
-        StepBudget portion = new StepBudget(settings);
+        StepBudget budget = new StepBudget(settings);
         for (ChunkRecord chunk : page) {
             after = Optional.of(chunk.id());
             if (!isDue(chunk, nodes, enough)) {
                 continue;
             }
-            Optional<String> hopeless = hopeless(chunk, standing);
-            if (hopeless.isPresent()) {
+            Optional<String> blocked = findObstacle(chunk, snapshot);
+            if (blocked.isPresent()) {
                 failedInWalk++;
-                obstacle = hopeless.get();
+                obstacle = blocked.get();
             } else {
                 due.add(chunk);
-                portion.add(chunk);
-                if (portion.isFull()) {
+                budget.add(chunk);
+                if (budget.isFull()) {
                     // Leave the rest of the page to the next step, so that the rate limit applies.
                     return move(due, nodes, true);
                 }
@@ -159,7 +160,7 @@ final class Evacuation {
             obstacle = "";
         }
         if (!urgentOnly && (failedInWalk > 0 || changedInWalk == 0)) {
-            rest.begin(changedInWalk == 0);
+            backoff.begin(changedInWalk == 0);
         }
         beginWalk(!urgentOnly);
     }
@@ -182,32 +183,32 @@ final class Evacuation {
     }
 
     /** Returns the reason if the chunk clearly cannot be moved now, so that no attempt is made. */
-    private Optional<String> hopeless(ChunkRecord chunk, Standing standing) {
-        List<NodeId> others = notLost(chunk, standing.nodes);
+    private Optional<String> findObstacle(ChunkRecord chunk, NodeSnapshot snapshot) {
+        List<NodeId> others = notLost(chunk, snapshot.nodes);
         if (others.isEmpty()) {
             return Optional.of("chunk " + chunk.id() + " has copies only on LOST nodes " + chunk.nodes());
         }
-        if (others.stream().noneMatch(standing.prospects.sources()::contains)) {
-            missed.addAll(others);
+        if (others.stream().noneMatch(snapshot.targets.sources()::contains)) {
+            unreachableSources.addAll(others);
             return Optional.of("no node with a copy of chunk " + chunk.id() + " responds");
         }
-        return chunk.nodes().containsAll(standing.prospects.targets())
+        return chunk.nodes().containsAll(snapshot.targets.targets())
                 ? Optional.of("no node can accept a copy of chunk " + chunk.id())
                 : Optional.empty();
     }
 
     private Moved move(List<ChunkRecord> chunks, Map<NodeId, NodeInfo> nodes, boolean more) {
         long bytes = 0;
-        List<CopyRemoval.Spare> replaced = new ArrayList<>();
+        List<CopyRemoval.RedundantCopy> replaced = new ArrayList<>();
         for (Copier.Result result : copier.copy(chunks, nodes)) {
             ChunkRecord chunk = result.chunk();
-            if (result.made()) {
+            if (result.succeeded()) {
                 changedInWalk++;
                 bytes += chunk.length();
-                leaver(chunk, nodes).flatMap(result::spare).ifPresent(replaced::add);
+                leavingNode(chunk, nodes).flatMap(result::replacedCopy).ifPresent(replaced::add);
             } else {
                 failedInWalk++;
-                obstacle = result.why();
+                obstacle = result.reason();
             }
         }
         int changed = copier.drop(replaced).size();
@@ -216,7 +217,7 @@ final class Evacuation {
     }
 
     /** Returns one leaving node with a copy, preferring LOST nodes. A later scan handles any others. */
-    private static Optional<NodeId> leaver(ChunkRecord chunk, Map<NodeId, NodeInfo> nodes) {
+    private static Optional<NodeId> leavingNode(ChunkRecord chunk, Map<NodeId, NodeInfo> nodes) {
         return Stream.of(NodeState.LOST, NodeState.DRAINING)
                 .flatMap(state -> on(state, chunk, nodes).stream())
                 .findFirst();
@@ -232,7 +233,7 @@ final class Evacuation {
                 .toList();
     }
 
-    static boolean leaves(@Nullable NodeInfo node) {
+    static boolean isLeaving(@Nullable NodeInfo node) {
         return is(node, NodeState.LOST) || is(node, NodeState.DRAINING);
     }
 

@@ -30,7 +30,7 @@ final class ExcessCopies {
         this.copier = copier;
     }
 
-    static boolean isIn(RepairItem item) {
+    static boolean hasExcess(RepairItem item) {
         return item.chunk().nodes().size() > item.wanted();
     }
 
@@ -43,17 +43,18 @@ final class ExcessCopies {
     Set<ChunkId> trim(List<RepairItem> items, Map<NodeId, NodeInfo> nodes, RebalancePlan plan) {
         Map<ChunkId, Set<NodeId>> good =
                 copier.goodNodes(items.stream().map(RepairItem::chunk).toList());
-        List<CopyRemoval.Spare> spares = new ArrayList<>();
+        List<CopyRemoval.RedundantCopy> spares = new ArrayList<>();
         for (RepairItem item : items) {
-            spares.addAll(spares(item, good.getOrDefault(item.chunk().id(), Set.of()), nodes, plan));
+            spares.addAll(redundantCopies(item, good.getOrDefault(item.chunk().id(), Set.of()), nodes, plan));
         }
-        Set<ChunkId> trimmed = spares.stream().map(CopyRemoval.Spare::chunk).collect(Collectors.toSet());
-        List<CopyRemoval.Spare> gone = copier.drop(spares);
+        Set<ChunkId> trimmed =
+                spares.stream().map(CopyRemoval.RedundantCopy::chunk).collect(Collectors.toSet());
+        List<CopyRemoval.RedundantCopy> gone = copier.drop(spares);
         spares.stream().filter(spare -> !gone.contains(spare)).forEach(spare -> trimmed.remove(spare.chunk()));
         return trimmed;
     }
 
-    private static List<CopyRemoval.Spare> spares(
+    private static List<CopyRemoval.RedundantCopy> redundantCopies(
             RepairItem item, Set<NodeId> good, Map<NodeId, NodeInfo> nodes, RebalancePlan plan) {
         ChunkRecord chunk = item.chunk();
         Set<NodeId> leaving = new HashSet<>();
@@ -63,11 +64,11 @@ final class ExcessCopies {
                 leaving.add(node);
             }
         }
-        Optional<List<NodeId>> spare = spare(item, good, leaving, plan);
+        Optional<List<NodeId>> spare = selectForRemoval(item, good, leaving, plan);
         List<NodeId> staying = new ArrayList<>(chunk.nodes());
         spare.ifPresent(staying::removeAll);
         return spare.orElse(List.of()).stream()
-                .map(node -> new CopyRemoval.Spare(chunk.id(), node, staying))
+                .map(node -> new CopyRemoval.RedundantCopy(chunk.id(), node, staying))
                 .toList();
     }
 
@@ -75,7 +76,7 @@ final class ExcessCopies {
      * Selects the copies to drop: bad copies first, then copies on leaving nodes, then those chosen by the plan (which
      * keeps the rest spread across zones). Returns empty if too few good copies would remain.
      */
-    private static Optional<List<NodeId>> spare(
+    private static Optional<List<NodeId>> selectForRemoval(
             RepairItem item, Set<NodeId> good, Set<NodeId> leaving, RebalancePlan plan) {
         List<NodeId> staying = new ArrayList<>(item.chunk().nodes());
         List<NodeId> spare = new ArrayList<>();

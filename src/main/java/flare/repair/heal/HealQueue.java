@@ -31,22 +31,22 @@ final class HealQueue {
     private static final int MAX_ROWS = 10_000;
 
     /** Healing time before returning to the head, and the backoff, as a multiple of the time wasted. */
-    private static final int TIMES_LOST = 4;
+    private static final int WASTED_TIME_FACTOR = 4;
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final RepairSettings settings;
     private final LongSupplier nanoTime;
     private final Map<ChunkId, Long> deferredUntilNanos = new HashMap<>();
     private Pass pass = new Pass(HealTargets.NONE);
-    private long restUntilNanos;
+    private long backoffUntilNanos;
     private long left;
     private String obstacle = "";
 
-    HealQueue(BlockingMetadata ask, RepairSettings settings, LongSupplier nanoTime) {
-        this.ask = ask;
+    HealQueue(BlockingMetadata metadata, RepairSettings settings, LongSupplier nanoTime) {
+        this.metadata = metadata;
         this.settings = settings;
         this.nanoTime = nanoTime;
-        this.restUntilNanos = nanoTime.getAsLong();
+        this.backoffUntilNanos = nanoTime.getAsLong();
         this.pass.ended = true;
     }
 
@@ -61,10 +61,10 @@ final class HealQueue {
         long triedNanos;
         long healedNanos;
         long failedNanos;
-        long lookedNanos;
+        long scanNanos;
         boolean healed;
-        boolean passedOver;
-        boolean hasForgotten;
+        boolean skipped;
+        boolean deferralsOverflowed;
         boolean ended;
 
         Pass(HealTargets begunWith) {
@@ -73,21 +73,21 @@ final class HealQueue {
     }
 
     /** Returns the next batch, in which all chunks have either too few or too many copies. May be empty. */
-    List<RepairItem> next(HealTargets prospects) {
+    List<RepairItem> next(HealTargets targets) {
         long now = nanoTime.getAsLong();
         deferredUntilNanos.values().removeIf(until -> now - until >= 0);
-        shareOutTime();
+        accountForLastBatch();
         if (pass.ended) {
-            if (now - restUntilNanos < 0 && !prospects.offerMoreThan(pass.begunWith)) {
+            if (now - backoffUntilNanos < 0 && !targets.hasNewNodesSince(pass.begunWith)) {
                 return List.of();
             }
-            pass = new Pass(prospects);
-        } else if (isBackDue()) {
-            pass = new Pass(prospects);
+            pass = new Pass(targets);
+        } else if (shouldReturnToHead()) {
+            pass = new Pass(targets);
         }
         List<RepairItem> due = List.of();
         for (int rows = 0; due.isEmpty() && !pass.ended && rows < MAX_ROWS; rows += settings.batch()) {
-            due = look(prospects);
+            due = readPage(targets);
         }
         return due;
     }
@@ -103,15 +103,15 @@ final class HealQueue {
     }
 
     /** Records that a chunk could not be healed, and skips it for a while. */
-    void defer(ChunkRecord chunk, String why) {
+    void defer(ChunkRecord chunk, String reason) {
         tried();
         pass.failed++;
         if (deferredUntilNanos.size() < MAX_DEFERRED) {
             deferredUntilNanos.put(chunk.id(), pass.triedNanos + deferral().toNanos());
         } else {
-            pass.hasForgotten = true;
+            pass.deferralsOverflowed = true;
         }
-        passOver(why);
+        skip(reason);
     }
 
     /** Returns the number of chunks with too few or too many copies. Large numbers are estimates. */
@@ -131,7 +131,7 @@ final class HealQueue {
     }
 
     /** Splits the time of the last batch into useful and wasted time, in proportion to the failures. */
-    private void shareOutTime() {
+    private void accountForLastBatch() {
         if (pass.tried > 0) {
             long nanos = pass.triedNanos - pass.handedOutNanos;
             long failedNanos = nanos * pass.failed / pass.tried;
@@ -142,83 +142,86 @@ final class HealQueue {
         }
     }
 
-    private boolean isBackDue() {
-        long lostNanos = pass.failedNanos + pass.lookedNanos;
-        return pass.healedNanos >= settings.interval().toNanos() + TIMES_LOST * lostNanos;
+    private boolean shouldReturnToHead() {
+        long wastedNanos = pass.failedNanos + pass.scanNanos;
+        return pass.healedNanos >= settings.interval().toNanos() + WASTED_TIME_FACTOR * wastedNanos;
     }
 
-    private List<RepairItem> look(HealTargets prospects) {
+    private List<RepairItem> readPage(HealTargets targets) {
         long began = nanoTime.getAsLong();
-        List<RepairItem> page = ask.read(new Query.ListRepairs(pass.after, settings.batch()));
+        List<RepairItem> page = metadata.read(new Query.ListRepairs(pass.after, settings.batch()));
         boolean isLast = page.size() < settings.batch();
         if (pass.after.isEmpty()) {
             // A partial page is the whole queue. Otherwise use the counter, which may be an estimate.
             left = isLast
                     ? page.size()
-                    : Math.max(page.size(), ask.read(new Query.GetCounts()).repairs());
+                    : Math.max(page.size(), metadata.read(new Query.GetCounts()).repairs());
         }
-        List<RepairItem> due = due(page, prospects);
+        List<RepairItem> due = due(page, targets);
         pass.handedOutNanos = nanoTime.getAsLong();
         if (due.isEmpty()) {
-            pass.lookedNanos += pass.handedOutNanos - began;
+            pass.scanNanos += pass.handedOutNanos - began;
             if (isLast) {
-                endPass(prospects);
+                endPass(targets);
             }
         }
         return due;
     }
 
     /** Selects the chunks for one step and advances the cursor past them. */
-    private List<RepairItem> due(List<RepairItem> page, HealTargets prospects) {
+    private List<RepairItem> due(List<RepairItem> page, HealTargets targets) {
         List<RepairItem> due = new ArrayList<>();
-        StepBudget portion = new StepBudget(settings);
+        StepBudget budget = new StepBudget(settings);
         for (RepairItem item : page) {
             if (item.wanted() == 0) {
                 left--;
                 pass.after = Optional.of(item);
                 continue;
             }
-            Optional<String> why = prospects.obstacle(item);
-            if (why.isPresent()) {
-                passOver(why.get());
+            Optional<String> reason = targets.obstacle(item);
+            if (reason.isPresent()) {
+                skip(reason.get());
             } else if (deferredUntilNanos.containsKey(item.chunk().id())) {
-                pass.passedOver = true;
-            } else if (isFull(portion, due, item)) {
+                pass.skipped = true;
+            } else if (isFull(budget, due, item)) {
                 return due;
             } else {
                 due.add(item);
-                portion.add(item.chunk());
+                budget.add(item.chunk());
             }
             pass.after = Optional.of(item);
         }
         return due;
     }
 
-    private boolean isFull(StepBudget portion, List<RepairItem> due, RepairItem next) {
+    private boolean isFull(StepBudget budget, List<RepairItem> due, RepairItem next) {
         if (due.isEmpty()) {
             return false;
         }
-        boolean surplus = ExcessCopies.isIn(due.get(0));
-        return portion.isFull() || surplus != ExcessCopies.isIn(next) || (surplus && due.size() >= settings.parallel());
+        boolean surplus = ExcessCopies.hasExcess(due.get(0));
+        return budget.isFull()
+                || surplus != ExcessCopies.hasExcess(next)
+                || (surplus && due.size() >= settings.parallel());
     }
 
-    private void passOver(String why) {
-        pass.passedOver = true;
-        obstacle = why;
+    private void skip(String reason) {
+        pass.skipped = true;
+        obstacle = reason;
     }
 
-    private void endPass(HealTargets prospects) {
-        if (!pass.passedOver) {
+    private void endPass(HealTargets targets) {
+        if (!pass.skipped) {
             obstacle = "";
             if (pass.healed) {
                 // Start another pass, because a chunk that gained a good copy and lost a bad one is behind the cursor.
-                pass = new Pass(prospects);
+                pass = new Pass(targets);
                 return;
             }
         }
-        long restNanos = Math.max(
-                TIMES_LOST * pass.lookedNanos, pass.hasForgotten ? deferral().toNanos() : 0);
-        restUntilNanos = nanoTime.getAsLong() + restNanos;
+        long backoffNanos = Math.max(
+                WASTED_TIME_FACTOR * pass.scanNanos,
+                pass.deferralsOverflowed ? deferral().toNanos() : 0);
+        backoffUntilNanos = nanoTime.getAsLong() + backoffNanos;
         pass.ended = true;
     }
 

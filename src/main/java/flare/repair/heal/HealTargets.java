@@ -27,13 +27,13 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
     }
 
     /** This process's view of the nodes. */
-    public record NodeChecks(Predicate<NodeId> answers, Predicate<NodeId> usable) {
+    public record NodeChecks(Predicate<NodeId> responding, Predicate<NodeId> usable) {
 
         HealTargets of(Collection<NodeId> nodes) {
-            return new HealTargets(those(nodes, answers), those(nodes, usable));
+            return new HealTargets(matching(nodes, responding), matching(nodes, usable));
         }
 
-        private static Set<NodeId> those(Collection<NodeId> nodes, Predicate<NodeId> kind) {
+        private static Set<NodeId> matching(Collection<NodeId> nodes, Predicate<NodeId> kind) {
             return nodes.stream().filter(kind).collect(Collectors.toSet());
         }
     }
@@ -43,7 +43,7 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
         ChunkRecord chunk = item.chunk();
         Set<NodeId> answering = new HashSet<>(chunk.nodes());
         answering.retainAll(sources);
-        if (ExcessCopies.isIn(item)) {
+        if (ExcessCopies.hasExcess(item)) {
             return answering.size() < item.wanted() ? Optional.of(ExcessCopies.tooFewGood(chunk)) : Optional.empty();
         }
         if (answering.isEmpty()) {
@@ -55,7 +55,7 @@ public record HealTargets(Set<NodeId> sources, Set<NodeId> targets) {
     }
 
     /** Returns true if a source or target has become available since the earlier snapshot. */
-    boolean offerMoreThan(HealTargets before) {
+    boolean hasNewNodesSince(HealTargets before) {
         return !before.sources.containsAll(sources) || !before.targets.containsAll(targets);
     }
 }

@@ -34,20 +34,20 @@ public final class HealWorker implements Worker {
     public static final String NAME = "heal";
 
     /** Maximum poll interval. It is short because fast healing reduces the risk of data loss and polls are cheap. */
-    private static final Duration LOOK_EVERY = Duration.ofMillis(300);
+    private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(300);
 
     /** Urgent evacuation (chunks with one remaining copy) gets this many times as much time as the heal queue. */
     private static final int URGENT_SHARE = 4;
 
     /** Cap on the time that one task owes the other, because one may have been the only one busy for days. */
-    private static final long MOST_AHEAD_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long MAX_AHEAD_NANOS = Duration.ofMinutes(1).toNanos();
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final Copier copier;
     private final Evacuation evacuation;
-    private final ExcessCopies surplus;
+    private final ExcessCopies excess;
     private final RepairSettings settings;
-    private final HealTargets.NodeChecks sight;
+    private final HealTargets.NodeChecks checks;
     private final HealQueue queue;
     private final LongSupplier nanoTime;
 
@@ -59,22 +59,22 @@ public final class HealWorker implements Worker {
 
     private long done;
     private long takenFromLeavers;
-    private long copiesOnLeavers;
+    private long copiesOnLeavingNodes;
     private Optional<String> alarm = Optional.empty();
 
     public HealWorker(
-            BlockingMetadata ask,
+            BlockingMetadata metadata,
             Copier copier,
-            HealTargets.NodeChecks sight,
+            HealTargets.NodeChecks checks,
             RepairSettings settings,
             LongSupplier nanoTime) {
-        this.ask = ask;
+        this.metadata = metadata;
         this.copier = copier;
-        this.evacuation = new Evacuation(ask, copier, settings, nanoTime);
-        this.surplus = new ExcessCopies(copier);
+        this.evacuation = new Evacuation(metadata, copier, settings, nanoTime);
+        this.excess = new ExcessCopies(copier);
         this.settings = settings;
-        this.sight = sight;
-        this.queue = new HealQueue(ask, settings, nanoTime);
+        this.checks = checks;
+        this.queue = new HealQueue(metadata, settings, nanoTime);
         this.nanoTime = nanoTime;
         this.stepBeganNanos = nanoTime.getAsLong();
         this.leftoversDueNanos = stepBeganNanos;
@@ -87,22 +87,22 @@ public final class HealWorker implements Worker {
 
     @Override
     public Step step() {
-        List<Query.NodeUsage> usages = ask.read(new Query.ListNodes());
+        List<Query.NodeUsage> usages = metadata.read(new Query.ListNodes());
         Map<NodeId, NodeInfo> nodes = nodes(usages);
-        HealTargets prospects = sight.of(nodes.keySet());
-        if (endLeftovers(nodes, prospects)) {
+        HealTargets targets = checks.of(nodes.keySet());
+        if (resolveLeftovers(nodes, targets)) {
             return new Step.Busy(0);
         }
-        copiesOnLeavers = usages.stream()
-                .filter(usage -> Evacuation.leaves(usage.node()))
+        copiesOnLeavingNodes = usages.stream()
+                .filter(usage -> Evacuation.isLeaving(usage.node()))
                 .mapToLong(Query.NodeUsage::copies)
                 .sum();
         if (tooManyLost(usages)) {
             return new Step.Idle(settings.interval());
         }
         Optional<Step> step = isTurnToEvacuate()
-                ? evacuate(usages, prospects).or(() -> heal(usages, prospects))
-                : heal(usages, prospects).or(() -> evacuate(usages, prospects));
+                ? evacuate(usages, targets).or(() -> heal(usages, targets))
+                : heal(usages, targets).or(() -> evacuate(usages, targets));
         if (step.isEmpty()) {
             aheadNanos = 0;
         }
@@ -118,45 +118,47 @@ public final class HealWorker implements Worker {
         long took = now - stepBeganNanos;
         stepBeganNanos = now;
         aheadNanos += evacuated ? took : -took * (evacuation.isUrgent() ? URGENT_SHARE : 1);
-        aheadNanos = Math.max(-MOST_AHEAD_NANOS, Math.min(MOST_AHEAD_NANOS, aheadNanos));
+        aheadNanos = Math.max(-MAX_AHEAD_NANOS, Math.min(MAX_AHEAD_NANOS, aheadNanos));
         return aheadNanos < 0;
     }
 
     /** Runs one step of the heal queue. Returns empty if there is nothing to do. */
-    private Optional<Step> heal(List<Query.NodeUsage> usages, HealTargets prospects) {
+    private Optional<Step> heal(List<Query.NodeUsage> usages, HealTargets targets) {
         evacuated = false;
-        List<Query.RepairItem> due = queue.next(prospects);
+        List<Query.RepairItem> due = queue.next(targets);
         if (due.isEmpty()) {
             return queue.isAtEnd() ? Optional.empty() : Optional.of(new Step.Busy(0));
         }
-        return Optional.of(new Step.Busy(ExcessCopies.isIn(due.get(0)) ? trim(due, usages) : copy(due, nodes(usages))));
+        return Optional.of(
+                new Step.Busy(ExcessCopies.hasExcess(due.get(0)) ? trim(due, usages) : copy(due, nodes(usages))));
     }
 
     /** Runs one step of evacuation. Returns empty if there is nothing to do. */
-    private Optional<Step> evacuate(List<Query.NodeUsage> usages, HealTargets prospects) {
+    private Optional<Step> evacuate(List<Query.NodeUsage> usages, HealTargets targets) {
         evacuated = true;
-        Evacuation.Moved moved = evacuation.step(usages, prospects, !queue.isAtEnd());
+        Evacuation.Moved moved = evacuation.step(usages, targets, !queue.isAtEnd());
         done += moved.changed();
         takenFromLeavers += moved.changed();
         return moved.more() || moved.bytes() > 0 ? Optional.of(new Step.Busy(moved.bytes())) : Optional.empty();
     }
 
     private Duration pause() {
-        return settings.interval().compareTo(LOOK_EVERY) < 0 ? settings.interval() : LOOK_EVERY;
+        return settings.interval().compareTo(MAX_POLL_INTERVAL) < 0 ? settings.interval() : MAX_POLL_INTERVAL;
     }
 
     /** Resolves leftover PENDING rows, except on unreachable nodes. Returns true if any was resolved. */
-    private boolean endLeftovers(Map<NodeId, NodeInfo> nodes, HealTargets prospects) {
+    private boolean resolveLeftovers(Map<NodeId, NodeInfo> nodes, HealTargets targets) {
         long now = nanoTime.getAsLong();
         if (now - leftoversDueNanos < 0) {
             return false;
         }
         boolean ended = false;
         Set<NodeId> silent = new HashSet<>();
-        List<Query.PendingCopy> rows = ask.read(new Query.ListPending(settings.batch()));
+        List<Query.PendingCopy> rows = metadata.read(new Query.ListPending(settings.batch()));
         while (!ended && !rows.isEmpty()) {
             for (Query.PendingCopy row : rows) {
-                if (!silent.contains(row.node()) && end(row, nodes.get(row.node()), prospects) == Copier.Settled.OPEN) {
+                if (!silent.contains(row.node())
+                        && resolve(row, nodes.get(row.node()), targets) == Copier.Settled.PENDING) {
                     silent.add(row.node());
                 } else {
                     ended |= !silent.contains(row.node());
@@ -164,7 +166,7 @@ public final class HealWorker implements Worker {
             }
             // Skip to the next node, because an unreachable node may have more than a page of rows.
             NodeId last = rows.get(rows.size() - 1).node();
-            rows = ask.read(new Query.ListPending(new NodeId(last.value() + 1), settings.batch()));
+            rows = metadata.read(new Query.ListPending(new NodeId(last.value() + 1), settings.batch()));
         }
         if (!ended && !silent.isEmpty()) {
             leftoversDueNanos = now + settings.interval().toNanos();
@@ -172,21 +174,24 @@ public final class HealWorker implements Worker {
         return ended;
     }
 
-    private Copier.Settled end(Query.PendingCopy row, @Nullable NodeInfo node, HealTargets prospects) {
+    private Copier.Settled resolve(Query.PendingCopy row, @Nullable NodeInfo node, HealTargets targets) {
         Optional<ChunkRecord> chunk =
-                ask.read(new Query.ListChunks(row.chunk().blob(), row.chunk().ordinal(), 1)).stream()
+                metadata
+                        .read(new Query.ListChunks(
+                                row.chunk().blob(), row.chunk().ordinal(), 1))
+                        .stream()
                         .filter(record -> record.id().equals(row.chunk()))
                         .findFirst();
         if (chunk.isEmpty() || node == null || node.state() == NodeState.LOST) {
-            return copier.giveUp(row.chunk(), row.node(), row.index());
+            return copier.abandon(row.chunk(), row.node(), row.index());
         }
-        return prospects.sources().contains(row.node())
+        return targets.sources().contains(row.node())
                 ? copier.settle(chunk.get(), row.node(), row.index())
-                : Copier.Settled.OPEN;
+                : Copier.Settled.PENDING;
     }
 
     /** Returns true if so many nodes with copies are LOST that healing must stop. */
-    static boolean isMistake(long lost, long members) {
+    static boolean exceedsLostLimit(long lost, long members) {
         return 3 * lost > members;
     }
 
@@ -198,7 +203,7 @@ public final class HealWorker implements Worker {
         long members = usages.stream()
                 .filter(usage -> usage.node().state() != NodeState.REMOVED)
                 .count();
-        alarm = isMistake(lost, members)
+        alarm = exceedsLostLimit(lost, members)
                 ? Optional.of(lost + " of " + members
                         + " nodes are LOST and still have copies; repair has stopped because that is more "
                         + "than a third. Start or add nodes, or run 'flare node drain ID' for a node that "
@@ -212,12 +217,12 @@ public final class HealWorker implements Worker {
         long bytes = 0;
         List<ChunkRecord> chunks = due.stream().map(Query.RepairItem::chunk).toList();
         for (Copier.Result result : copier.copy(chunks, nodes)) {
-            if (result.made()) {
+            if (result.succeeded()) {
                 bytes += result.chunk().length();
                 done++;
                 queue.healed();
             } else {
-                queue.defer(result.chunk(), result.why());
+                queue.defer(result.chunk(), result.reason());
             }
         }
         return bytes;
@@ -225,27 +230,27 @@ public final class HealWorker implements Worker {
 
     /** Removes excess copies and returns the bytes read for verification. */
     private long trim(List<Query.RepairItem> due, List<Query.NodeUsage> usages) {
-        Optional<ClusterState> cluster = ask.read(new Query.GetCluster());
+        Optional<ClusterState> cluster = metadata.read(new Query.GetCluster());
         int wanted = cluster.map(state -> state.settings().wantedCopies()).orElse(Integer.MAX_VALUE);
         Strategy strategy = Rebalance.strategy(cluster).orElse(Strategy.ROUND_ROBIN);
         RebalancePlan plan = Rebalance.plan(strategy, usages, node -> true);
         Map<NodeId, NodeInfo> nodes = nodes(usages);
-        List<Query.RepairItem> sure =
+        List<Query.RepairItem> upToDate =
                 due.stream().filter(item -> item.wanted() >= wanted).toList();
-        Set<ChunkId> trimmed = surplus.trim(sure, nodes, plan);
+        Set<ChunkId> trimmed = excess.trim(upToDate, nodes, plan);
         long bytes = 0;
         for (Query.RepairItem item : due) {
             ChunkRecord chunk = item.chunk();
             if (trimmed.contains(chunk.id())) {
                 done++;
                 queue.healed();
-            } else if (sure.contains(item)) {
+            } else if (upToDate.contains(item)) {
                 queue.defer(chunk, ExcessCopies.tooFewGood(chunk));
             } else {
                 // The copies setting has been raised, but the chunk's row has not been updated yet.
                 queue.defer(chunk, "chunk " + chunk.id() + " is waiting to be updated to " + wanted + " wanted copies");
             }
-            bytes += sure.contains(item) ? chunk.length() * chunk.nodes().size() : 0;
+            bytes += upToDate.contains(item) ? chunk.length() * chunk.nodes().size() : 0;
         }
         return bytes;
     }
@@ -262,13 +267,13 @@ public final class HealWorker implements Worker {
     }
 
     @Override
-    public Tally tally() {
+    public Stats tally() {
         String staying = evacuation.obstacle().isEmpty()
                 ? ""
                 : "cannot move some copies off LOST or DRAINING nodes: " + evacuation.obstacle();
         String note = Stream.of(queue.obstacle(), staying)
                 .filter(obstacle -> !obstacle.isEmpty())
                 .collect(Collectors.joining("; "));
-        return new Tally(done, queue.left() + copiesOnLeavers, note, alarm);
+        return new Stats(done, queue.left() + copiesOnLeavingNodes, note, alarm);
     }
 }

@@ -25,7 +25,7 @@ public final class PolicyWorker implements Worker {
 
     private static final String WALKED = "walked";
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final Duration interval;
     private final int batch;
     private final long term;
@@ -33,8 +33,8 @@ public final class PolicyWorker implements Worker {
     private long left = -1;
     private String note = "";
 
-    public PolicyWorker(BlockingMetadata ask, Duration interval, int batch, long term) {
-        this.ask = ask;
+    public PolicyWorker(BlockingMetadata metadata, Duration interval, int batch, long term) {
+        this.metadata = metadata;
         this.interval = interval;
         this.batch = batch;
         this.term = term;
@@ -47,7 +47,7 @@ public final class PolicyWorker implements Worker {
 
     @Override
     public Step step() {
-        Query.WorkerState state = ask.read(new Query.GetWorker(name()));
+        Query.WorkerState state = metadata.read(new Query.GetWorker(name()));
         WorkerCursor cursor = state.cursor();
         if (state.paused() || cursor.number(WALKED) == state.started()) {
             left = 0;
@@ -58,12 +58,12 @@ public final class PolicyWorker implements Worker {
         Optional<ChunkId> after = begun ? position(cursor) : Optional.empty();
         if (!begun || left < 0) {
             // This overestimates when resuming another coordinator's scan, but the exact number is unknown.
-            left = ask.read(new Query.GetCounts()).chunks();
+            left = metadata.read(new Query.GetCounts()).chunks();
         }
-        List<ChunkRecord> page = ask.read(new Query.ScanChunks(after, batch));
+        List<ChunkRecord> page = metadata.read(new Query.ScanChunks(after, batch));
         List<ChunkId> chunks = page.stream().map(ChunkRecord::id).toList();
         if (!chunks.isEmpty()) {
-            done += ask.submit(new Command.AlignChunks(chunks, term));
+            done += metadata.submit(new Command.AlignChunks(chunks, term));
             left = Math.max(0, left - chunks.size());
         }
         boolean last = chunks.size() < batch;
@@ -73,7 +73,7 @@ public final class PolicyWorker implements Worker {
     }
 
     private void save(String position, String what, long started) {
-        ask.submit(new Command.SaveCursor(name(), new WorkerCursor(position, Map.of(what, started)), term));
+        metadata.submit(new Command.SaveCursor(name(), new WorkerCursor(position, Map.of(what, started)), term));
     }
 
     private static Optional<ChunkId> position(WorkerCursor cursor) {
@@ -86,7 +86,7 @@ public final class PolicyWorker implements Worker {
     }
 
     @Override
-    public Tally tally() {
-        return new Tally(done, left, note, Optional.empty());
+    public Stats tally() {
+        return new Stats(done, left, note, Optional.empty());
     }
 }

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PullTargets {
 
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** Backoff in timeouts, so that a hung node that looks healthy wastes at most a fifth of the time. */
-    private static final int TIMEOUTS_AVOIDED = 4;
+    private static final int BACKOFF_TIMEOUTS = 4;
 
     private final Predicate<NodeId> healthy;
     private final Duration timeout;
@@ -38,30 +38,30 @@ final class PullTargets {
         return hung.contains(target);
     }
 
-    boolean answers(NodeId target) {
+    boolean isAvailable(NodeId target) {
         return !isHung(target) && healthy.test(target);
     }
 
-    static DataNodeException gone(NodeId target) {
+    static DataNodeException unavailable(NodeId target) {
         return new DataNodeException(
                 Kind.UNREACHABLE, "node " + target + " is hung or unreachable and receives no copies");
     }
 
     /** Returns the pull's result, or a failure if it times out or the target becomes unhealthy. */
-    <T> CompletableFuture<T> limited(NodeId target, CompletionStage<T> pull) {
+    <T> CompletableFuture<T> withTimeout(NodeId target, CompletionStage<T> pull) {
         CompletableFuture<T> limited =
                 pull.toCompletableFuture().copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         failOnceUnhealthy(target, limited);
         return limited.whenComplete((pulled, failure) -> {
-            if (ranOutOfTime(failure)) {
+            if (isTimeout(failure)) {
                 avoid(target);
             }
         });
     }
 
     /** Detects a timeout here or in the call to the target. A hung source is reported by the target instead. */
-    private static boolean ranOutOfTime(@Nullable Throwable failure) {
-        return failure != null && (failure instanceof TimeoutException || ranOutOfTime(failure.getCause()));
+    private static boolean isTimeout(@Nullable Throwable failure) {
+        return failure != null && (failure instanceof TimeoutException || isTimeout(failure.getCause()));
     }
 
     private void failOnceUnhealthy(NodeId target, CompletableFuture<?> pull) {
@@ -69,16 +69,16 @@ final class PullTargets {
             return;
         }
         if (!healthy.test(target)) {
-            pull.completeExceptionally(gone(target));
+            pull.completeExceptionally(unavailable(target));
             return;
         }
-        CompletableFuture.delayedExecutor(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> failOnceUnhealthy(target, pull));
     }
 
     private void avoid(NodeId target) {
         hung.add(target);
-        CompletableFuture.delayedExecutor(TIMEOUTS_AVOIDED * timeout.toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(BACKOFF_TIMEOUTS * timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> hung.remove(target));
     }
 }

@@ -25,12 +25,12 @@ final class Pulls {
     private static final Logger LOG = LoggerFactory.getLogger(Pulls.class);
 
     /** A copy whose PENDING row is committed, so that it may be pulled. */
-    record Order(ChunkRecord chunk, NodeId target, DataNode node, long generation) {}
+    record PlannedPull(ChunkRecord chunk, NodeId target, DataNode node, long generation) {}
 
     /** @param failed sources that failed before one succeeded */
     record Pulled(List<NodeId> failed) {}
 
-    record Started(Order order, CompletionStage<Pulled> pull) {}
+    record Started(PlannedPull plan, CompletionStage<Pulled> pull) {}
 
     private final PullTargets targets;
     private final Function<ChunkRecord, List<NodeId>> sources;
@@ -50,17 +50,17 @@ final class Pulls {
      * @param before the earlier pulls of this step
      * @param nodes the node map, for the sources' ids and addresses
      */
-    Started begin(Order order, List<Started> before, Map<NodeId, NodeInfo> nodes) {
+    Started begin(PlannedPull plan, List<Started> before, Map<NodeId, NodeInfo> nodes) {
         int previous = before.size() - settings.parallel();
-        CompletionStage<Void> place = previous < 0
+        CompletionStage<Void> slot = previous < 0
                 ? CompletableFuture.completedStage(null)
                 : before.get(previous).pull.handle((pulled, failure) -> null);
         long bytesBefore =
-                before.stream().mapToLong(one -> one.order.chunk.length()).sum();
+                before.stream().mapToLong(one -> one.plan.chunk.length()).sum();
         return new Started(
-                order,
-                place.thenCombine(spread(bytesBefore), (free, due) -> order.chunk)
-                        .thenCompose(chunk -> pull(order, sources.apply(chunk), List.of(), nodes)));
+                plan,
+                slot.thenCombine(spread(bytesBefore), (free, due) -> plan.chunk)
+                        .thenCompose(chunk -> pull(plan, sources.apply(chunk), List.of(), nodes)));
     }
 
     private CompletionStage<Void> spread(long bytes) {
@@ -71,41 +71,41 @@ final class Pulls {
     }
 
     private CompletionStage<Pulled> pull(
-            Order order, List<NodeId> left, List<NodeId> failed, Map<NodeId, NodeInfo> nodes) {
-        if (!targets.answers(order.target)) {
-            return CompletableFuture.failedStage(PullTargets.gone(order.target));
+            PlannedPull plan, List<NodeId> left, List<NodeId> failed, Map<NodeId, NodeInfo> nodes) {
+        if (!targets.isAvailable(plan.target)) {
+            return CompletableFuture.failedStage(PullTargets.unavailable(plan.target));
         }
         if (left.isEmpty()) {
             return CompletableFuture.failedStage(new FlareException(
                     Fault.DATA_DAMAGED,
-                    "none of the nodes " + failed + " supplied a good copy of chunk " + order.chunk.id()));
+                    "none of the nodes " + failed + " supplied a good copy of chunk " + plan.chunk.id()));
         }
         NodeId source = left.get(0);
         List<NodeId> failedToo = new ArrayList<>(failed);
         failedToo.add(source);
-        return targets.limited(order.target, pullFrom(order, nodes.get(source)))
+        return targets.withTimeout(plan.target, pullFrom(plan, nodes.get(source)))
                 .<CompletionStage<Pulled>>handle((receipt, failure) -> {
-                    if (failure == null && receipt.isOf(order.chunk)) {
+                    if (failure == null && receipt.isOf(plan.chunk)) {
                         return CompletableFuture.completedStage(new Pulled(failed));
                     }
                     LOG.warn(
                             "Failed to copy chunk {} from node {} to node {}: {}",
-                            order.chunk.id(),
+                            plan.chunk.id(),
                             source,
-                            order.target,
+                            plan.target,
                             failure == null ? "the length or checksum does not match the record" : failure.toString());
-                    return pull(order, left.subList(1, left.size()), failedToo, nodes);
+                    return pull(plan, left.subList(1, left.size()), failedToo, nodes);
                 })
                 .thenCompose(Function.identity());
     }
 
-    private static CompletionStage<CopyReceipt> pullFrom(Order order, @Nullable NodeInfo source) {
+    private static CompletionStage<CopyReceipt> pullFrom(PlannedPull plan, @Nullable NodeInfo source) {
         if (source == null) {
             return CompletableFuture.failedStage(new IllegalStateException("The source is not in the node map"));
         }
-        return order.node.pull(
-                order.chunk.id(),
+        return plan.node.pull(
+                plan.chunk.id(),
                 new DataNode.PullRequest(
-                        source.uuid(), source.url(), order.chunk.length(), order.chunk.crc32c(), order.generation));
+                        source.uuid(), source.url(), plan.chunk.length(), plan.chunk.crc32c(), plan.generation));
     }
 }

@@ -48,12 +48,12 @@ public final class RebalanceWorker implements Worker {
      */
     public record Conditions(Predicate<NodeId> usable, LongSupplier evacuated) {}
 
-    private final BlockingMetadata ask;
+    private final BlockingMetadata metadata;
     private final Copier copier;
-    private final Conditions sight;
+    private final Conditions conditions;
     private final RepairSettings settings;
     private final long term;
-    private final WalkBackoff<Set<NodeId>> rest;
+    private final WalkBackoff<Set<NodeId>> backoff;
 
     private final LongSupplier nanoTime;
 
@@ -74,21 +74,21 @@ public final class RebalanceWorker implements Worker {
     private String note = "";
 
     public RebalanceWorker(
-            BlockingMetadata ask,
+            BlockingMetadata metadata,
             Copier copier,
-            Conditions sight,
+            Conditions conditions,
             RepairSettings settings,
             LongSupplier nanoTime,
             long term) {
-        this.ask = ask;
+        this.metadata = metadata;
         this.copier = copier;
-        this.sight = sight;
+        this.conditions = conditions;
         this.settings = settings;
         this.term = term;
         this.nanoTime = nanoTime;
         this.stuckSinceNanos = nanoTime.getAsLong();
         this.nextReturnNanos = stuckSinceNanos;
-        this.rest = new WalkBackoff<>(settings.interval().multipliedBy(BLOCKED_INTERVALS), nanoTime);
+        this.backoff = new WalkBackoff<>(settings.interval().multipliedBy(BLOCKED_INTERVALS), nanoTime);
     }
 
     @Override
@@ -98,13 +98,13 @@ public final class RebalanceWorker implements Worker {
 
     @Override
     public Step step() {
-        Query.WorkerState standing = ask.read(new Query.GetWorker(name()));
-        Optional<Strategy> strategy = Rebalance.strategy(ask.read(new Query.GetCluster()));
-        List<Query.NodeUsage> usages = ask.read(new Query.ListNodes());
+        Query.WorkerState stored = metadata.read(new Query.GetWorker(name()));
+        Optional<Strategy> strategy = Rebalance.strategy(metadata.read(new Query.GetCluster()));
+        List<Query.NodeUsage> usages = metadata.read(new Query.ListNodes());
         if (strategy.isEmpty()) {
             return idle("");
         }
-        if (standing.paused()) {
+        if (stored.paused()) {
             return idle("canceled; run 'flare rebalance start' to continue");
         }
         List<Query.NodeUsage> leaving = usages.stream()
@@ -114,35 +114,35 @@ public final class RebalanceWorker implements Worker {
             NodeInfo node = leaving.get(0).node();
             return idle("waiting until node " + node.id() + ", which is " + node.state() + ", has no copies left");
         }
-        long returnsNow = ReturnWatch.returns(ask);
-        boolean onlyReturns = Rebalance.isBalanced(standing, returns) && nanoTime.getAsLong() - nextReturnNanos < 0;
-        if (Rebalance.isBalanced(standing, returnsNow) || onlyReturns) {
+        long returnsNow = ReturnWatch.returns(metadata);
+        boolean onlyReturns = Rebalance.isBalanced(stored, returns) && nanoTime.getAsLong() - nextReturnNanos < 0;
+        if (Rebalance.isBalanced(stored, returnsNow) || onlyReturns) {
             left = 0;
             return idle("");
         }
-        Set<NodeId> takers = usages.stream()
+        Set<NodeId> usableNodes = usages.stream()
                 .map(usage -> usage.node().id())
-                .filter(sight.usable())
+                .filter(conditions.usable())
                 .collect(Collectors.toSet());
-        long wanted = Rebalance.wanted(standing);
+        long wanted = Rebalance.wanted(stored);
         if (walkedFor != wanted) {
             // Save before scanning, so that a node change during the scan counts as a new request.
             save(Map.of(Rebalance.WALKED, wanted));
             walkedFor = wanted;
             beginWalk();
-        } else if (rest.lasts(takers)) {
+        } else if (backoff.isActive(usableNodes)) {
             return new Step.Idle(settings.interval());
         }
         if (after.isEmpty()) {
             // Nodes that return during this scan are left to the next one, or flapping nodes would make it endless.
             returns = returnsNow;
-            rest.walkBegins(takers);
+            backoff.startWalk(usableNodes);
         }
         if (!leaving.isEmpty()) {
             blocked = "node " + leaving.get(0).node().id() + " still has copies that cannot be moved now";
         }
-        RebalancePlan plan = Rebalance.plan(strategy.get(), usages, takers::contains);
-        long bytes = rest.working(() -> walk(plan, usages));
+        RebalancePlan plan = Rebalance.plan(strategy.get(), usages, usableNodes::contains);
+        long bytes = backoff.timed(() -> walk(plan, usages));
         return atEnd ? endWalk(plan, bytes) : new Step.Busy(bytes);
     }
 
@@ -153,14 +153,14 @@ public final class RebalanceWorker implements Worker {
     private boolean areStuck(List<Query.NodeUsage> leaving, List<Query.NodeUsage> all) {
         long now = nanoTime.getAsLong();
         long before = evacuated;
-        evacuated = sight.evacuated().getAsLong();
+        evacuated = conditions.evacuated().getAsLong();
         long lost = leaving.stream()
                 .filter(usage -> usage.node().state() == NodeState.LOST)
                 .count();
         long members = all.stream()
                 .filter(usage -> usage.node().state() != NodeState.REMOVED)
                 .count();
-        if (leaving.isEmpty() || evacuated != before || HealWorker.isMistake(lost, members)) {
+        if (leaving.isEmpty() || evacuated != before || HealWorker.exceedsLostLimit(lost, members)) {
             stuckSinceNanos = now;
         }
         return leaving.isEmpty()
@@ -168,12 +168,12 @@ public final class RebalanceWorker implements Worker {
     }
 
     private void save(Map<String, Long> numbers) {
-        ask.submit(new Command.SaveCursor(name(), new WorkerCursor("", numbers), term));
+        metadata.submit(new Command.SaveCursor(name(), new WorkerCursor("", numbers), term));
     }
 
-    private Step idle(String why) {
+    private Step idle(String reason) {
         walkedFor = 0;
-        note = why;
+        note = reason;
         return new Step.Idle(settings.interval());
     }
 
@@ -186,18 +186,18 @@ public final class RebalanceWorker implements Worker {
     /** Scans one page and returns the bytes moved. */
     private long walk(RebalancePlan plan, List<Query.NodeUsage> usages) {
         atEnd = false;
-        List<ChunkRecord> page = ask.read(new Query.ScanChunks(after, settings.batch()));
+        List<ChunkRecord> page = metadata.read(new Query.ScanChunks(after, settings.batch()));
         left = plan.surplusCopies(
                 usages.stream().mapToLong(Query.NodeUsage::copies).sum());
         List<Move> moves = new ArrayList<>();
-        StepBudget portion = new StepBudget(settings);
+        StepBudget budget = new StepBudget(settings);
         for (ChunkRecord chunk : page) {
             after = Optional.of(chunk.id());
             plan.move(chunk).ifPresent(move -> {
                 moves.add(move);
-                portion.add(chunk);
+                budget.add(chunk);
             });
-            if (portion.isFull()) {
+            if (budget.isFull()) {
                 // Leave the rest of the page to the next step, so that the rate limit applies.
                 return move(moves, usages);
             }
@@ -210,19 +210,19 @@ public final class RebalanceWorker implements Worker {
         boolean moved = movedInWalk > 0;
         // Back off if a move failed, because each immediate retry could cost a full copy.
         String obstacle = blocked.isEmpty() && !moved
-                ? plan.obstacle(ReturnWatch.awaited(ask)).orElse("")
+                ? plan.obstacle(ReturnWatch.awaited(metadata)).orElse("")
                 : blocked;
         beginWalk();
         if (!obstacle.isEmpty()) {
             note = obstacle;
-            rest.begin(!moved);
+            backoff.begin(!moved);
             return new Step.Idle(settings.interval());
         }
         if (moved) {
             return new Step.Busy(bytes);
         }
         nextReturnNanos = nanoTime.getAsLong()
-                + rest.worked().multipliedBy(WalkBackoff.TIMES_WORKED).toNanos();
+                + backoff.worked().multipliedBy(WalkBackoff.DURATION_FACTOR).toNanos();
         save(Map.of(Rebalance.WALKED, walkedFor, Rebalance.BALANCED, walkedFor, Rebalance.RETURNS, returns));
         left = 0;
         return idle("");
@@ -240,19 +240,19 @@ public final class RebalanceWorker implements Worker {
         }
         long bytes = 0;
         note = "";
-        List<CopyRemoval.Spare> replaced = new ArrayList<>();
+        List<CopyRemoval.RedundantCopy> replaced = new ArrayList<>();
         for (Copier.Result result : copy(targets, nodes)) {
-            Optional<CopyRemoval.Spare> old =
-                    Optional.ofNullable(sources.get(result.chunk())).flatMap(result::spare);
+            Optional<CopyRemoval.RedundantCopy> old =
+                    Optional.ofNullable(sources.get(result.chunk())).flatMap(result::replacedCopy);
             old.ifPresent(replaced::add);
-            if (result.made()) {
+            if (result.succeeded()) {
                 bytes += result.chunk().length();
             }
             if (old.isEmpty()) {
                 // If a copy was created anyway, the chunk has one too many, and healing decides which to drop.
-                blocked = result.made()
+                blocked = result.succeeded()
                         ? "chunk " + result.chunk().id() + " could not be read on nodes " + result.failed()
-                        : result.why();
+                        : result.reason();
                 note = blocked;
             }
         }
@@ -273,7 +273,7 @@ public final class RebalanceWorker implements Worker {
     }
 
     @Override
-    public Tally tally() {
-        return new Tally(done, left, note, Optional.empty());
+    public Stats tally() {
+        return new Stats(done, left, note, Optional.empty());
     }
 }

@@ -25,34 +25,34 @@ public final class ReturnWatch implements Worker {
     static final String NAME = "return-watch";
 
     private static final String RETURNS = "returns";
-    private static final int MOST_AWAY = 500;
+    private static final int MAX_TRACKED_NODES = 500;
 
     /** The coordinator's view of the nodes. Both predicates are false for a node that was not probed yet. */
-    public record NodeChecks(Predicate<NodeId> usable, Predicate<NodeId> away) {}
+    public record NodeChecks(Predicate<NodeId> usable, Predicate<NodeId> unusable) {}
 
-    private final BlockingMetadata ask;
-    private final NodeChecks sight;
+    private final BlockingMetadata metadata;
+    private final NodeChecks checks;
     private final Duration interval;
     private final long term;
 
-    public ReturnWatch(BlockingMetadata ask, NodeChecks sight, Duration interval, long term) {
-        this.ask = ask;
-        this.sight = sight;
+    public ReturnWatch(BlockingMetadata metadata, NodeChecks checks, Duration interval, long term) {
+        this.metadata = metadata;
+        this.checks = checks;
         this.interval = interval;
         this.term = term;
     }
 
-    static long returns(BlockingMetadata ask) {
-        return returns(ask.read(new Query.GetWorker(NAME)));
+    static long returns(BlockingMetadata metadata) {
+        return returns(metadata.read(new Query.GetWorker(NAME)));
     }
 
-    static long returns(Query.WorkerState standing) {
-        return standing.cursor().number(RETURNS);
+    static long returns(Query.WorkerState stored) {
+        return stored.cursor().number(RETURNS);
     }
 
     /** Returns a predicate for the nodes that are recorded as unusable, whose return will be counted. */
-    static Predicate<NodeId> awaited(BlockingMetadata ask) {
-        Set<String> away = away(ask.read(new Query.GetWorker(NAME)));
+    static Predicate<NodeId> awaited(BlockingMetadata metadata) {
+        Set<String> away = away(metadata.read(new Query.GetWorker(NAME)));
         return node -> away.contains(node.toString());
     }
 
@@ -63,41 +63,41 @@ public final class ReturnWatch implements Worker {
 
     @Override
     public Step step() {
-        List<NodeId> active = ask.read(new Query.ListNodes()).stream()
+        List<NodeId> active = metadata.read(new Query.ListNodes()).stream()
                 .filter(usage -> usage.node().state() == NodeState.ACTIVE)
                 .map(usage -> usage.node().id())
                 .toList();
-        Query.WorkerState standing = ask.read(new Query.GetWorker(NAME));
-        Set<String> before = away(standing);
+        Query.WorkerState stored = metadata.read(new Query.GetWorker(NAME));
+        Set<String> before = away(stored);
         Set<String> away = new TreeSet<>();
         boolean isBack = false;
         for (NodeId node : active) {
             boolean wasAway = before.contains(node.toString());
-            if (sight.usable.test(node)) {
+            if (checks.usable.test(node)) {
                 isBack |= wasAway;
-            } else if (wasAway || sight.away.test(node)) {
+            } else if (wasAway || checks.unusable.test(node)) {
                 // A node that has not been probed yet keeps its recorded state.
                 away.add(node.toString());
             }
         }
         // The size of a cursor is limited, and no ordinary outage affects more nodes than this.
-        away = away.stream().limit(MOST_AWAY).collect(Collectors.toCollection(TreeSet::new));
+        away = away.stream().limit(MAX_TRACKED_NODES).collect(Collectors.toCollection(TreeSet::new));
         if (isBack || !away.equals(before)) {
             WorkerCursor cursor =
-                    new WorkerCursor(String.join(" ", away), Map.of(RETURNS, returns(standing) + (isBack ? 1 : 0)));
-            ask.submit(new Command.SaveCursor(NAME, cursor, term));
+                    new WorkerCursor(String.join(" ", away), Map.of(RETURNS, returns(stored) + (isBack ? 1 : 0)));
+            metadata.submit(new Command.SaveCursor(NAME, cursor, term));
         }
         return new Step.Idle(interval);
     }
 
     /** Returns the ids of the unusable nodes, which are stored in the cursor's position. */
-    private static Set<String> away(Query.WorkerState standing) {
-        String position = standing.cursor().position();
+    private static Set<String> away(Query.WorkerState stored) {
+        String position = stored.cursor().position();
         return position.isEmpty() ? Set.of() : Set.of(position.split(" ", -1));
     }
 
     @Override
-    public Tally tally() {
-        return new Tally(0, 0, "", Optional.empty());
+    public Stats tally() {
+        return new Stats(0, 0, "", Optional.empty());
     }
 }

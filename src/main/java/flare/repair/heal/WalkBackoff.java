@@ -14,28 +14,28 @@ import java.util.function.Supplier;
  */
 final class WalkBackoff<N> {
 
-    static final int TIMES_WORKED = 4;
+    static final int DURATION_FACTOR = 4;
 
-    private final Duration least;
+    private final Duration minimum;
     private final LongSupplier nanoTime;
     private Optional<N> begunWith = Optional.empty();
     private long workedNanos;
     private long untilNanos;
 
-    WalkBackoff(Duration least, LongSupplier nanoTime) {
-        this.least = least;
+    WalkBackoff(Duration minimum, LongSupplier nanoTime) {
+        this.minimum = minimum;
         this.nanoTime = nanoTime;
     }
 
     /** Records the start of a scan and clears any remaining backoff. */
-    void walkBegins(N nodes) {
+    void startWalk(N nodes) {
         begunWith = Optional.of(nodes);
         workedNanos = 0;
         untilNanos = nanoTime.getAsLong();
     }
 
     /** Runs part of the scan and adds its duration to the scan's total. */
-    <T> T working(Supplier<T> part) {
+    <T> T timed(Supplier<T> part) {
         long began = nanoTime.getAsLong();
         T done = part.get();
         workedNanos += nanoTime.getAsLong() - began;
@@ -43,18 +43,18 @@ final class WalkBackoff<N> {
     }
 
     /** Starts the backoff after a scan that left work undone. */
-    void begin(boolean inVain) {
-        long nanos = inVain ? TIMES_WORKED * workedNanos : 0;
-        untilNanos = nanoTime.getAsLong() + Math.max(nanos, least.toNanos());
+    void begin(boolean noProgress) {
+        long nanos = noProgress ? DURATION_FACTOR * workedNanos : 0;
+        untilNanos = nanoTime.getAsLong() + Math.max(nanos, minimum.toNanos());
     }
 
     /** Returns true if the backoff is still running and the nodes have not changed since the scan started. */
-    boolean lasts(N nodes) {
-        return lasts(nodes::equals);
+    boolean isActive(N nodes) {
+        return isActive(nodes::equals);
     }
 
     /** @param asGood tests whether the state at the start of the scan was at least as good as the current one */
-    boolean lasts(Predicate<N> asGood) {
+    boolean isActive(Predicate<N> asGood) {
         return nanoTime.getAsLong() - untilNanos < 0 && begunWith.filter(asGood).isPresent();
     }
 

@@ -30,7 +30,7 @@ final class DefaultZone {
         List<NodeInfo> others =
                 nodes.stream().filter(node -> node.state() != NodeState.REMOVED).toList();
         // Use the most common zone, because a node may have moved to this machine and kept its old zone.
-        Map<String, Long> neighbours = others.stream()
+        Map<String, Long> neighbors = others.stream()
                 .filter(node -> Machine.of(node.url()).equals(machine))
                 .collect(Collectors.groupingBy(NodeInfo::zone, Collectors.counting()));
         long machinesWithout = others.stream()
@@ -38,7 +38,7 @@ final class DefaultZone {
                 .map(node -> Machine.of(node.url()))
                 .distinct()
                 .count();
-        return neighbours.entrySet().stream()
+        return neighbors.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
                 .orElse(machinesWithout > 1 ? NONE : machine.host());

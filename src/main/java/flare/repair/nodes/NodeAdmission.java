@@ -40,24 +40,24 @@ public final class NodeAdmission {
         CompletableFuture<List<NodeInfo>> nodes = metadata.read(new Query.ListNodes())
                 .thenApply(usages -> usages.stream().map(Query.NodeUsage::node).toList())
                 .toCompletableFuture();
-        CompletableFuture<NodeHealth> asked = identify.apply(url)
+        CompletableFuture<NodeHealth> identified = identify.apply(url)
                 .handle((health, failure) -> {
                     if (failure != null) {
-                        throw noAnswer(url, failure);
+                        throw unreachable(url, failure);
                     }
                     return health;
                 })
                 .toCompletableFuture();
-        return CompletableFuture.allOf(cluster, nodes, asked).thenCompose(all -> {
-            NodeHealth health = asked.join();
-            refuseForeign(url, health, cluster.join().map(ClusterState::clusterId));
-            refuseKnown(url, health, nodes.join());
-            String place = zone.isEmpty() ? DefaultZone.of(url, nodes.join()) : zone;
-            return CommitLimit.submitAdmin(metadata, new Command.AddNode(health.uuid(), url, place, weight));
+        return CompletableFuture.allOf(cluster, nodes, identified).thenCompose(all -> {
+            NodeHealth health = identified.join();
+            rejectForeignNode(url, health, cluster.join().map(ClusterState::clusterId));
+            rejectRegisteredNode(url, health, nodes.join());
+            String effectiveZone = zone.isEmpty() ? DefaultZone.of(url, nodes.join()) : zone;
+            return CommitLimit.submitAdmin(metadata, new Command.AddNode(health.uuid(), url, effectiveZone, weight));
         });
     }
 
-    private static FlareException noAnswer(URI url, Throwable failure) {
+    private static FlareException unreachable(URI url, Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
         return new FlareException(
                 Fault.UNAVAILABLE,
@@ -66,7 +66,7 @@ public final class NodeAdmission {
                 failure);
     }
 
-    private static void refuseForeign(URI url, NodeHealth health, Optional<UUID> cluster) {
+    private static void rejectForeignNode(URI url, NodeHealth health, Optional<UUID> cluster) {
         if (health.clusterId().isPresent() && !health.clusterId().equals(cluster)) {
             throw new FlareException(
                     Fault.CONFLICT,
@@ -75,7 +75,7 @@ public final class NodeAdmission {
         }
     }
 
-    private static void refuseKnown(URI url, NodeHealth health, List<NodeInfo> nodes) {
+    private static void rejectRegisteredNode(URI url, NodeHealth health, List<NodeInfo> nodes) {
         nodes.stream()
                 .filter(node -> node.uuid().equals(health.uuid()))
                 .findFirst()

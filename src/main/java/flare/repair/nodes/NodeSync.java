@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeSync implements Worker {
 
     /** Default weight of a new node. */
-    private static final double WEIGHT = 1.0;
+    private static final double DEFAULT_WEIGHT = 1.0;
 
     /** Receives the nodes that must not get new copies, with the reasons. Each call replaces the previous set. */
     @FunctionalInterface
@@ -53,9 +53,9 @@ public final class NodeSync implements Worker {
         void publish(Map<NodeId, String> reasons);
     }
 
-    private final BlockingMetadata ask;
-    private final Supplier<List<URI>> named;
-    private final UnaryOperator<URI> spoken;
+    private final BlockingMetadata metadata;
+    private final Supplier<List<URI>> configured;
+    private final UnaryOperator<URI> withCurrentScheme;
     private final Function<URI, CompletionStage<NodeHealth>> identify;
     private final Distrust distrust;
     private final Duration interval;
@@ -68,15 +68,15 @@ public final class NodeSync implements Worker {
     private long changes;
 
     public NodeSync(
-            BlockingMetadata ask,
-            Supplier<List<URI>> named,
-            UnaryOperator<URI> spoken,
+            BlockingMetadata metadata,
+            Supplier<List<URI>> configured,
+            UnaryOperator<URI> withCurrentScheme,
             Function<URI, CompletionStage<NodeHealth>> identify,
             Distrust distrust,
             Duration interval) {
-        this.ask = ask;
-        this.named = named;
-        this.spoken = spoken;
+        this.metadata = metadata;
+        this.configured = configured;
+        this.withCurrentScheme = withCurrentScheme;
         this.identify = identify;
         this.distrust = distrust;
         this.interval = interval;
@@ -92,16 +92,16 @@ public final class NodeSync implements Worker {
         notes.clear();
         distrusted.clear();
         Map<UUID, NodeInfo> recorded = new HashMap<>();
-        Set<URI> urls = new LinkedHashSet<>(named.get());
-        for (Query.NodeUsage usage : ask.read(new Query.ListNodes())) {
+        Set<URI> urls = new LinkedHashSet<>(configured.get());
+        for (Query.NodeUsage usage : metadata.read(new Query.ListNodes())) {
             recorded.put(usage.node().uuid(), usage.node());
             if (usage.node().state() != NodeState.REMOVED) {
-                urls.add(spoken.apply(usage.node().url()));
+                urls.add(withCurrentScheme.apply(usage.node().url()));
             }
         }
-        Optional<UUID> cluster = ask.read(new Query.GetCluster()).map(ClusterState::clusterId);
-        Map<UUID, List<Answer>> answers = probe(urls, cluster);
-        answers.forEach((uuid, at) -> reconcile(uuid, at, recorded.get(uuid)));
+        Optional<UUID> cluster = metadata.read(new Query.GetCluster()).map(ClusterState::clusterId);
+        Map<UUID, List<Response>> responsesByNode = probe(urls, cluster);
+        responsesByNode.forEach((uuid, responses) -> reconcile(uuid, responses, recorded.get(uuid)));
         noteUnreachable(recorded.values());
         distrust.publish(Map.copyOf(distrusted));
         return new Step.Idle(interval);
@@ -109,10 +109,10 @@ public final class NodeSync implements Worker {
 
     /** Reports loopback addresses in a multi-machine cluster, where nodes cannot pull copies from them. */
     private void noteUnreachable(Collection<NodeInfo> nodes) {
-        List<NodeInfo> there =
+        List<NodeInfo> members =
                 nodes.stream().filter(node -> node.state() != NodeState.REMOVED).toList();
-        if (there.stream().anyMatch(node -> !Machine.of(node.url()).isLoopback())) {
-            there.stream()
+        if (members.stream().anyMatch(node -> !Machine.of(node.url()).isLoopback())) {
+            members.stream()
                     .filter(node -> Machine.of(node.url()).isLoopback())
                     .forEach(node -> notes.add("node " + node.id() + " is registered at " + node.url()
                             + ", which other machines cannot reach; set flare.bind to an address that they "
@@ -120,7 +120,7 @@ public final class NodeSync implements Worker {
         }
     }
 
-    private record Answer(URI url, long incarnation, UUID process) {}
+    private record Response(URI url, long incarnation, UUID process) {}
 
     /**
      * The last observed start of a node.
@@ -129,30 +129,31 @@ public final class NodeSync implements Worker {
      */
     private record Start(UUID process, long incarnation, boolean restored) {}
 
-    private Map<UUID, List<Answer>> probe(Set<URI> urls, Optional<UUID> cluster) {
+    private Map<UUID, List<Response>> probe(Set<URI> urls, Optional<UUID> cluster) {
         Map<URI, CompletionStage<NodeHealth>> calls = new HashMap<>();
         urls.forEach(url -> calls.put(url, call(url)));
         // Keep the configured order, so that the first node becomes node 1.
-        Map<UUID, List<Answer>> answers = new LinkedHashMap<>();
+        Map<UUID, List<Response>> responsesByNode = new LinkedHashMap<>();
         for (URI url : urls) {
             CompletionStage<NodeHealth> call = calls.get(url);
             if (call == null) {
                 continue;
             }
             try {
-                NodeHealth health = ask.await(call);
+                NodeHealth health = metadata.await(call);
                 if (health.clusterId().isPresent() && !health.clusterId().equals(cluster)) {
                     notes.add(url + " belongs to another cluster ("
                             + health.clusterId().get() + ") and is ignored");
                     continue;
                 }
-                answers.computeIfAbsent(health.uuid(), uuid -> new ArrayList<>())
-                        .add(new Answer(url, health.incarnation(), health.process()));
+                responsesByNode
+                        .computeIfAbsent(health.uuid(), uuid -> new ArrayList<>())
+                        .add(new Response(url, health.incarnation(), health.process()));
             } catch (RuntimeException e) {
                 notes.add(url + " does not respond: " + e.getMessage());
             }
         }
-        return answers;
+        return responsesByNode;
     }
 
     /** Converts a synchronous failure, such as an invalid port, so that the other nodes are still probed. */
@@ -164,100 +165,101 @@ public final class NodeSync implements Worker {
         }
     }
 
-    private void reconcile(UUID uuid, List<Answer> at, @Nullable NodeInfo node) {
-        Answer answer = preferred(at, node);
-        Optional<Answer> twin = at.stream()
-                .filter(one -> !one.process().equals(answer.process()))
+    private void reconcile(UUID uuid, List<Response> responses, @Nullable NodeInfo node) {
+        Response response = preferred(responses, node);
+        Optional<Response> duplicate = responses.stream()
+                .filter(one -> !one.process().equals(response.process()))
                 .findFirst();
         NodeInfo known = node;
         if (known == null) {
-            if (twin.isPresent()) {
-                notes.add(duplicate(uuid, answer, twin.get()) + "; the node is not added");
+            if (duplicate.isPresent()) {
+                notes.add(duplicate(uuid, response, duplicate.get()) + "; the node is not added");
                 return;
             }
-            known = add(uuid, answer);
+            known = add(uuid, response);
         }
         if (known == null) {
             return;
         }
         if (known.state() == NodeState.REMOVED) {
-            notes.add("node " + known.id() + " at " + answer.url() + " was removed and will not be added again");
-        } else if (twin.isPresent()) {
-            distrust(known, duplicate(uuid, answer, twin.get()));
+            notes.add("node " + known.id() + " at " + response.url() + " was removed and will not be added again");
+        } else if (duplicate.isPresent()) {
+            distrust(known, duplicate(uuid, response, duplicate.get()));
         } else {
-            if (at.size() > 1) {
+            if (responses.size() > 1) {
                 notes.add("node " + known.id() + " responds at "
-                        + at.stream().map(one -> one.url().toString()).collect(Collectors.joining(" and "))
-                        + "; these are the same process, using " + answer.url());
+                        + responses.stream().map(one -> one.url().toString()).collect(Collectors.joining(" and "))
+                        + "; these are the same process, using " + response.url());
             }
-            update(known, answer);
+            update(known, response);
         }
     }
 
     /** Prefers the registered address, unless it is a loopback address and the node now also has another one. */
-    private Answer preferred(List<Answer> at, @Nullable NodeInfo node) {
-        List<Answer> found =
-                at.stream().filter(one -> !Machine.of(one.url()).isLoopback()).toList();
-        List<Answer> best = found.isEmpty() ? at : found;
+    private Response preferred(List<Response> responses, @Nullable NodeInfo node) {
+        List<Response> found = responses.stream()
+                .filter(one -> !Machine.of(one.url()).isLoopback())
+                .toList();
+        List<Response> best = found.isEmpty() ? responses : found;
         return best.stream()
-                .filter(one -> node != null && one.url().equals(spoken.apply(node.url())))
+                .filter(one -> node != null && one.url().equals(withCurrentScheme.apply(node.url())))
                 .findFirst()
                 .orElse(best.get(0));
     }
 
-    private static String duplicate(UUID uuid, Answer one, Answer other) {
+    private static String duplicate(UUID uuid, Response one, Response other) {
         return "two processes claim to be node " + uuid + ": " + one.url() + " and " + other.url();
     }
 
-    private @Nullable NodeInfo add(UUID uuid, Answer answer) {
-        String zone = DefaultZone.of(answer.url(), nodes());
-        NodeId id = ask.submit(new Command.AddNode(uuid, answer.url(), zone, WEIGHT));
+    private @Nullable NodeInfo add(UUID uuid, Response response) {
+        String zone = DefaultZone.of(response.url(), nodes());
+        NodeId id = metadata.submit(new Command.AddNode(uuid, response.url(), zone, DEFAULT_WEIGHT));
         changes++;
         return nodes().stream().filter(node -> node.id().equals(id)).findFirst().orElse(null);
     }
 
     private List<NodeInfo> nodes() {
-        return ask.read(new Query.ListNodes()).stream()
+        return metadata.read(new Query.ListNodes()).stream()
                 .map(Query.NodeUsage::node)
                 .toList();
     }
 
-    private void update(NodeInfo node, Answer answer) {
-        boolean restored = answer.incarnation() < node.incarnation() || isRestored(node, answer);
+    private void update(NodeInfo node, Response response) {
+        boolean restored = response.incarnation() < node.incarnation() || isRestored(node, response);
         if (node.state() != NodeState.LOST) {
             heldBack.remove(node.id());
         }
         if (restored) {
-            restored(node, answer);
-        } else if (answer.incarnation() > node.incarnation()) {
+            handleRestoredDisk(node, response);
+        } else if (response.incarnation() > node.incarnation()) {
             try {
-                ask.submit(new Command.UpdateNode(node.id(), answer.url(), answer.incarnation()));
+                metadata.submit(new Command.UpdateNode(node.id(), response.url(), response.incarnation()));
                 changes++;
             } catch (FlareException e) {
                 notes.add("cannot update the record of node " + node.id() + ": " + e.getMessage());
             }
-        } else if (!answer.url().equals(node.url())) {
+        } else if (!response.url().equals(node.url())) {
             // A node that moves is restarted. The same incarnation at another address is only an alias.
-            notes.add("node " + node.id() + " responds at " + answer.url() + " but not at its registered address "
+            notes.add("node " + node.id() + " responds at " + response.url() + " but not at its registered address "
                     + node.url() + "; restart it to register the new address");
         }
-        starts.put(node.id(), new Start(answer.process(), answer.incarnation(), restored));
+        starts.put(node.id(), new Start(response.process(), response.incarnation(), restored));
     }
 
     /** Compares with the last start seen here, because another process may already have recorded this start. */
-    private boolean isRestored(NodeInfo node, Answer answer) {
+    private boolean isRestored(NodeInfo node, Response response) {
         Start before = starts.get(node.id());
         return before != null
-                && (before.process.equals(answer.process())
+                && (before.process.equals(response.process())
                         // The flag is cleared once an operator sets the node ACTIVE.
                         ? before.restored && node.state() != NodeState.ACTIVE
-                        : answer.incarnation() <= before.incarnation);
+                        : response.incarnation() <= before.incarnation);
     }
 
-    private void restored(NodeInfo node, Answer answer) {
+    private void handleRestoredDisk(NodeInfo node, Response response) {
         distrust(
                 node,
-                "restored disk: the node started with incarnation " + answer.incarnation() + ", but incarnation "
+                "restored disk: the node started with incarnation " + response.incarnation() + ", but incarnation "
                         + node.incarnation() + " was already recorded");
         // Read the state again, because an operator may have changed it during the probes.
         NodeState state = nodes().stream()
@@ -267,11 +269,11 @@ public final class NodeSync implements Worker {
                 .orElse(node.state());
         if (state == NodeState.ACTIVE) {
             // Later restarts will raise the incarnation past the record, but DRAINING lasts until an operator acts.
-            ask.submit(new Command.SetNodeState(node.id(), NodeState.DRAINING));
+            metadata.submit(new Command.SetNodeState(node.id(), NodeState.DRAINING));
             changes++;
         } else if (state == NodeState.LOST && !heldBack.contains(node.id())) {
             // Mark it as an operator would, or a few restarts would reactivate it with copies that it doesn't have.
-            ask.submit(new Command.MarkLost(node.id(), OptionalLong.empty()));
+            metadata.submit(new Command.MarkLost(node.id(), OptionalLong.empty()));
             heldBack.add(node.id());
             changes++;
         }
@@ -282,11 +284,11 @@ public final class NodeSync implements Worker {
     }
 
     @Override
-    public Tally tally() {
+    public Stats tally() {
         Optional<String> alarm = distrusted.entrySet().stream()
                 .map(entry -> "node " + entry.getKey() + ": " + entry.getValue())
                 .sorted()
                 .reduce((a, b) -> a + "; " + b);
-        return new Tally(changes, 0, String.join("; ", notes), alarm);
+        return new Stats(changes, 0, String.join("; ", notes), alarm);
     }
 }

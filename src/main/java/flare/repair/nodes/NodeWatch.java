@@ -39,32 +39,32 @@ public final class NodeWatch implements Worker {
     private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
 
     /** A gap between checks of more than the timeout divided by this means that this process was paused. */
-    private static final int BLIND_PART = 3;
+    private static final int PAUSE_DIVISOR = 3;
 
-    private static final int LOOKS_A_LIMIT = 10;
+    private static final int POLLS_PER_TIMEOUT = 10;
 
     /**
      * This process's view of the nodes.
      *
-     * @param answers true if the expected node responds, even if its disk has failed
+     * @param responding true if the expected node responds, even if its disk has failed
      * @param diskFailed true if the node responds and reports a failed disk
      * @param healthy true if the node is healthy, regardless of its state
      * @param trusted true if the node's identity is not in doubt
      */
     public record NodeChecks(
-            Predicate<NodeId> answers,
+            Predicate<NodeId> responding,
             Predicate<NodeId> diskFailed,
             Predicate<NodeId> healthy,
             Predicate<NodeId> trusted) {}
 
-    private record Answering(long incarnation, long sinceNanos) {}
+    private record Responding(long incarnation, long sinceNanos) {}
 
-    private final BlockingMetadata ask;
-    private final NodeChecks sight;
+    private final BlockingMetadata metadata;
+    private final NodeChecks checks;
     private final long lostAfterNanos;
     private final long drainAfterNanos;
     private final long returnAfterNanos;
-    private final Duration look;
+    private final Duration pollInterval;
     private final LongSupplier nanoTime;
     private final long term;
 
@@ -73,37 +73,37 @@ public final class NodeWatch implements Worker {
     /** The time since which each ACTIVE node has continuously reported a failed disk. */
     private Map<NodeId, Long> failedSinceNanos = new TreeMap<>();
     /** LOST nodes that respond again. */
-    private Map<NodeId, Answering> answering = new HashMap<>();
+    private Map<NodeId, Responding> responding = new HashMap<>();
     /** The reasons why responding LOST nodes were not reactivated. */
-    private final Map<NodeId, String> kept = new TreeMap<>();
+    private final Map<NodeId, String> reactivationErrors = new TreeMap<>();
 
-    private final List<String> refusals = new ArrayList<>();
+    private final List<String> rejections = new ArrayList<>();
     private final Map<NodeId, Long> silentNanos = new TreeMap<>();
     private long members;
-    private long away;
-    private Optional<String> aloneNote = Optional.empty();
-    private long lastLookNanos;
-    private long inCompanyNanos;
+    private long outOfService;
+    private Optional<String> partitionNote = Optional.empty();
+    private long lastCheckNanos;
+    private long lastConnectedNanos;
     private long done;
 
     public NodeWatch(
-            BlockingMetadata ask, NodeChecks sight, RepairSettings settings, LongSupplier nanoTime, long term) {
-        this.ask = ask;
-        this.sight = sight;
+            BlockingMetadata metadata, NodeChecks checks, RepairSettings settings, LongSupplier nanoTime, long term) {
+        this.metadata = metadata;
+        this.checks = checks;
         this.lostAfterNanos = settings.lostAfter().toNanos();
         this.drainAfterNanos = settings.drainAfter().toNanos();
         this.returnAfterNanos = settings.returnAfter().toNanos();
-        this.look = Stream.of(
+        this.pollInterval = Stream.of(
                         settings.interval(),
-                        settings.lostAfter().dividedBy(LOOKS_A_LIMIT),
-                        settings.drainAfter().dividedBy(LOOKS_A_LIMIT),
-                        settings.returnAfter().dividedBy(LOOKS_A_LIMIT))
+                        settings.lostAfter().dividedBy(POLLS_PER_TIMEOUT),
+                        settings.drainAfter().dividedBy(POLLS_PER_TIMEOUT),
+                        settings.returnAfter().dividedBy(POLLS_PER_TIMEOUT))
                 .min(Duration::compareTo)
                 .orElseThrow();
         this.nanoTime = nanoTime;
         this.term = term;
-        this.lastLookNanos = nanoTime.getAsLong();
-        this.inCompanyNanos = lastLookNanos;
+        this.lastCheckNanos = nanoTime.getAsLong();
+        this.lastConnectedNanos = lastCheckNanos;
     }
 
     @Override
@@ -113,19 +113,19 @@ public final class NodeWatch implements Worker {
 
     @Override
     public Step step() {
-        List<Query.NodeUsage> usages = ask.read(new Query.ListNodes());
+        List<Query.NodeUsage> usages = metadata.read(new Query.ListNodes());
         List<NodeInfo> nodes = usages.stream().map(Query.NodeUsage::node).toList();
         long now = nanoTime.getAsLong();
-        long unseenNanos = now - lastLookNanos;
-        lastLookNanos = now;
+        long unseenNanos = now - lastCheckNanos;
+        lastCheckNanos = now;
         members =
                 nodes.stream().filter(node -> node.state() != NodeState.REMOVED).count();
-        away = usages.stream().filter(this::isAway).count();
-        refusals.clear();
-        markSilent(in(NodeState.ACTIVE, nodes), now, unseenNanos > lostAfterNanos / BLIND_PART);
-        drainFailed(in(NodeState.ACTIVE, nodes), now, unseenNanos > drainAfterNanos / BLIND_PART);
-        takeBack(in(NodeState.LOST, nodes), now, unseenNanos > returnAfterNanos / BLIND_PART);
-        return new Step.Idle(look);
+        outOfService = usages.stream().filter(this::isOutOfService).count();
+        rejections.clear();
+        markSilent(in(NodeState.ACTIVE, nodes), now, unseenNanos > lostAfterNanos / PAUSE_DIVISOR);
+        drainFailed(in(NodeState.ACTIVE, nodes), now, unseenNanos > drainAfterNanos / PAUSE_DIVISOR);
+        reactivate(in(NodeState.LOST, nodes), now, unseenNanos > returnAfterNanos / PAUSE_DIVISOR);
+        return new Step.Idle(pollInterval);
     }
 
     private static List<NodeInfo> in(NodeState state, List<NodeInfo> nodes) {
@@ -133,30 +133,30 @@ public final class NodeWatch implements Worker {
     }
 
     /** A draining node is out of service only while it has copies. After that, another node may be drained. */
-    private boolean isAway(Query.NodeUsage usage) {
+    private boolean isOutOfService(Query.NodeUsage usage) {
         NodeInfo node = usage.node();
         return node.state() == NodeState.LOST
                 || (node.state() == NodeState.DRAINING
                         && usage.copies() > 0
-                        && !sight.healthy().test(node.id()));
+                        && !checks.healthy().test(node.id()));
     }
 
-    private void markSilent(List<NodeInfo> active, long now, boolean wasStopped) {
+    private void markSilent(List<NodeInfo> active, long now, boolean wasPaused) {
         silentNanos.clear();
         List<NodeId> silent = active.stream()
                 .map(NodeInfo::id)
-                .filter(node -> !sight.answers().test(node))
+                .filter(node -> !checks.responding().test(node))
                 .toList();
-        boolean alone = 2 * silent.size() > active.size();
-        inCompanyNanos = alone ? inCompanyNanos : now;
-        aloneNote = alone
+        boolean partitioned = 2 * silent.size() > active.size();
+        lastConnectedNanos = partitioned ? lastConnectedNanos : now;
+        partitionNote = partitioned
                 ? Optional.of(silent.size() + " of " + active.size()
                         + " nodes do not respond, which suggests a network partition; no node is marked LOST")
                 : Optional.empty();
         Map<NodeId, Long> latest = new HashMap<>();
         for (NodeInfo node : active) {
             Long before = seenNanos.get(node.id());
-            boolean seen = wasStopped || alone || !silent.contains(node.id());
+            boolean seen = wasPaused || partitioned || !silent.contains(node.id());
             latest.put(node.id(), before == null || seen ? Long.valueOf(now) : before);
         }
         seenNanos = latest;
@@ -164,14 +164,14 @@ public final class NodeWatch implements Worker {
             long silentFor = now - latest.getOrDefault(node, now);
             silentNanos.put(node, silentFor);
             if (silentFor > lostAfterNanos) {
-                mark(node, Duration.ofNanos(silentFor));
+                markLost(node, Duration.ofNanos(silentFor));
             }
         }
     }
 
-    private void mark(NodeId node, Duration silentFor) {
-        String refused = "node " + node + " does not respond but was not marked LOST: ";
-        if (leaves(new Command.MarkLost(node, OptionalLong.of(term)), refused)) {
+    private void markLost(NodeId node, Duration silentFor) {
+        String rejectionPrefix = "node " + node + " does not respond but was not marked LOST: ";
+        if (takeOutOfService(new Command.MarkLost(node, OptionalLong.of(term)), rejectionPrefix)) {
             LOG.warn(
                     "Marked node {} LOST after no response for {}. Its copies will be rebuilt on other nodes.",
                     node,
@@ -180,11 +180,11 @@ public final class NodeWatch implements Worker {
         }
     }
 
-    private void drainFailed(List<NodeInfo> active, long now, boolean wasStopped) {
-        Map<NodeId, Long> before = wasStopped ? Map.of() : failedSinceNanos;
+    private void drainFailed(List<NodeInfo> active, long now, boolean wasPaused) {
+        Map<NodeId, Long> before = wasPaused ? Map.of() : failedSinceNanos;
         failedSinceNanos = new TreeMap<>();
         for (NodeInfo node : active) {
-            if (!sight.diskFailed().test(node.id())) {
+            if (!checks.diskFailed().test(node.id())) {
                 continue;
             }
             long since = before.getOrDefault(node.id(), now);
@@ -195,10 +195,10 @@ public final class NodeWatch implements Worker {
     }
 
     private boolean drain(NodeId node, Duration failedFor) {
-        String refused = "the disk of node " + node
+        String rejectionPrefix = "the disk of node " + node
                 + " has failed, but its copies will not be rebuilt until you run 'flare node drain " + node + "': ";
-        Command<Command.Done> order = new Command.DrainNode(node, term);
-        boolean drained = leaves(order, refused);
+        Command<Command.Done> command = new Command.DrainNode(node, term);
+        boolean drained = takeOutOfService(command, rejectionPrefix);
         if (drained) {
             LOG.warn(
                     "Marked node {} DRAINING after it reported a failed disk for {}. Its copies will be "
@@ -210,75 +210,75 @@ public final class NodeWatch implements Worker {
     }
 
     /** Submits a command that takes a node out of service. Returns true if it was applied. */
-    private boolean leaves(Command<Command.Done> order, String refused) {
-        if (3 * (away + 1) > members) {
-            refusals.add(refused + (away + 1) + " of " + members
+    private boolean takeOutOfService(Command<Command.Done> command, String rejectionPrefix) {
+        if (3 * (outOfService + 1) > members) {
+            rejections.add(rejectionPrefix + (outOfService + 1) + " of " + members
                     + " nodes would be out of service, and more than a third suggests a mistake or a network failure");
             return false;
         }
         try {
-            ask.submit(order);
+            metadata.submit(command);
         } catch (FlareException e) {
             if (e.fault() != Fault.CONFLICT && e.fault() != Fault.NOT_IMPLEMENTED) {
                 throw e;
             }
-            refusals.add(refused + e.getMessage());
+            rejections.add(rejectionPrefix + e.getMessage());
             return false;
         }
-        away++;
+        outOfService++;
         done++;
         return true;
     }
 
-    private void takeBack(List<NodeInfo> lost, long now, boolean wasStopped) {
-        Map<NodeId, Answering> latest = new HashMap<>();
+    private void reactivate(List<NodeInfo> lost, long now, boolean wasPaused) {
+        Map<NodeId, Responding> latest = new HashMap<>();
         for (NodeInfo node : lost) {
-            if (!sight.healthy().test(node.id()) || !sight.trusted().test(node.id())) {
+            if (!checks.healthy().test(node.id()) || !checks.trusted().test(node.id())) {
                 continue;
             }
-            Answering before = answering.get(node.id());
-            Answering since = before == null || wasStopped || before.incarnation != node.incarnation()
-                    ? new Answering(node.incarnation(), now)
+            Responding before = responding.get(node.id());
+            Responding since = before == null || wasPaused || before.incarnation != node.incarnation()
+                    ? new Responding(node.incarnation(), now)
                     : before;
             if (now - since.sinceNanos > returnAfterNanos) {
-                takeBack(node);
+                reactivate(node);
                 // If the command is rejected, wait a full period before retrying, because each try is a log entry.
-                since = new Answering(node.incarnation(), now);
+                since = new Responding(node.incarnation(), now);
             }
             latest.put(node.id(), since);
         }
-        answering = latest;
-        kept.keySet().retainAll(latest.keySet());
+        responding = latest;
+        reactivationErrors.keySet().retainAll(latest.keySet());
     }
 
-    private void takeBack(NodeInfo node) {
+    private void reactivate(NodeInfo node) {
         try {
-            ask.submit(new Command.ReturnNode(node.id(), node.incarnation(), term));
+            metadata.submit(new Command.ReturnNode(node.id(), node.incarnation(), term));
             LOG.info("Node {} is responding again and is now ACTIVE", node.id());
-            kept.remove(node.id());
+            reactivationErrors.remove(node.id());
             done++;
         } catch (FlareException e) {
             if (e.fault() != Fault.CONFLICT) {
                 throw e;
             }
-            kept.put(node.id(), e.getMessage());
+            reactivationErrors.put(node.id(), e.getMessage());
         }
     }
 
     @Override
-    public Tally tally() {
+    public Stats tally() {
         List<String> notes = new ArrayList<>();
-        aloneNote.ifPresent(notes::add);
+        partitionNote.ifPresent(notes::add);
         silentNanos.forEach((node, nanos) -> notes.add("node " + node + " has not responded for "
                 + Duration.ofNanos(nanos).toSeconds() + " s"));
         failedSinceNanos.forEach((node, since) -> notes.add("node " + node + " has reported a failed disk for "
-                + Duration.ofNanos(lastLookNanos - since).toSeconds() + " s"));
-        notes.addAll(kept.values());
-        List<String> alarms = new ArrayList<>(refusals);
-        aloneNote
-                .filter(note -> lastLookNanos - inCompanyNanos > lostAfterNanos)
+                + Duration.ofNanos(lastCheckNanos - since).toSeconds() + " s"));
+        notes.addAll(reactivationErrors.values());
+        List<String> alarms = new ArrayList<>(rejections);
+        partitionNote
+                .filter(note -> lastCheckNanos - lastConnectedNanos > lostAfterNanos)
                 .ifPresent(alarms::add);
-        return new Tally(
+        return new Stats(
                 done,
                 silentNanos.size() + failedSinceNanos.size(),
                 String.join("; ", notes),

@@ -44,7 +44,7 @@ class ReclaimWorkerTest {
         assertThat(world.node(2).copies).isEmpty();
         assertThat(world.freed(1)).isEmpty();
         assertThat(world.records()).isEmpty();
-        assertThat(reclaim.tally()).isEqualTo(new Worker.Tally(18, 0, "", java.util.Optional.empty()));
+        assertThat(reclaim.tally()).isEqualTo(new Worker.Stats(18, 0, "", java.util.Optional.empty()));
     }
 
     /** The commands share one log entry, which every peer applies as a unit. */

@@ -117,7 +117,7 @@ class RestartCheckTest {
     }
 
     private void waitOnce() {
-        for (int look = 0; look <= RestartCheck.OPEN_INTERVALS; look++) {
+        for (int look = 0; look <= RestartCheck.RETRY_INTERVALS; look++) {
             World.untilIdle(check);
         }
     }

@@ -30,7 +30,7 @@ class ScrubPaceTest {
 
     private static ScrubState checked(ScrubState state, long bytes) {
         ScrubPass pass = new ScrubPass(state.pass().startedMillis(), 0, 0, bytes, 0, 0, 0, 0, 0);
-        return new ScrubState(true, state.byHand(), 0, state.after(), pass, state.last());
+        return new ScrubState(true, state.manual(), 0, state.after(), pass, state.last());
     }
 
     private static ScrubState ended(long started, long ended, long unanswered) {

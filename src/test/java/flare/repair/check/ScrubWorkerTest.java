@@ -300,7 +300,7 @@ class ScrubWorkerTest {
         calls.clear();
         order(WorkerAction.START);
         assertThat(go()).isTrue();
-        assertThat(kept().byHand()).isTrue();
+        assertThat(kept().manual()).isTrue();
         untilIdle();
         assertThat(calls).hasSize(40);
         untilIdle();

@@ -31,7 +31,7 @@ class BadCopyHandlerTest {
         assertThat(world.node(2).copies).isEmpty();
         world.node(1).copies.put(read.get(0).id(), new MemoryNode.Copy(0, World.CHUNK_BYTES, 0));
 
-        ScrubPass found = world.judge().judge(read, Set.of()).get(0).found();
+        ScrubPass found = world.judge().check(read, Set.of()).get(0).found();
 
         assertThat(found.corrupt()).isEqualTo(1);
         assertThat(found.missing()).isZero();

@@ -94,8 +94,8 @@ class CopyVerifierTest {
                                 new NodeId(3), Verdict.CORRUPT,
                                 new NodeId(4), Verdict.CORRUPT,
                                 new NodeId(5), Verdict.MISSING,
-                                new NodeId(6), Verdict.UNANSWERED,
-                                new NodeId(7), Verdict.UNANSWERED,
+                                new NodeId(6), Verdict.UNKNOWN,
+                                new NodeId(7), Verdict.UNKNOWN,
                                 new NodeId(8), Verdict.SILENT,
                                 new NodeId(9), Verdict.SILENT)));
     }

@@ -72,12 +72,13 @@ class HungSourceTest {
                     .toCompletableFuture()
                     .join();
 
-            CompletableFuture<CopyReceipt> vain = targets.limited(TARGET, target.pull(CHUNK, order(HUNG, url, copy)));
+            CompletableFuture<CopyReceipt> vain =
+                    targets.withTimeout(TARGET, target.pull(CHUNK, order(HUNG, url, copy)));
             assertThat(vain.handle((pulled, failure) -> failure).join())
                     .hasMessageContaining("No response within")
                     .hasMessageContaining(url.toString());
-            assertThat(targets.answers(TARGET)).isTrue();
-            assertThat(targets.limited(TARGET, target.pull(CHUNK, order(good.uuid(), url, copy)))
+            assertThat(targets.isAvailable(TARGET)).isTrue();
+            assertThat(targets.withTimeout(TARGET, target.pull(CHUNK, order(good.uuid(), url, copy)))
                             .join())
                     .isEqualTo(copy);
         }

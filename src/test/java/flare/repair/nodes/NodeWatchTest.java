@@ -180,7 +180,7 @@ class NodeWatchTest {
         assertThat(watch.tally().left()).isEqualTo(1);
         pass(4);
         assertThat(state(2)).isEqualTo(NodeState.DRAINING);
-        assertThat(watch.tally()).isEqualTo(new Worker.Tally(1, 0, "", Optional.empty()));
+        assertThat(watch.tally()).isEqualTo(new Worker.Stats(1, 0, "", Optional.empty()));
     }
 
     @Test

@@ -26,12 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One scan that compares all chunk records with the inventories of restarted nodes and verifies any gaps. */
-final class StartWalk {
+final class RestartScan {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StartWalk.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RestartScan.class);
 
     /** Number of chunks that are verified per step. */
-    private static final int AT_ONCE = 8;
+    private static final int BATCH_SIZE = 8;
 
     /** The state of the check for one node. */
     static final class Visit {
@@ -41,17 +41,17 @@ final class StartWalk {
         final String start;
 
         /** Copies in the current page of records that have not appeared in the node's inventory yet. */
-        private final NavigableSet<ChunkId> unmet = new TreeSet<>();
+        private final NavigableSet<ChunkId> unlisted = new TreeSet<>();
 
         private Optional<ChunkId> readTo = Optional.empty();
         private final Deque<ChunkRecord> unseen = new ArrayDeque<>();
         /** Number of consecutive timeouts. */
-        private int unanswered;
+        private int timeouts;
 
         private boolean givenUp;
 
         /** True if some copies could not be checked, or are bad but were kept because no good copy is known. */
-        boolean open;
+        boolean incomplete;
 
         /** Number of chunks with a missing or corrupt copy on any node. */
         long bad;
@@ -69,14 +69,14 @@ final class StartWalk {
 
         private void giveUp() {
             givenUp = true;
-            open = true;
+            incomplete = true;
             doubtful = true;
-            unmet.clear();
+            unlisted.clear();
         }
     }
 
-    private final BlockingMetadata ask;
-    private final BadCopyHandler judge;
+    private final BlockingMetadata metadata;
+    private final BadCopyHandler badCopies;
     private final Map<NodeId, Visit> visits;
     private final int batch;
 
@@ -85,9 +85,9 @@ final class StartWalk {
     private List<ChunkRecord> page = List.of();
 
     /** @param batch chunks per page */
-    StartWalk(BlockingMetadata ask, BadCopyHandler judge, Map<NodeId, Visit> visits, int batch) {
-        this.ask = ask;
-        this.judge = judge;
+    RestartScan(BlockingMetadata metadata, BadCopyHandler badCopies, Map<NodeId, Visit> visits, int batch) {
+        this.metadata = metadata;
+        this.badCopies = badCopies;
         this.visits = new TreeMap<>(visits);
         this.batch = batch;
     }
@@ -106,47 +106,47 @@ final class StartWalk {
     Worker.Step step(Duration retry) {
         for (Map.Entry<NodeId, Visit> visit : visits.entrySet()) {
             if (!visit.getValue().unseen.isEmpty()) {
-                return new Worker.Step.Busy(judgeSome(visit.getKey(), visit.getValue()));
+                return new Worker.Step.Busy(verifySome(visit.getKey(), visit.getValue()));
             }
         }
         if (page.isEmpty()) {
             readPage();
         }
-        boolean met = true;
+        boolean complete = true;
         for (Visit visit : visits.values()) {
-            met &= meet(visit);
+            complete &= readInventory(visit);
         }
-        if (!met) {
+        if (!complete) {
             return new Worker.Step.Paced(retry);
         }
         for (Visit visit : visits.values()) {
-            page.stream().filter(chunk -> visit.unmet.contains(chunk.id())).forEach(visit.unseen::add);
-            visit.unmet.clear();
+            page.stream().filter(chunk -> visit.unlisted.contains(chunk.id())).forEach(visit.unseen::add);
+            visit.unlisted.clear();
         }
         page = List.of();
         return new Worker.Step.Busy(0);
     }
 
     private void readPage() {
-        page = ask.read(new Query.ScanChunks(after, batch));
+        page = metadata.read(new Query.ScanChunks(after, batch));
         visits.forEach((id, visit) -> {
             visit.readTo = after;
             page.stream()
                     .filter(chunk -> !visit.givenUp && chunk.nodes().contains(id))
-                    .forEach(chunk -> visit.unmet.add(chunk.id()));
+                    .forEach(chunk -> visit.unlisted.add(chunk.id()));
         });
         atEnd = page.size() < batch;
         after = atEnd ? after : Optional.of(page.get(page.size() - 1).id());
     }
 
     /** Reads the node's inventory up to the end of the page. Returns false if the call must be retried. */
-    private boolean meet(Visit visit) {
+    private boolean readInventory(Visit visit) {
         try {
-            while (!visit.unmet.isEmpty()) {
-                List<ChunkId> names = ask.await(visit.node.inventory(visit.readTo, batch));
-                visit.unanswered = 0;
-                ChunkId wanted = visit.unmet.last();
-                names.forEach(visit.unmet::remove);
+            while (!visit.unlisted.isEmpty()) {
+                List<ChunkId> names = metadata.await(visit.node.inventory(visit.readTo, batch));
+                visit.timeouts = 0;
+                ChunkId wanted = visit.unlisted.last();
+                names.forEach(visit.unlisted::remove);
                 if (names.size() < batch || names.get(names.size() - 1).compareTo(wanted) >= 0) {
                     return true;
                 }
@@ -159,8 +159,8 @@ final class StartWalk {
             return true;
         } catch (FlareException e) {
             LOG.debug("A restarted node has not listed its copies yet", e);
-            visit.unanswered++;
-            if (visit.unanswered == OrphanSweep.MAX_UNANSWERED) {
+            visit.timeouts++;
+            if (visit.timeouts == OrphanSweep.MAX_TIMEOUTS) {
                 visit.giveUp();
             }
             return visit.givenUp;
@@ -168,22 +168,22 @@ final class StartWalk {
     }
 
     /** Verifies a few of the copies that the inventory lacks, and returns the bytes read. */
-    private long judgeSome(NodeId id, Visit visit) {
-        List<ChunkRecord> some = visit.unseen.stream().limit(AT_ONCE).toList();
+    private long verifySome(NodeId id, Visit visit) {
+        List<ChunkRecord> some = visit.unseen.stream().limit(BATCH_SIZE).toList();
         // The inventory may be stale, in which case most of these copies are new and do exist.
-        List<ChunkRecord> lacking = judge.lacking(id, some);
-        Set<NodeId> lost = judge.lostNodes();
+        List<ChunkRecord> lacking = badCopies.withoutGoodCopy(id, some);
+        Set<NodeId> lost = badCopies.lostNodes();
         long bytes = 0;
-        for (BadCopyHandler.Judged judged : judge.judge(lacking, lost)) {
-            ScrubPass found = judged.found();
+        for (BadCopyHandler.Result result : badCopies.check(lacking, lost)) {
+            ScrubPass found = result.found();
             bytes += found.bytes();
             visit.bad += found.corrupt() + found.missing() > 0 ? 1 : 0;
-            visit.damaged += isFirstVisited(id, lacking, judged.chunk()) ? found.damaged() : 0;
+            visit.damaged += isFirstVisited(id, lacking, result.chunk()) ? found.damaged() : 0;
             visit.doubtful |= found.unanswered() > 0;
-            visit.open |= found.isIncomplete();
+            visit.incomplete |= found.isIncomplete();
         }
         // A LOST node's missing copies were skipped above, so check them again in case the node returns.
-        visit.open |= lost.contains(id);
+        visit.incomplete |= lost.contains(id);
         some.forEach(chunk -> visit.unseen.remove());
         return bytes;
     }

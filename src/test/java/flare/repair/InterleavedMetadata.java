@@ -12,13 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The metadata as the simulated workers see it. Other actors may run before and after each call. */
-final class MeddledMetadata implements Metadata {
+final class InterleavedMetadata implements Metadata {
 
     private final Metadata metadata;
     private final Meddling meddling;
     private final LateCommands late;
 
-    MeddledMetadata(Metadata metadata, Meddling meddling, LateCommands late) {
+    InterleavedMetadata(Metadata metadata, Meddling meddling, LateCommands late) {
         this.metadata = metadata;
         this.meddling = meddling;
         this.late = late;
@@ -26,21 +26,21 @@ final class MeddledMetadata implements Metadata {
 
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-        meddling.meddleWithWorker();
+        meddling.interleaveOrCrash();
         if (meddling.happens(40)) {
             late.giveUp(command);
             return CompletableFuture.failedStage(new FlareException(Fault.UNAVAILABLE, "no answer in time"));
         }
         CompletionStage<R> outcome = metadata.submit(command, limit);
-        meddling.meddleWithWorker();
+        meddling.interleaveOrCrash();
         return outcome;
     }
 
     @Override
     public <R> CompletionStage<R> read(Query<R> query) {
-        meddling.meddleWithWorker();
+        meddling.interleaveOrCrash();
         CompletionStage<R> answer = metadata.read(query);
-        meddling.meddleWithWorker();
+        meddling.interleaveOrCrash();
         return answer;
     }
 
