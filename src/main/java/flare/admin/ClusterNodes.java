@@ -26,8 +26,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data nodes as recorded and as this process's probes find them, and what moves them between states. An order that is rather a
- * mistake is refused here unless it is forced: a command of the metadata must have the same outcome in all versions.
+ * Lists and changes the data nodes, combining their records with this process's probes. Unless it is forced, a change
+ * that is probably a mistake is rejected here and not in the state machine, because a command must have the same
+ * outcome in all versions.
  */
 public final class ClusterNodes {
 
@@ -36,7 +37,7 @@ public final class ClusterNodes {
     private final Supplier<List<NodeHealth>> health;
     private final int writeQuorum;
 
-    /** @param writeQuorum the setting; 0 for a majority of the wanted copies */
+    /** @param writeQuorum the configured write quorum, or 0 for a majority of the wanted copies */
     public ClusterNodes(MetadataReader reader, Supplier<List<NodeHealth>> health, int writeQuorum) {
         this.metadata = reader.metadata();
         this.reader = reader;
@@ -65,15 +66,18 @@ public final class ClusterNodes {
         });
     }
 
-    /** NO_SUCH_NODE. */
+    /** Fails with NO_SUCH_NODE. */
     public CompletionStage<NodeStatus> find(NodeId node) {
         return list().thenApply(nodes -> nodes.stream()
                 .filter(status -> status.id() == node.value())
                 .findFirst()
-                .orElseThrow(() -> new FlareException(Fault.NO_SUCH_NODE, "there is no node " + node)));
+                .orElseThrow(() -> new FlareException(Fault.NO_SUCH_NODE, "Node " + node + " does not exist")));
     }
 
-    /** CONFLICT if what the node holds forbids it or, unless forced, if copies or writes would be lost by it without need. */
+    /**
+     * Fails with CONFLICT if the node's copies forbid the change or, unless forced, if the change would needlessly lose
+     * copies or stop writes.
+     */
     public CompletionStage<NodeStatus> setState(NodeId node, NodeState state, boolean forced) {
         Command<Command.Done> order = state == NodeState.LOST && !forced
                 ? new Command.MarkLost(node, OptionalLong.empty())
@@ -102,7 +106,7 @@ public final class ClusterNodes {
                 .filter(node -> !node.usable())
                 .map(node -> "; node " + node.node() + ": " + node.reason())
                 .collect(Collectors.joining());
-        return Optional.of("a write needs " + needed + " usable data nodes and there are " + usable + others);
+        return Optional.of("a write needs " + needed + " usable data nodes, but the cluster has " + usable + others);
     }
 
     private void refuseMistake(Recorded recorded, NodeId id, NodeState state) {
@@ -117,7 +121,7 @@ public final class ClusterNodes {
         }
     }
 
-    /** Repair takes more than a third of the nodes LOST for a mistake: of fewer nodes, those that are may be more. */
+    /** Repair stops if more than a third of the nodes are lost, and removing a node raises that fraction. */
     private static void refuseIfRepairStops(List<Query.NodeUsage> nodes, NodeInfo leaving) {
         long lost = nodes.stream()
                 .filter(usage -> usage.node().state() == NodeState.LOST && usage.copies() > 0)
@@ -130,27 +134,27 @@ public final class ClusterNodes {
         if (leaving.state() != NodeState.REMOVED && 3 * lost > left) {
             throw new FlareException(
                     Fault.CONFLICT,
-                    "without node " + leaving.id() + ", " + lost + " of " + left
-                            + " nodes would be LOST with copies, and more"
-                            + " than a third stops repair: remove it once their copies are made again, add a node first, or 'flare node drain ID' those that do"
-                            + " not come back");
+                    "Cannot remove node " + leaving.id() + ": " + lost + " of the remaining " + left
+                            + " nodes would be lost and still have copies, and repair stops above one third. Wait "
+                            + "until their copies are recreated, add a node, or run 'flare node drain ID' for the "
+                            + "nodes that will not return");
         }
     }
 
-    /** Numbers are easily mixed up, and the copies on this one may be the last ones. */
+    /** Guards against a mistyped node id, because the node may hold the last copies of some chunks. */
     private void refuseIfReadable(Query.NodeUsage usage) {
         NodeInfo node = usage.node();
         NodeHealth found = probed().get(node.id());
         if (node.state() != NodeState.LOST && usage.copies() > 0 && found != null && found.readable()) {
             throw new FlareException(
                     Fault.CONFLICT,
-                    "node " + node.id() + " at " + node.url() + " answers, and its " + usage.copies()
-                            + " copies can be read: 'flare node drain " + node.id()
-                            + "' moves them away; --force counts them as gone all the same");
+                    "Node " + node.id() + " at " + node.url() + " is responding, and its " + usage.copies()
+                            + " copies are readable. Run 'flare node drain " + node.id()
+                            + "' to move them, or use --force to treat them as lost");
         }
     }
 
-    /** One that takes no copies, as with a failed disk, is missed by nobody. */
+    /** Allows draining a node that is already unusable, for example after a disk failure. */
     private void refuseIfMissed(NodeInfo node, int wantedCopies) {
         int needed = Quorum.of(wantedCopies, writeQuorum);
         Set<NodeId> usable = health.get().stream()
@@ -161,8 +165,8 @@ public final class ClusterNodes {
         if (usable.contains(node.id()) && left < needed) {
             throw new FlareException(
                     Fault.CONFLICT,
-                    "a write needs " + needed + " usable data nodes, and without node " + node.id() + " there are "
-                            + left + ": add one first; --force drains it all the same, and stops all writes");
+                    "Cannot drain node " + node.id() + ": a write needs " + needed + " usable data nodes, and only "
+                            + left + " would remain. Add a node first, or use --force, which stops all writes");
         }
     }
 
@@ -171,8 +175,8 @@ public final class ClusterNodes {
                 .filter(other -> other.node().state() == NodeState.ACTIVE)
                 .count();
         return usage.node().state() == NodeState.DRAINING && usage.copies() > 0 && active < recorded.wantedCopies()
-                ? "not all of its copies can move away: " + recorded.wantedCopies()
-                        + " copies of a chunk need as many active nodes, and there are " + active + ": add one"
+                ? "the drain cannot finish: " + recorded.wantedCopies()
+                        + " copies per chunk need as many active nodes, but the cluster has " + active + ". Add a node"
                 : null;
     }
 
@@ -180,7 +184,7 @@ public final class ClusterNodes {
         return health.get().stream().collect(Collectors.toMap(NodeHealth::node, node -> node));
     }
 
-    /** @param health null when the node was not probed yet */
+    /** @param health null if the node has not been probed yet */
     private static NodeStatus status(Query.NodeUsage usage, @Nullable NodeHealth health, @Nullable String stuck) {
         boolean usable = health != null && health.usable();
         String reason = health == null ? "not probed yet" : health.reason();

@@ -54,12 +54,12 @@ public final class ClusterStatus implements ProcessStatus {
                         notReadyReasons(failure == null ? clusterProblem(cluster) : Optional.of(unreadable(failure))));
     }
 
-    /** @param first what the metadata or the data nodes have against it */
+    /** @param first a problem with the metadata or the data nodes, which is listed first */
     private List<String> notReadyReasons(Optional<String> first) {
         List<String> reasons = new ArrayList<>(first.stream().toList());
         metadata.lostFiles().ifPresent(reasons::add);
         if (!metadata.status().sessionLive()) {
-            reasons.add("this process has no live session with the metadata, so it can't write");
+            reasons.add("this process has no live metadata session, so it cannot write");
         }
         reasons.addAll(localReasons.get());
         return List.copyOf(reasons);
@@ -113,7 +113,7 @@ public final class ClusterStatus implements ProcessStatus {
                 Warnings.of(metadata, cluster, nodes, keys));
     }
 
-    /** Their chunks come to the repair queue only as healing gets to them. */
+    /** Counts the copies on lost nodes, whose chunks enter the repair queue only when healing reaches them. */
     private static long copiesOnLost(List<NodeStatus> nodes) {
         return nodes.stream()
                 .filter(node -> node.state().equals("lost"))
@@ -173,7 +173,7 @@ public final class ClusterStatus implements ProcessStatus {
 
     private static String unreadable(Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
-        return "the metadata can't be read: "
+        return "cannot read the metadata: "
                 + (cause instanceof FlareException ? String.valueOf(cause.getMessage()) : cause.toString());
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** A comparison of the records with the disks as lines to be read: each is worked for when it is asked for. */
+/** Runs a {@link DiskFsck} lazily and returns one line of progress per step. */
 public final class DiskCheckLines implements Iterator<DiskComparison> {
 
     private final DiskFsck check;
@@ -25,11 +25,11 @@ public final class DiskCheckLines implements Iterator<DiskComparison> {
         return !ended;
     }
 
-    /** Blocks for a step of the comparison. */
+    /** Blocks while it performs one step. */
     @Override
     public DiskComparison next() {
         if (ended) {
-            throw new NoSuchElementException("the comparison has ended");
+            throw new NoSuchElementException("The comparison has ended");
         }
         try {
             ended = !check.step();

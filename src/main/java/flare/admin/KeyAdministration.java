@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The keys for encrypted objects: what an operator sees and orders, and how API processes give each other the key in their files. It goes
- * between them wrapped under the cluster's secret, so that whoever reads along, or has the admin token, has nothing.
+ * Shows and rotates the encryption keys, and exchanges the file key between API processes. The key is sent encrypted
+ * with the cluster secret, so neither an eavesdropper nor a holder of the admin token can read it.
  */
 public final class KeyAdministration {
 
@@ -47,11 +47,11 @@ public final class KeyAdministration {
         return keys.state().thenApply(KeyAdministration::told);
     }
 
-    /** What is at risk, as far as it is known by now: a sentence each with the way out. */
+    /** Returns the risks in the last known state, each with its remedy. */
     List<String> warnings() {
         return EncryptionKeyCheck.of(keys.known()).stream()
                 .filter(finding -> finding.wayOut() != null)
-                .map(finding -> "encryption: " + finding.value() + ". The way out: " + finding.wayOut())
+                .map(finding -> "encryption: " + finding.value() + ". " + finding.wayOut())
                 .toList();
     }
 
@@ -74,16 +74,16 @@ public final class KeyAdministration {
                 state.file());
     }
 
-    /** NO_SUCH_CONFIGURATION where this process has not got it either. */
+    /** Throws NO_SUCH_CONFIGURATION if this process does not have the key. */
     public SealedKey fileKey(Optional<String> fingerprint) {
         return fingerprint
                 .flatMap(keys::fileKey)
                 .map(key -> new SealedKey(HexFormat.of().formatHex(secret.wrap(key))))
                 .orElseThrow(() -> new FlareException(
-                        Fault.NO_SUCH_CONFIGURATION, "this process has no encryption key with that fingerprint"));
+                        Fault.NO_SUCH_CONFIGURATION, "This process has no encryption key with that fingerprint"));
     }
 
-    /** The other API processes, asked by their admin ports. */
+    /** Returns a client that reaches the other API processes through their admin APIs. */
     public static EncryptionKeys.Others others(Metadata metadata, PeerCalls calls, ClusterSecret secret) {
         return new EncryptionKeys.Others() {
             @Override

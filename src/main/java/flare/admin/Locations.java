@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Where an object's bytes are, as the admin port answers it. */
+/** Reports where the bytes of an object are stored. */
 public final class Locations {
 
     private final Function<ObjectLocator.Question, CompletionStage<ObjectLocator.Page>> locator;
@@ -37,7 +37,7 @@ public final class Locations {
         return locator.apply(question).thenApply(page -> of(question.bucket(), page, unread));
     }
 
-    /** @param unread why copies on these nodes can't be read now; not said of LOST ones, whose state says it */
+    /** @param unread the reason for each unreadable node; omitted for a lost node, whose state is the reason */
     public static LocatedObject of(BucketName bucket, ObjectLocator.Page page, Map<NodeId, String> unread) {
         return new LocatedObject(
                 bucket.value(),

@@ -62,7 +62,7 @@ public final class MetadataAdministration {
         if (isAhead(after)) {
             throw new FlareException(
                     Fault.CONFLICT,
-                    "cannot set the metadata's time back to this server's clock, " + clock.instant()
+                    "Cannot set the metadata's time back to this server's clock, " + clock.instant()
                             + ": the other voters' clocks keep it at " + after
                             + ". Correct the clocks first; 'flare doctor' compares them");
         }

@@ -24,10 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** The multipart uploads that are open, in the order of buckets and keys: shown, and aborted. */
+/** Lists and aborts open multipart uploads, ordered by bucket and key. */
 public final class OpenUploads {
 
-    /** Rows asked for at once. */
+    /** The number of rows per query. */
     private static final int PAGE = 1_000;
 
     private static final byte[] NONE = {};
@@ -46,7 +46,7 @@ public final class OpenUploads {
         }
     }
 
-    /** What was found so far; one more than is wanted tells that there are more. */
+    /** The matches so far. The search collects one more than the limit to detect a truncated result. */
     private record Search(UploadFilter filter, Optional<Instant> createdBefore, List<Found> found) {
 
         void look(BucketInfo bucket, UploadInfo upload) {
@@ -79,12 +79,12 @@ public final class OpenUploads {
         });
     }
 
-    /** Refuses with INVALID_ARGUMENT to abort whatever there is. */
+    /** Throws INVALID_ARGUMENT without an id or an age, so that all uploads cannot be aborted by accident. */
     public CompletionStage<AbortedUploads> abort(UploadFilter filter) {
         if (filter.id().isEmpty() && filter.olderThan().isEmpty()) {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT,
-                    "an upload's id or an age (older-than) is needed: which are to be aborted?");
+                    "Specify an upload id or an age (older-than) to select the uploads to abort");
         }
         return search(filter).thenCompose(search -> {
             CompletionStage<Integer> aborted = CompletableFuture.completedStage(0);
@@ -110,13 +110,13 @@ public final class OpenUploads {
                                 search,
                                 bucket.orElseThrow(() -> new FlareException(
                                         Fault.NO_SUCH_BUCKET,
-                                        "there is no bucket '" + filter.bucket().get() + "'")),
+                                        "Bucket '" + filter.bucket().get() + "' does not exist")),
                                 Query.UploadsMarker.START));
         return searched.thenApply(ended -> {
             if (filter.id().isPresent() && ended.found().isEmpty()) {
                 throw new FlareException(
                         Fault.NO_SUCH_UPLOAD,
-                        "there is no such open upload: " + filter.id().get());
+                        "No open upload has the id " + filter.id().get());
             }
             return ended;
         });
@@ -147,7 +147,7 @@ public final class OpenUploads {
                 });
     }
 
-    /** Empty for an upload that ended meanwhile. */
+    /** Returns empty if the upload has been completed or aborted in the meantime. */
     private CompletionStage<Optional<UploadStatus>> status(Found found, int after, int parts, long bytes) {
         return metadata.read(new Query.ListParts(found.ref(), after, PAGE))
                 .thenCompose(page -> {

@@ -28,12 +28,13 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * What API processes ask each other on their admin ports, since the leader alone knows how far the cluster's work is. They show
- * tokens made from the cluster's secret, each for one call on one process, and never the operator's token.
+ * Calls between the admin APIs of API processes, for example to get the progress of background work, which only the
+ * leader knows. Each call carries a token that is derived from the cluster secret and is valid for one call to one
+ * process. The operator's admin token is never sent.
  */
 public final class PeerCalls {
 
-    /** Nothing else is answered to a token: it would be good for all that an operator may do. */
+    /** The only calls that a node token authorizes. Without this list it would grant full admin access. */
     private static final Set<String> ALLOWED = Set.of(
             "GET /admin/status",
             "GET /admin/repair",
@@ -53,7 +54,7 @@ public final class PeerCalls {
     private final HttpClient client =
             HttpClient.newBuilder().connectTimeout(CONNECT_LIMIT).build();
 
-    /** @param self this process's peer id in the metadata log */
+    /** @param self this process's Raft peer id */
     public PeerCalls(ClusterSecret secret, Supplier<UUID> cluster, String self) {
         this(secret, cluster, self, new SteadyClock());
     }
@@ -65,19 +66,19 @@ public final class PeerCalls {
         this.clock = clock;
     }
 
-    /** Whether another process asks, rightly or not. */
+    /** Returns true if the request carries a node token, valid or not. */
     public static boolean isOne(HttpRequest request) {
         return request.getHeader(NodeToken.HEADER).isPresent();
     }
 
-    /** Empty: it may be answered. The refusal tells this process's clock, by which a token expires. */
+    /** Returns a 401 with this process's clock, against which tokens expire, or empty if the call is authorized. */
     public Optional<HttpResponse> refusal(HttpRequest request) {
         String method = request.method().value();
         String target = request.getHeader(GuardHeaders.RAW_TARGET)
                 .map(header -> header.value())
                 .orElse("");
         if (!ALLOWED.contains(method + " " + target.replaceFirst("\\?.*", ""))) {
-            return Optional.of(refused("other processes may not ask for " + method + " " + target));
+            return Optional.of(refused("A node token does not authorize " + method + " " + target));
         }
         try {
             UUID of = NodeToken.check(
@@ -88,7 +89,7 @@ public final class PeerCalls {
                     TOKEN_LIFE.multipliedBy(2));
             return of.equals(cluster.get())
                     ? Optional.empty()
-                    : Optional.of(refused("the call is made in the name of cluster " + of));
+                    : Optional.of(refused("The node token belongs to another cluster, " + of));
         } catch (NodeTokenException e) {
             return Optional.of(refused(String.valueOf(e.getMessage())));
         }
@@ -102,14 +103,15 @@ public final class PeerCalls {
     }
 
     /**
-     * The JSON of another process's answer. Fails with {@link IOException} where there is none, or a refusal.
+     * Returns the JSON of another process's response. Fails with {@link IOException} if it is unreachable or returns an
+     * error.
      *
-     * @param process as its session names it
+     * @param process the id in the other process's session
      */
     public CompletionStage<byte[]> ask(URI admin, UUID process, String method, String path, Duration limit) {
         return send(admin, process, method, path, limit, 0)
                 .thenCompose(answer -> {
-                    // Its clock may be set otherwise.
+                    // The clocks may differ, so retry with a token based on the other process's clock.
                     Optional<Long> shown = answer.statusCode() == 401
                             ? answer.headers().firstValue(CLOCK).map(Long::valueOf)
                             : Optional.empty();
@@ -120,7 +122,7 @@ public final class PeerCalls {
                 .thenCompose(answer -> answer.statusCode() == 200
                         ? CompletableFuture.completedStage(answer.body())
                         : CompletableFuture.failedStage(
-                                new IOException(admin + path + " answered " + answer.statusCode())));
+                                new IOException(admin + path + " returned status " + answer.statusCode())));
     }
 
     private CompletionStage<java.net.http.HttpResponse<byte[]>> send(

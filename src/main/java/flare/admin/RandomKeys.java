@@ -4,7 +4,7 @@ import flare.model.CanonicalId;
 import flare.model.user.AccessCredentials;
 import java.security.SecureRandom;
 
-/** Makes ids and key pairs that nobody can guess, of letters and digits only: they are pasted everywhere. */
+/** Generates unguessable ids and credentials. They are alphanumeric so that they can be pasted without escaping. */
 final class RandomKeys {
 
     private static final String CAPITALS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";

@@ -6,7 +6,7 @@ import flare.repair.copies.ScrubPass;
 import java.time.Instant;
 import java.util.Locale;
 
-/** How far the checks of all copies are, as the admin port answers it. */
+/** Converts the scrub's report to its JSON record. */
 public final class ScrubAnswer {
 
     private ScrubAnswer() {}

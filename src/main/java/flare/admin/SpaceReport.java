@@ -23,10 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Puts together what is told of space: what the metadata counts, what the nodes say, and what holds back the rest. */
+/** Sets bucket quotas, and reports space usage together with the reasons why space has not been reclaimed yet. */
 public final class SpaceReport {
 
-    /** Copies that wait to be deleted are looked at up to so many of a node: why the first wait is why the others do. */
+    /** The number of freed copies sampled per node. The remaining copies wait for the same reason. */
     private static final int FREED_LOOKED_AT = 1_000;
 
     private final MetadataReader metadata;
@@ -41,7 +41,7 @@ public final class SpaceReport {
     public CompletionStage<BucketQuota> setQuota(BucketName bucket, Quota quota) {
         return metadata.read(new Query.FindBucket(bucket))
                 .thenApply(id -> id.orElseThrow(
-                        () -> new FlareException(Fault.NO_SUCH_BUCKET, "there is no bucket '" + bucket + "'")))
+                        () -> new FlareException(Fault.NO_SUCH_BUCKET, "Bucket '" + bucket + "' does not exist")))
                 .thenCompose(id -> CommitLimit.submitAdmin(metadata.metadata(), new Command.SetQuota(id, quota)))
                 .thenApply(done -> BucketQuota.of(bucket.value(), quota));
     }
@@ -88,7 +88,7 @@ public final class SpaceReport {
                 .toList();
     }
 
-    /** @param restored whether nothing is deleted before an operator's word */
+    /** @param restored whether deletion is suspended after a restore until an operator resumes it */
     private CompletableFuture<List<String>> waiting(
             Query.Space space, boolean restored, CompletableFuture<List<NodeStatus>> nodes) {
         CompletableFuture<Query.Sessions> sessions = metadata.read(new Query.ListSessions());
@@ -104,7 +104,7 @@ public final class SpaceReport {
                     all.stream()
                             .filter(node -> node.trashBytes() > 0)
                             .forEach(node -> waiting.add(rounded(node.trashBytes()) + " are in the trash of node "
-                                    + node.id() + ": for flare.data.trash-ttl, or until 'flare reclaim'"));
+                                    + node.id() + " until flare.data.trash-ttl expires or you run 'flare reclaim'"));
                     return waiting;
                 });
     }
@@ -116,23 +116,22 @@ public final class SpaceReport {
     private static List<String> others(Query.Space space, boolean restored) {
         List<String> waiting = new ArrayList<>();
         if (!space.counted()) {
-            waiting.add("what was stored before this version is still being counted: see 'space' in 'flare status'");
+            waiting.add("data stored by an earlier version is still being counted: see 'space' in 'flare status'");
         }
         if (space.olderBytes() > 0) {
             waiting.add(rounded(space.olderBytes())
-                    + " are in older versions of objects: they go once these are deleted" + " by their version ids");
+                    + " are in noncurrent object versions: delete them by version id to free the space");
         }
         if (space.heldBytes() > 0) {
-            waiting.add(
-                    rounded(space.heldBytes()) + " or more are in no object any more and are held by slices that copies"
-                            + " of parts share: they come back with the last of them");
+            waiting.add(rounded(space.heldBytes())
+                    + " or more belong to no object, but share blobs with ranges that were copied as parts: "
+                    + "the space is freed when the last such copy is deleted");
         }
         if (space.uploadBytes() > 0) {
             waiting.add(rounded(space.uploadBytes()) + " are in parts of open uploads: see 'flare uploads list'");
         }
         if (space.deadBytes() > 0) {
-            waiting.add(rounded(space.deadBytes())
-                    + ", each byte counted once, are of blobs that nothing refers to any more:"
+            waiting.add(rounded(space.deadBytes()) + " (not counting copies) are in unreferenced blobs:"
                     + (restored ? " " + WorkerCursor.RESTORED : " their copies are being freed and deleted"));
         }
         return waiting;
@@ -141,7 +140,7 @@ public final class SpaceReport {
     private record Freed(Query.FreedSpace freed, List<FreedCopy> lookedAt, Query.Sessions sessions) {}
 
     private static String why(Freed freed, List<NodeStatus> nodes, boolean restored) {
-        String what = freed.freed.copies() + " copies with " + rounded(freed.freed.bytes()) + " wait on node "
+        String what = freed.freed.copies() + " copies (" + rounded(freed.freed.bytes()) + ") await deletion on node "
                 + freed.freed.node() + ": ";
         if (restored) {
             return what + WorkerCursor.RESTORED;
@@ -155,17 +154,17 @@ public final class SpaceReport {
                 .filter(copy -> copy.index() >= freed.sessions.lowestReadMark())
                 .count();
         if (held > 0 && oldest.isPresent()) {
-            return what + held + " of the first " + freed.lookedAt.size() + " for reads of session "
-                    + oldest.get().id() + " (process " + oldest.get().process() + "), which may read as of log entry "
+            return what + held + " of the first " + freed.lookedAt.size() + " may still be read by session "
+                    + oldest.get().id() + " (process " + oldest.get().process() + "), whose read mark is log entry "
                     + oldest.get().readMark();
         }
         return what
                 + node.filter(SpaceReport::isAway)
-                        .map(status -> "the node is not there to delete them: " + status.reason())
+                        .map(status -> "the node is unavailable: " + status.reason())
                         .orElse("they are being deleted now");
     }
 
-    /** A draining node deletes as an active one does, unless it is down or its disk failed. */
+    /** A full or draining node still deletes copies, so it does not count as unavailable. */
     private static boolean isAway(NodeStatus node) {
         return !node.usable() && !"full".equals(node.reason()) && !"draining".equals(node.reason());
     }

@@ -5,7 +5,7 @@ import flare.admin.json.SpaceTotals;
 import flare.metadata.Query;
 import java.util.List;
 
-/** The space of the whole cluster, summed up over its nodes. */
+/** Sums the space of all nodes into the cluster's totals. */
 final class SpaceSums {
 
     private SpaceSums() {}

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Users as the admin port shows and changes them. A secret is told once, when its key is made. */
+/** Manages users, their access keys and their policies. A secret key is returned only once, when it is created. */
 public final class UserAdministration {
 
     static final int MAX_PAGE = 1_000;
@@ -31,7 +31,7 @@ public final class UserAdministration {
     private final S3Settings root;
     private final RandomKeys random = new RandomKeys();
 
-    /** @param root whose id and access key no user may have */
+    /** @param root the settings of the root account, whose id and access key no user may have */
     public UserAdministration(UserService users, S3Settings root) {
         this.users = users;
         this.root = root;
@@ -53,7 +53,7 @@ public final class UserAdministration {
         CanonicalId id = wantedId == null ? random.id() : validated(() -> new CanonicalId(wantedId));
         if (id.value().equals(root.rootId())) {
             throw new FlareException(
-                    Fault.INVALID_ARGUMENT, "canonical id " + id + " is that of the root: choose another");
+                    Fault.INVALID_ARGUMENT, "Canonical id " + id + " belongs to the root account. Choose another one");
         }
         AccessCredentials pair = pair(wanted.accessKey(), wanted.secretKey());
         UserProfile profile = validated(() -> new UserProfile(
@@ -61,7 +61,7 @@ public final class UserAdministration {
         return users.create(profile, Optional.of(pair)).thenApply(done -> issued(name, id, pair));
     }
 
-    /** As it was. */
+    /** Returns the user as it was before the removal. */
     public CompletionStage<UserStatus> remove(UserName name) {
         return user(name).thenCompose(user -> users.remove(user.id()).thenApply(done -> UserStatus.of(user)));
     }
@@ -84,16 +84,16 @@ public final class UserAdministration {
         return changed(name, user -> users.enableKey(user.id(), accessKey, enabled));
     }
 
-    /** The document as it was put. */
+    /** Returns the policy document exactly as it was stored. */
     public CompletionStage<byte[]> policy(UserName name, PolicyName policy) {
         return user(name)
                 .thenApply(user -> Optional.ofNullable(user.policies().get(policy))
                         .map(Document::bytes)
                         .orElseThrow(() -> new FlareException(
-                                Fault.NO_SUCH_USER_POLICY, "user " + name + " has no policy " + policy)));
+                                Fault.NO_SUCH_USER_POLICY, "User '" + name + "' has no policy '" + policy + "'")));
     }
 
-    /** @param json empty: the built-in policy of that name */
+    /** @param json the policy, or empty for the built-in policy of that name */
     public CompletionStage<UserStatus> setPolicy(UserName name, PolicyName policy, byte[] json) {
         UserPolicies.Checked checked = UserPolicies.checked(policy, json);
         return changed(name, user -> users.setPolicy(user.id(), policy, Optional.of(checked.document())))
@@ -111,7 +111,7 @@ public final class UserAdministration {
     private CompletionStage<UserInfo> user(UserName name) {
         return users.find(name)
                 .thenApply(found -> found.orElseThrow(
-                        () -> new FlareException(Fault.NO_SUCH_USER, "there is no user '" + name + "'")));
+                        () -> new FlareException(Fault.NO_SUCH_USER, "User '" + name + "' does not exist")));
     }
 
     private AccessCredentials pair(@Nullable String accessKey, @Nullable String secretKey) {
@@ -122,14 +122,14 @@ public final class UserAdministration {
             throw new FlareException(
                     Fault.INVALID_ARGUMENT,
                     (accessKey == null
-                                    ? "a secret key without an access key"
-                                    : "access key " + accessKey + " without a secret key")
-                            + " is not allowed: both or neither are");
+                                    ? "A secret key was given without an access key"
+                                    : "Access key " + accessKey + " was given without a secret key")
+                            + ". Specify both or neither");
         }
         if (root.rootAccessKey().filter(accessKey::equals).isPresent()) {
             throw new FlareException(
                     Fault.ACCESS_KEY_ALREADY_EXISTS,
-                    "access key " + accessKey + " is that of the root: choose another");
+                    "Access key " + accessKey + " belongs to the root account. Choose another one");
         }
         return validated(() -> new AccessCredentials(accessKey, secretKey));
     }
@@ -138,7 +138,7 @@ public final class UserAdministration {
         return new IssuedKey(name.value(), id.value(), pair.accessKey(), pair.secret());
     }
 
-    /** What a value's constructor refuses, as a refusal. */
+    /** Constructs a value, and turns the constructor's {@link IllegalArgumentException} into INVALID_ARGUMENT. */
     public static <T> T validated(Supplier<T> value) {
         try {
             return value.get();

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What may be put as a user's policy. */
+/** Validates user policies and resolves the built-in ones. */
 final class UserPolicies {
 
     private UserPolicies() {}
@@ -21,14 +21,15 @@ final class UserPolicies {
     /**
      * Validates a policy that is about to be stored. Throws {@link FlareException} with MALFORMED_ACCESS_POLICY.
      *
-     * @param json empty: the built-in policy of that name
+     * @param json the policy, or empty for the built-in policy of that name
      */
     static Checked checked(PolicyName name, byte[] json) {
         byte[] document = json.length > 0 ? json : builtin(name).getBytes(StandardCharsets.UTF_8);
         try {
             return new Checked(document, Policy.ofNewUserPolicy(document).warnings());
         } catch (FlareException refusal) {
-            throw new FlareException(refusal.fault(), "policy " + name + ": " + refusal.getMessage(), refusal);
+            throw new FlareException(
+                    refusal.fault(), "Invalid policy '" + name + "': " + refusal.getMessage(), refusal);
         }
     }
 
@@ -36,11 +37,10 @@ final class UserPolicies {
         return BuiltinPolicy.of(name.value())
                 .orElseThrow(() -> new FlareException(
                         Fault.INVALID_ARGUMENT,
-                        "there is no built-in policy '" + name + "', "
+                        "Unknown built-in policy '" + name + "'. Provide the policy's JSON, or use one of "
                                 + Arrays.stream(BuiltinPolicy.values())
                                         .map(BuiltinPolicy::label)
-                                        .collect(Collectors.joining(", "))
-                                + " are: a policy of another name needs its JSON"))
+                                        .collect(Collectors.joining(", "))))
                 .json()
                 .strip();
     }

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/** The disks of data nodes: those that share one count it once. Nodes of which nothing was heard are left out. */
+/** The disks of the data nodes. A shared disk counts once, and nodes that have not reported yet are omitted. */
 final class Volumes {
 
-    /** @param nodes on it */
+    /** @param nodes the number of data nodes on this disk */
     record Volume(long totalBytes, long freeBytes, long reserveBytes, int nodes) {
 
         private Volume and(Volume other) {
@@ -46,8 +46,8 @@ final class Volumes {
     }
 
     /**
-     * How many bytes fit when each is stored so many times, on different nodes: the most of which the disks can take the
-     * copies, where no disk takes more copies of one byte than it has nodes.
+     * Returns the largest number of bytes that fits if each byte has {@code copies} copies on different nodes. A disk
+     * therefore holds at most one copy of a byte for each of its nodes.
      */
     long fits(int copies, ToLongFunction<Volume> room) {
         long fits = 0;

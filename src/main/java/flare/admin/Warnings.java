@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** What works and is at risk, or works in part, as {@link Status} has it: a sentence each with the way out. */
+/** Builds the warnings of a {@link Status}: risks and partial outages, each with its remedy. */
 final class Warnings {
 
     private Warnings() {}
@@ -24,9 +24,9 @@ final class Warnings {
                 .toList();
         int copies = cluster.map(state -> state.settings().wantedCopies()).orElse(1);
         Optional<String> lone = LoneVoter.risk(metadata.status().voters().size(), copies, urls)
-                .map(risk -> risk + ". The way out: " + LoneVoter.WAY_OUT);
-        Optional<String> shortage =
-                metadata.shortage().map(why -> "nothing new is taken here, deletes and reads go on: " + why);
+                .map(risk -> risk + ". " + LoneVoter.WAY_OUT);
+        Optional<String> shortage = metadata.shortage()
+                .map(why -> "this process rejects new data, but still serves reads and deletes: " + why);
         Optional<String> diskLoss = DiskLossRisk.warning(copies, nodes);
         return Stream.of(lone.stream(), shortage.stream(), keys.warnings().stream(), diskLoss.stream())
                 .flatMap(Function.identity())

@@ -1,6 +1,4 @@
-/**
- * What an operator may do, without the port: what API nodes and a cluster on one machine answer and take orders for.
- */
+/** The services behind the admin API, independent of HTTP routing. */
 @NullMarked
 package flare.admin;
 

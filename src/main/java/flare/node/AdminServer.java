@@ -39,17 +39,17 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admin port of this process. Opened before anything that may have to wait for other processes, so that it tells what
- * for, and closed after everything it tells of: while transfers end it answers that the process is stopping.
+ * The admin port of this process. It opens before any step that may wait for other processes, so that it can report
+ * what the process is waiting for. It closes last, so that it reports the shutdown while transfers finish.
  */
 final class AdminServer {
 
     private static final Duration BIND_LIMIT = Duration.ofSeconds(20);
-    /** Proxies and monitors keep some each, and nobody may find a healthy process down for want of one. */
+    /** Generous, because proxies and monitors hold connections open and a health check must always get one. */
     private static final int CONNECTIONS = 2048;
 
     private static final Duration SILENCE = Duration.ofSeconds(10);
-    /** An answer that takes long keeps its connection by itself. */
+    /** Slow responses send keep-alive bytes, so they do not reach this timeout. */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
     private final ActorSystem<?> system;
@@ -68,9 +68,9 @@ final class AdminServer {
         this.metrics = metrics;
     }
 
-    /** @param certificate with it the port speaks HTTPS as well */
+    /** @param certificate if present, the port also accepts HTTPS */
     URI open(LocalProcess process, Doctor doctor, LocalDisks disks, Optional<ServedCertificate> certificate) {
-        // One for good: a metric is what it was registered as first.
+        // Created only once, because a gauge stays bound to the instance that registered it first.
         scrape = new Scrape(metrics, settings.admin().bucketMetrics(), disks::status);
         port.set(new AdminPort(system, access(), process, doctor, scrape));
         String bind = settings.node().bind();
@@ -96,7 +96,7 @@ final class AdminServer {
         return URI.create("http://" + Hosts.reachable(bind) + ":" + bound.port());
     }
 
-    /** From now on the port tells of these. */
+    /** Replaces the startup routes with those of the running API process. */
     void serve(ApiProcess api, Doctor doctor) {
         port.set(new AdminPort(system, access(), api, doctor, Objects.requireNonNull(scrape)));
     }
@@ -106,7 +106,7 @@ final class AdminServer {
                 settings.admin().token(), Hosts.isLoopback(settings.node().bind()));
     }
 
-    /** From now on the port has the console, too, unless that is switched off. */
+    /** Starts to serve calls from other API processes and, if it is enabled, the console. */
     void serveConsole(ApiRole.Started api, Supplier<UUID> cluster, ClusterSecret secret, ShutdownStack closing) {
         PeerCalls peers = new PeerCalls(secret, cluster, api.peer());
         others = peers;
@@ -148,7 +148,7 @@ final class AdminServer {
         return Objects.requireNonNull(port.get());
     }
 
-    /** From now on the process is not ready. */
+    /** Reports the process as not ready from now on. */
     void stopping() {
         routes().stopping();
     }

@@ -38,18 +38,18 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
-/** What a process's doctor looks at, by the process's role. */
+/** Assembles the doctor's checks for the role of this process. */
 final class DoctorFactory {
 
     private static final Duration CHECK_LIMIT = Duration.ofSeconds(20);
     private static final Path SELF = Path.of("/proc/self");
 
-    /** Libraries, logs, the tables of the metadata, chunks open to be read. */
+    /** An allowance for libraries, logs, metadata tables and chunk files that are open for reading. */
     private static final int OTHER_FILES = 4096;
 
     private DoctorFactory() {}
 
-    /** @param renamesDurable of the directory of this process's peer */
+    /** @param renamesDurable whether renames in the Raft peer's directory are durable without an fsync */
     record Reach(
             Metadata metadata, boolean renamesDurable, NodeMap nodeMap, DataNodes dataNodes, EncryptionKeys keys) {}
 
@@ -126,7 +126,7 @@ final class DoctorFactory {
     private static NodeAnswer.Node node(NodeView view, DataNodes dataNodes) {
         Optional<String> unusable = view.usable()
                 ? Optional.empty()
-                : Optional.of(view.reason().isEmpty() ? "it is not active" : view.reason());
+                : Optional.of(view.reason().isEmpty() ? "the node is not active" : view.reason());
         return new NodeAnswer.Node(
                 view.node(),
                 unusable,
@@ -146,7 +146,7 @@ final class DoctorFactory {
                 .exceptionallyCompose(failure -> CompletableFuture.failedStage(told(failure)));
     }
 
-    /** The doctor knows no data nodes' errors. */
+    /** Translates a data node's rejection, because the doctor package does not depend on {@link DataNodeException}. */
     private static Throwable told(Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
         return cause instanceof DataNodeException refusal && refusal.kind() == DataNodeException.Kind.REFUSED
@@ -154,7 +154,7 @@ final class DoctorFactory {
                 : cause;
     }
 
-    /** Disks of this process are looked at themselves. */
+    /** Never reports a local disk as filling, because {@link DiskCheck} already does. */
     private static String disk(DataNode.NodeHealth health, boolean local) {
         if (!health.packsReady()) {
             return NodeAnswer.PACKS_NOT_READY;
@@ -167,6 +167,7 @@ final class DoctorFactory {
     private static DataNode found(NodeView view, DataNodes dataNodes) {
         return dataNodes
                 .find(view.node().id())
-                .orElseThrow(() -> new FlareException(Fault.UNAVAILABLE, "this process has not connected to it yet"));
+                .orElseThrow(
+                        () -> new FlareException(Fault.UNAVAILABLE, "this process has not connected to the node yet"));
     }
 }

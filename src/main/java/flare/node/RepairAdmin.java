@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Repair as the admin port shows it. */
+/** Adapts {@link Repair} to the admin API. */
 record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWork {
 
     private static final Set<String> REPAIRING = Set.of("heal", "node-watch", "orphan-sweep", "rebalance", "reclaim");

@@ -152,12 +152,12 @@ class OpenUploadsTest {
         UploadRef upload = begin(OBJECT, "k");
         assertThatThrownBy(() -> get(uploads().list(filter("bucket", "missing"))))
                 .isInstanceOf(CompletionException.class)
-                .hasMessageContaining("there is no bucket 'missing'");
+                .hasMessageContaining("Bucket 'missing' does not exist");
         assertThatThrownBy(() -> get(uploads().abort(filter("id", "0000000000000fff"))))
-                .hasMessageContaining("there is no such open upload: 0000000000000fff");
+                .hasMessageContaining("No open upload has the id 0000000000000fff");
         bucket("photos");
         assertThatThrownBy(() -> get(uploads().abort(filter("id", upload.id().toString(), "bucket", "photos"))))
-                .hasMessageContaining("there is no such open upload");
+                .hasMessageContaining("No open upload has the id");
         assertThat(ids()).hasSize(1);
     }
 
@@ -166,6 +166,6 @@ class OpenUploadsTest {
         begin(OBJECT, "k");
         assertThatThrownBy(() -> uploads().abort(filter("bucket", "object")))
                 .isInstanceOf(FlareException.class)
-                .hasMessageContaining("an upload's id or an age (older-than) is needed");
+                .hasMessageContaining("Specify an upload id or an age (older-than)");
     }
 }

@@ -80,7 +80,7 @@ class SpaceToldTest {
             assertThat(client.delete("big")).isEqualTo(204);
             assertStored(flare, 100 + SLICE, BIG, BIG - SLICE, 2L * BIG);
             assertThat(told(flare).path("waiting").toString())
-                    .contains(new ByteSize(BIG - SLICE).format() + " or more are in no object any more")
+                    .contains(new ByteSize(BIG - SLICE).format() + " or more belong to no object")
                     .contains("in the trash of node");
             assertThat(client.delete("slice")).isEqualTo(204);
             await().atMost(LIMIT).untilAsserted(() -> assertStored(flare, 100, 0, 0, 0));

@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The clocks of the cluster's API processes, each of which judges signatures by its own. Told by the {@code Date} of an answer
- * (RFC 9110, section 6.6.1), in whole seconds; those whose admin port can't be reached from here are left out. Also reports a metadata time
- * that is ahead of all these clocks.
+ * Compares the clocks of the cluster's API processes, because each process validates signatures against its own clock.
+ * Reads the {@code Date} header of a response (RFC 9110, section 6.6.1), which has whole seconds, and skips processes
+ * that are unreachable. Also reports a metadata time that is ahead of all these clocks.
  */
 public final class ApiClocksCheck implements Check {
 

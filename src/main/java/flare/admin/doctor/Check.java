@@ -3,10 +3,10 @@ package flare.admin.doctor;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Looks at things of one kind and changes none of them. May fail: what can't be looked at is a finding, too. */
+/** A read-only diagnostic check. If the check itself fails, the doctor reports that as a finding. */
 public interface Check {
 
-    /** What kind of thing, as the findings name it. */
+    /** Returns the name under which findings are reported. */
     String name();
 
     CompletionStage<List<Finding>> look();

@@ -3,9 +3,7 @@ package flare.admin.doctor;
 import java.nio.file.Path;
 
 /**
- * A directory of this process whose disk matters.
- *
- * @param setting that says the reserve
- * @param reserve share of the disk that is to stay free
+ * A directory whose disk is checked. {@code reserve} is the fraction of the disk that must stay free, and
+ * {@code setting} is the key that configures it.
  */
 public record CheckedDirectory(String name, Path directory, String setting, double reserve) {}

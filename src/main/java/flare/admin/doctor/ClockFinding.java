@@ -7,23 +7,23 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** What another process's clock is worth, compared with this one's. */
+/** Rates the clock skew between this process and another one. */
 final class ClockFinding {
 
     static final String NAME = "clock";
 
     private static final Duration OFF = Duration.ofSeconds(5);
 
-    /** Past it requests that are signed by the one clock are refused by the other. */
+    /** Beyond this skew, a request signed with one clock is rejected by a process with the other. */
     private static final Duration FAR_OFF = Duration.ofMinutes(15);
 
     private ClockFinding() {}
 
-    /** @param offsetMillis the other clock minus this one */
+    /** @param offsetMillis the other clock minus this process's clock */
     static Finding of(String subject, long offsetMillis) {
-        String value = "its clock is " + Math.abs(offsetMillis) + " ms " + (offsetMillis < 0 ? "behind" : "ahead of")
-                + " this one's";
-        String wayOut = "have both keep time (chrony, systemd-timesyncd)";
+        String value = "clock is " + Math.abs(offsetMillis) + " ms " + (offsetMillis < 0 ? "behind" : "ahead of")
+                + " this process's clock";
+        String wayOut = "Synchronize the clocks of both machines, for example with chrony or systemd-timesyncd";
         if (Math.abs(offsetMillis) > FAR_OFF.toMillis()) {
             return Finding.fail(NAME, subject, value, wayOut);
         }
@@ -43,8 +43,8 @@ final class ClockFinding {
                 "metadata time",
                 ahead.compareTo(FAR_OFF) > 0 ? Severity.FAIL : Severity.WARN,
                 metadataTime.truncatedTo(ChronoUnit.SECONDS) + " is " + Durations.format(ahead)
-                        + " ahead of every clock: new objects get that date, and lifecycle rules wait for it",
-                "if it is " + latestClock.truncatedTo(ChronoUnit.SECONDS)
-                        + " now, run 'flare metadata reset-time'; otherwise correct the clocks"));
+                        + " ahead of every clock: new objects get that date, and lifecycle rules are delayed until then",
+                "If the correct time is " + latestClock.truncatedTo(ChronoUnit.SECONDS)
+                        + ", run 'flare metadata reset-time'. Otherwise, correct the clocks"));
     }
 }

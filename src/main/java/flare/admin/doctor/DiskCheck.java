@@ -16,18 +16,18 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * What the disks of this process do: how fast they sync, which every write waits for, how much of them is free, and whether
- * they keep anything at all. Measures one after the other, each for a moment, with a file that is deleted again.
+ * Checks the disks of this process: fsync latency, which every write waits for, free space, and whether the storage is
+ * persistent. Measures one disk at a time, briefly, with a temporary file.
  */
 public final class DiskCheck implements Check {
 
     static final String SYNC = "fsync";
     private static final String SPACE = "space";
 
-    /** A disk without a cache that survives power loss takes about a turn of its platter. */
+    /** A hard disk without a power-safe write cache needs about one rotation per fsync. */
     private static final Duration SLOW = Duration.ofMillis(20);
 
-    /** Acknowledgements then take longer than clients wait. */
+    /** At this latency, clients time out before their writes are acknowledged. */
     private static final Duration TOO_SLOW = Duration.ofMillis(500);
 
     private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
@@ -36,7 +36,7 @@ public final class DiskCheck implements Check {
     private final Executor executor;
     private final AtomicBoolean measuring = new AtomicBoolean();
 
-    /** @param executor whose threads may block */
+    /** @param executor an executor whose threads may block */
     public DiskCheck(List<CheckedDirectory> places, Executor executor) {
         this.places = List.copyOf(places);
         this.executor = executor;
@@ -50,7 +50,7 @@ public final class DiskCheck implements Check {
     @Override
     public CompletionStage<List<Finding>> look() {
         if (!measuring.compareAndSet(false, true)) {
-            throw new IllegalStateException("an earlier measurement has not ended: a disk hangs");
+            throw new IllegalStateException("an earlier measurement is still running, so a disk is probably hung");
         }
         return CompletableFuture.supplyAsync(this::measured, executor)
                 .whenComplete((findings, failure) -> measuring.set(false));
@@ -66,11 +66,11 @@ public final class DiskCheck implements Check {
                 findings.add(Finding.fail(
                         SYNC,
                         subject(place),
-                        "can't be written: " + e,
+                        "cannot write to the directory: " + e,
                         Files.notExists(place.directory())
-                                ? "the directory is missing: mount its disk or move it back"
-                                : "check the disk and the directory's permissions; a data node whose disk failed is replaced"
-                                        + " after 'flare node lost'"));
+                                ? "The directory is missing. Mount its disk or move it back"
+                                : "Check the disk and the directory's permissions. If a data node's "
+                                        + "disk has failed, run 'flare node lost' and replace the disk"));
             }
         }
         return findings;
@@ -82,21 +82,19 @@ public final class DiskCheck implements Check {
 
     static Finding syncs(String subject, SyncTimes times) {
         Duration median = Duration.ofNanos(times.medianNanos());
-        String value = millis(median) + " ms in the middle, " + millis(Duration.ofNanos(times.maxNanos()))
-                + " ms at most, of " + times.syncs();
+        String value = "median " + millis(median) + " ms, max " + millis(Duration.ofNanos(times.maxNanos())) + " ms, "
+                + times.syncs() + " samples";
         if (IN_MEMORY.contains(times.fileSystem())) {
             return Finding.warn(
                     SYNC,
                     subject,
                     value + "; the file system is " + times.fileSystem(),
-                    "this directory is in memory and gone with the power: put it on a disk");
+                    "This directory is in memory, so a reboot or power loss erases it. Move it to a disk");
         }
         if (median.compareTo(SLOW) < 0) {
             return Finding.ok(SYNC, subject, value);
         }
-        String wayOut =
-                "every write waits for this: use a disk with a write cache that survives power loss, and give it"
-                        + " to Flare alone";
+        String wayOut = "Every write waits for fsync. Use a dedicated disk with a write cache that survives power loss";
         return median.compareTo(TOO_SLOW) < 0
                 ? Finding.warn(SYNC, subject, value, wayOut)
                 : Finding.fail(SYNC, subject, value, wayOut);
@@ -110,7 +108,7 @@ public final class DiskCheck implements Check {
     static Finding space(CheckedDirectory place, long freeBytes, long totalBytes) {
         double share = totalBytes == 0 ? 0 : (double) freeBytes / totalBytes;
         String value =
-                String.format(Locale.ROOT, "%.1f %% of %d GiB are free", share * 100, Math.round(totalBytes / 0x1p30));
+                String.format(Locale.ROOT, "%.1f %% of %d GiB free", share * 100, Math.round(totalBytes / 0x1p30));
         if (share >= 2 * place.reserve()) {
             return Finding.ok(SPACE, subject(place), value);
         }
@@ -119,14 +117,15 @@ public final class DiskCheck implements Check {
                         SPACE,
                         subject(place),
                         value,
-                        "at " + place.reserve() * 100 + " % (" + place.setting()
-                                + ") it takes nothing new: add a disk or a" + " node, or delete")
+                        "The disk stops accepting new data at " + place.reserve() * 100 + " % free (" + place.setting()
+                                + "). Add a disk or a node, or delete objects")
                 : Finding.fail(
                         SPACE,
                         subject(place),
                         value,
-                        "less than the " + place.reserve() * 100 + " % of " + place.setting()
-                                + ": nothing new fits; add a" + " disk or a node, or delete and run 'flare reclaim'");
+                        "The disk accepts no new data because less than " + place.reserve() * 100 + " % is free ("
+                                + place.setting()
+                                + "). Add a disk or a node, or delete objects and run 'flare reclaim'");
     }
 
     private static String subject(CheckedDirectory place) {

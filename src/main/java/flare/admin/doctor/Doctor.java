@@ -1,5 +1,6 @@
 package flare.admin.doctor;
 
+import flare.model.Durations;
 import flare.model.FlareException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,8 +12,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has everything looked at, all checks at once and each within a limit. Examinations don't overlap, since they measure: who
- * asks meanwhile gets the report that is being made.
+ * Runs all checks concurrently, each with a timeout. Runs never overlap because they would distort each other's
+ * measurements, so a caller that arrives during a run gets the report of that run.
  */
 public final class Doctor {
 
@@ -20,7 +21,6 @@ public final class Doctor {
     private final Duration limit;
     private @Nullable CompletableFuture<DoctorReport> underWay;
 
-    /** @param limit of each check */
     public Doctor(List<Check> checks, Duration limit) {
         this.checks = List.copyOf(checks);
         this.limit = limit;
@@ -63,7 +63,7 @@ public final class Doctor {
                         check.name(),
                         "",
                         reason(failure),
-                        "what can't be looked at is not known to work; the other findings or the log may say why")));
+                        "This check could not be completed. See the other findings or the log for the cause")));
     }
 
     private static CompletionStage<List<Finding>> started(Check check) {
@@ -77,7 +77,7 @@ public final class Doctor {
     private String reason(Throwable failure) {
         Throwable cause = FlareException.unwrap(failure);
         return cause instanceof TimeoutException
-                ? "no answer within " + limit.toSeconds() + " s"
+                ? "timed out after " + Durations.format(limit)
                 : cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 }

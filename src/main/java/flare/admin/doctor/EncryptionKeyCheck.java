@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Whether this process has the key that encrypted objects need, and whether it lies apart from them. */
+/** Checks that this process has the key for encrypted objects, and that the key is on a different disk from them. */
 public final class EncryptionKeyCheck implements Check {
 
     private static final String NAME = "encryption key";
@@ -31,12 +31,12 @@ public final class EncryptionKeyCheck implements Check {
     public static List<Finding> of(State state) {
         if (state.keys().isEmpty()) {
             return state.fileProblem().stream()
-                    .map(
-                            problem -> Finding.warn(
-                                    NAME,
-                                    state.file(),
-                                    "no object can be encrypted: " + problem,
-                                    "mount the key's disk or repair the file. To start with a new key, create an empty file there"))
+                    .map(problem -> Finding.warn(
+                            NAME,
+                            state.file(),
+                            "objects cannot be encrypted: " + problem,
+                            "Mount the key's disk or repair the file. To start with a new key, "
+                                    + "create an empty file at this path"))
                     .toList();
         }
         List<Finding> findings = new ArrayList<>();
@@ -48,8 +48,8 @@ public final class EncryptionKeyCheck implements Check {
                     "the key " + String.join(", ", state.memoryOnly()) + " is only in memory, not in the key file"
                             + cause
                             + ". Do not restart this process: it would lose the key. Encrypted writes are suspended",
-                    "mount the key's disk, put the file back, or run 'flare encryption restore-key' to write it from"
-                            + " memory"));
+                    "Mount the key's disk, put the file back, or run 'flare encryption restore-key' to "
+                            + "write it from memory"));
         }
         List<String> lost = state.missing().stream()
                 .filter(key -> !state.memoryOnly().contains(key))
@@ -59,20 +59,23 @@ public final class EncryptionKeyCheck implements Check {
                     NAME,
                     state.file(),
                     "the key " + String.join(", ", lost) + " is missing" + cause
-                            + ": this process can't read or write encrypted objects, and no other gave it",
-                    "copy the file encryption-key of an API process that has it, or your safe copy, to "
+                            + " and no other process supplied it, so this process cannot read or write encrypted objects",
+                    "Copy the file encryption-key from an API process that has it, or from your backup, to "
                             + state.file()));
         }
         if (state.besideChunks()) {
             findings.add(Finding.warn(
                     NAME,
                     state.file(),
-                    "the key lies on a disk with encrypted chunks: whoever takes the disk can read them",
-                    "move the file to another disk, and name it in flare.encryption.key-file (docs/encryption.md)"));
+                    "the key is on the same disk as encrypted chunks, so anyone who takes the disk can decrypt them",
+                    "Move the file to another disk and set flare.encryption.key-file to its path "
+                            + "(docs/encryption.md)"));
         }
         return findings.isEmpty()
                 ? List.of(Finding.ok(
-                        NAME, state.file(), "opens all master keys. Without any copy of it encrypted objects are lost"))
+                        NAME,
+                        state.file(),
+                        "decrypts all master keys. Keep a backup: encrypted objects are lost " + "without this file"))
                 : findings;
     }
 }

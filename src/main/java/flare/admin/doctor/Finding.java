@@ -3,12 +3,12 @@ package flare.admin.doctor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that was looked at.
+ * The result of a check for one subject.
  *
- * @param check what kind of thing, such as {@code fsync}
- * @param subject which one of them
- * @param value what was found, with its unit
- * @param wayOut what to do about it; null where nothing need be done
+ * @param check the name of the check, such as {@code fsync}
+ * @param subject the disk, node or file that was checked
+ * @param value the observation, with its unit
+ * @param wayOut the remedy, or null if no action is needed
  */
 public record Finding(
         String check,

@@ -6,22 +6,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Objects that survive the loss of a disk and metadata that does not: without it no copy of a chunk is of any use, however
- * many there are.
+ * Detects a cluster whose chunks survive the loss of a disk but whose metadata does not. Without the metadata, all
+ * copies of the chunks are useless.
  */
 public final class LoneVoter {
 
     public static final String WAY_OUT =
-            "start two more API processes with flare.raft.join = true, then 'flare raft add"
-                    + " NAME NAME' (docs/cluster.md, Metadata peers)";
+            "Start two more API processes with flare.raft.join = true, then run 'flare raft add NAME NAME' "
+                    + "(docs/cluster.md, Metadata peers)";
 
     private LoneVoter() {}
 
     /**
-     * Why a single voter is too few; empty where it is not, since the cluster is one process's disk as a whole.
+     * Describes the risk. Returns empty if there are several voters, or if the whole cluster is one machine that keeps
+     * one copy.
      *
-     * @param voters 0 where that is not known
-     * @param nodes addresses of the data nodes
+     * @param voters the number of voters, or 0 if unknown
+     * @param nodes the addresses of the data nodes
      */
     public static Optional<String> risk(int voters, int wantedCopies, List<URI> nodes) {
         if (voters != 1) {
@@ -29,14 +30,14 @@ public final class LoneVoter {
         }
         List<URI> elsewhere =
                 nodes.stream().filter(node -> !Machine.of(node).isLoopback()).toList();
-        String sentence = "a single voter holds the only metadata, though ";
+        String sentence = "the metadata has a single voter, although ";
         if (wantedCopies > 1) {
-            return Optional.of(sentence + wantedCopies + " copies of each chunk are kept: all objects are lost with"
-                    + " its disk");
+            return Optional.of(sentence + wantedCopies
+                    + " copies of each chunk are kept: if the voter's disk fails, all objects are lost");
         }
         return elsewhere.isEmpty()
                 ? Optional.empty()
                 : Optional.of(sentence + "data nodes are on other machines ("
-                        + elsewhere.get(0).getHost() + "): all objects are lost with its disk");
+                        + elsewhere.get(0).getHost() + "): if the voter's disk fails, all objects are lost");
     }
 }

@@ -7,25 +7,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * What a data node says when it is asked.
+ * A data node's response to the doctor's health request.
  *
- * @param clockMillis its clock
  * @param disk ok, filling, full, failed, or {@link #PACKS_NOT_READY}
- * @param setAside corrupt copies it keeps for an operator to look at
+ * @param setAside the number of corrupt copies that the node has quarantined
  */
 public record NodeAnswer(long clockMillis, String disk, long setAside) {
 
-    /** Has less free than twice its reserve. */
+    /** The disk's free space is less than twice its reserve. */
     public static final String FILLING = "filling";
 
     /** The pack index is being rebuilt or cannot be opened. */
     public static final String PACKS_NOT_READY = "has unreadable packs";
 
     /**
-     * A data node of the node map.
+     * A data node in the node map.
      *
-     * @param unusable why it may take no new copies; empty where it may
-     * @param measure its syncs; empty for one in this process, whose disks are looked at themselves
+     * @param unusable the reason why the node cannot accept new copies, or empty if it can
+     * @param measure measures the fsync latency; empty for a node in this process, which {@link DiskCheck} covers
      */
     public record Node(
             NodeInfo info,

@@ -9,10 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Whether other nodes take this process's certificate, and for how long: past it the process is cut off. */
+/** Checks this process's node certificate. Once the certificate expires, other nodes reject the process. */
 public final class NodeCertificateCheck implements Check {
 
     private static final String NAME = "node certificate";
+    private static final String RENEW =
+            "Replace the files in flare.nodes-tls with a new certificate. No restart is needed";
     private static final Duration SOON = Duration.ofDays(7);
 
     private final Supplier<State> state;
@@ -39,29 +41,23 @@ public final class NodeCertificateCheck implements Check {
             return Finding.fail(
                     NAME,
                     used.subject(),
-                    "expired on " + used.notAfter() + ": other nodes refuse it" + problem(used),
-                    "put a new one into the files of flare.nodes-tls: it is used without a restart");
+                    "expired on " + used.notAfter() + ", so other nodes reject it" + problem(used),
+                    RENEW);
         }
-        String until = "good until " + used.notAfter();
+        String until = "valid until " + used.notAfter();
         if (used.problem().isPresent()) {
             return Finding.warn(
                     NAME,
                     used.subject(),
                     until + problem(used),
-                    "mend the files: at the next start this process would not come up");
+                    "Fix the certificate and key files, or the next start of this process will fail");
         }
         return now.isAfter(used.notAfter().minus(SOON))
-                ? Finding.warn(
-                        NAME,
-                        used.subject(),
-                        until,
-                        "put a new one into the files of flare.nodes-tls: it is used without a restart")
+                ? Finding.warn(NAME, used.subject(), until, RENEW)
                 : Finding.ok(NAME, used.subject(), until);
     }
 
     private static String problem(State used) {
-        return used.problem()
-                .map(why -> "; the files hold what can't be used: " + why)
-                .orElse("");
+        return used.problem().map(why -> "; the files cannot be loaded: " + why).orElse("");
     }
 }

@@ -24,12 +24,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The data nodes as this process reaches them, each asked now, and whether they are enough for the copies wanted. */
+/** Queries every data node from this process, and checks that there are enough nodes for the configured copies. */
 public final class NodesCheck implements Check {
 
     private static final String NAME = "data node";
     private static final String COPIES = "copies";
-    private static final String UNANSWERED = "does not answer: ";
+    private static final String UNANSWERED = "does not respond: ";
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
 
     private final Metadata metadata;
@@ -37,7 +37,7 @@ public final class NodesCheck implements Check {
     private final int writeQuorum;
     private final Clock clock;
 
-    /** @param writeQuorum the setting; 0 for a majority of the wanted copies */
+    /** @param writeQuorum the configured write quorum, or 0 for a majority of the wanted copies */
     public NodesCheck(Metadata metadata, Supplier<List<NodeAnswer.Node>> nodes, int writeQuorum, Clock clock) {
         this.metadata = metadata;
         this.nodes = nodes;
@@ -79,22 +79,25 @@ public final class NodesCheck implements Check {
                 + (zones.size() == 1 ? " zone" : " zones");
         if (usable.size() < quorum) {
             return Finding.fail(
-                    COPIES, "the cluster", value, "writes need " + quorum + " usable nodes: see the nodes below");
+                    COPIES,
+                    "the cluster",
+                    value,
+                    "Writes need " + quorum + " usable nodes. See the findings for the data nodes");
         }
         if (usable.size() < wanted) {
             return Finding.warn(
                     COPIES,
                     "the cluster",
                     value,
-                    "every write leaves chunks with fewer copies than wanted: mend a node below, or add one");
+                    "New chunks get fewer copies than configured. Fix the unusable data nodes or add one");
         }
         if (wanted > 1 && machinesMayHoldSeveralCopies(usable)) {
             return Finding.warn(
                     COPIES,
                     "the cluster",
                     value,
-                    "a machine that fails may take all copies of a chunk along: give each node the zone of its machine,"
-                            + " 'flare node set ID --zone NAME'");
+                    "One machine may hold all copies of a chunk. Give each machine its own zone with 'flare"
+                            + " node set ID --zone NAME'");
         }
         boolean zonesMatter = wanted > 1 && zones.stream().anyMatch(zone -> !zone.isEmpty());
         return zonesMatter && zones.size() < wanted
@@ -102,11 +105,12 @@ public final class NodesCheck implements Check {
                         COPIES,
                         "the cluster",
                         value,
-                        "a zone that fails takes several copies of a chunk along: have nodes in " + wanted + " zones")
+                        "The failure of one zone loses several copies of a chunk. Spread the nodes over " + wanted
+                                + " zones")
                 : Finding.ok(COPIES, "the cluster", value);
     }
 
-    /** Nothing parts copies on nodes without zones: it matters where one of several machines has more than one of them. */
+    /** Returns true if the nodes without a zone span several machines and some share one, as placement cannot tell. */
     private static boolean machinesMayHoldSeveralCopies(List<NodeAnswer.Node> usable) {
         List<Machine> machines = usable.stream()
                 .map(NodeAnswer.Node::info)
@@ -124,8 +128,8 @@ public final class NodesCheck implements Check {
                     NAME,
                     subject,
                     "lost",
-                    "start it again if it can be; else, once nothing lacks copies: 'flare node remove "
-                            + node.info().id() + "'")));
+                    "Restart the node if possible. Otherwise, wait until repair has finished and run 'flare"
+                            + " node remove " + node.info().id() + "'")));
         }
         long asked = clock.millis();
         CompletionStage<List<Finding>> findings = limited(node.ask()).handle((answer, failure) -> {
@@ -135,10 +139,12 @@ public final class NodesCheck implements Check {
                         subject,
                         UNANSWERED + reason(failure),
                         refuses(failure)
-                                ? "its answer says why: of another secret, give both the same flare.cluster-secret; if another"
-                                        + " node is there, see to address and mount; if its disk is gone, 'flare node lost "
+                                ? "The node rejected the request. If its secret differs, give both "
+                                        + "processes the same flare.cluster-secret. If another node is at "
+                                        + "this address, check the address and the mount. If its disk is "
+                                        + "gone, run 'flare node lost "
                                         + node.info().id() + "'"
-                                : "start it, or see to the network; if its disk is gone, 'flare node lost "
+                                : "Start the node or check the network. If its disk is gone, run " + "'flare node lost "
                                         + node.info().id() + "'"));
             }
             return findings(node, subject, answer, answer.clockMillis() - (asked + clock.millis()) / 2);
@@ -164,7 +170,7 @@ public final class NodesCheck implements Check {
                                 DiskCheck.SYNC,
                                 "data node " + subject,
                                 "not measured: " + reason(failure),
-                                "a node of an older version can't; of another one the log says why")
+                                "Older versions cannot measure fsync. If the node is up to date, see its log")
                         : DiskCheck.syncs("data node " + subject, times));
     }
 
@@ -187,8 +193,8 @@ public final class NodesCheck implements Check {
             findings.add(Finding.warn(
                     NAME,
                     subject,
-                    answer.setAside() + " corrupt copies are set aside",
-                    "see to the disk (smartctl); delete its .corrupt files once nothing lacks copies"));
+                    answer.setAside() + " corrupt copies are quarantined",
+                    "Check the disk (smartctl). Delete the node's .corrupt files after repair has finished"));
         }
         return findings;
     }
@@ -197,13 +203,13 @@ public final class NodesCheck implements Check {
         String state = node.info().state().name().toLowerCase(Locale.ROOT) + ", disk " + answer.disk();
         return switch (answer.disk()) {
             case "failed" -> Finding.fail(NAME, subject, state, wayOutOfAFailedDisk(node.info()));
-            case "full" -> Finding.fail(NAME, subject, state, "add a node, or delete and run 'flare reclaim'");
+            case "full" -> Finding.fail(NAME, subject, state, "Add a node, or delete objects and run 'flare reclaim'");
             case NodeAnswer.PACKS_NOT_READY ->
                 Finding.fail(
                         NAME,
                         subject,
                         state,
-                        "wait until the node has loaded its pack index; if this lasts, see the node's log");
+                        "Wait until the node has loaded its pack index. If this persists, see the node's log");
             default -> used(node, subject, state, answer.disk().equals(NodeAnswer.FILLING));
         };
     }
@@ -217,19 +223,24 @@ public final class NodesCheck implements Check {
                     NAME,
                     subject,
                     state + ", not used for new copies: " + node.unusable().get(),
-                    "if it stays so, the log of this process and of the node say more");
+                    "If this persists, see the logs of this process and of the node");
         }
         return filling
-                ? Finding.warn(NAME, subject, state, "at its reserve it takes nothing new: add a node, or delete")
+                ? Finding.warn(
+                        NAME,
+                        subject,
+                        state,
+                        "The node stops accepting new copies when it reaches its reserve. Add a node or "
+                                + "delete objects")
                 : Finding.ok(NAME, subject, state);
     }
 
     private static String wayOutOfAFailedDisk(NodeInfo node) {
         String copies = node.state() == NodeState.DRAINING
-                ? "its copies are being made elsewhere"
-                : "its copies are made elsewhere by themselves soon (flare.repair.drain-after), or by 'flare node drain "
-                        + node.id() + "'";
-        return copies + "; " + NodeView.replacingFailedDisk(node.id()) + "; a new disk comes as a new node";
+                ? "Its copies are being recreated on other nodes"
+                : "Its copies will be recreated on other nodes after flare.repair.drain-after, or "
+                        + "immediately with 'flare node drain " + node.id() + "'";
+        return copies + "; " + NodeView.replacingFailedDisk(node.id()) + ". A replacement disk joins as a new node";
     }
 
     private static boolean refuses(@Nullable Throwable failure) {
@@ -240,7 +251,7 @@ public final class NodesCheck implements Check {
 
     private static String reason(@Nullable Throwable failure) {
         if (failure == null) {
-            return "nothing came back";
+            return "empty response";
         }
         Throwable cause = FlareException.unwrap(failure);
         return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();

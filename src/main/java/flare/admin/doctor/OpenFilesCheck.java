@@ -11,21 +11,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** How many files and connections this process may have open, against what its own settings let it want. */
+/** Compares this process's limit on open files with the number that its settings may require. */
 public final class OpenFilesCheck implements Check {
 
     private static final String NAME = "open files";
     private static final Pattern LIMIT = Pattern.compile("^Max open files +(\\d+|unlimited) ", Pattern.MULTILINE);
 
-    /** Beyond it the next burst of connections may be refused. */
+    /** Above this fraction of the limit, the next burst of connections may fail. */
     private static final double NEARLY_ALL = 0.8;
 
     private final Path self;
     private final long needed;
 
     /**
-     * @param self {@code /proc/self}
-     * @param needed connections that the settings allow, and files that are held beside them
+     * @param self the path of {@code /proc/self}
+     * @param needed the connections that the settings allow, plus other open files
      */
     public OpenFilesCheck(Path self, long needed) {
         this.self = self;
@@ -44,12 +44,12 @@ public final class OpenFilesCheck implements Check {
 
     private Finding found() {
         if (!Files.exists(self.resolve("limits"))) {
-            return Finding.ok(NAME, "this process", "not told by this system");
+            return Finding.ok(NAME, "this process", "not reported by this operating system");
         }
         try {
             Matcher limits = LIMIT.matcher(Files.readString(self.resolve("limits")));
             if (!limits.find()) {
-                return Finding.ok(NAME, "this process", "not told by this system");
+                return Finding.ok(NAME, "this process", "not reported by this operating system");
             }
             long limit = limits.group(1).equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(limits.group(1));
             return found(limit, open());
@@ -65,8 +65,8 @@ public final class OpenFilesCheck implements Check {
     }
 
     private Finding found(long limit, long open) {
-        String value = open + " of " + (limit == Long.MAX_VALUE ? "any number" : limit);
-        String wayOut = "raise the limit to " + needed + " or more: LimitNOFILE in its systemd unit, or ulimit -n";
+        String value = open + " of " + (limit == Long.MAX_VALUE ? "unlimited" : limit);
+        String wayOut = "Raise the limit to at least " + needed + " (LimitNOFILE in the systemd unit, or ulimit -n)";
         if (open > limit * NEARLY_ALL) {
             return Finding.fail(NAME, "this process", value, wayOut);
         }
@@ -74,7 +74,7 @@ public final class OpenFilesCheck implements Check {
                 ? Finding.warn(
                         NAME,
                         "this process",
-                        value + "; the settings allow connections and files up to " + needed,
+                        value + "; the settings may need up to " + needed,
                         wayOut + ", or lower flare.http.max-connections and flare.data.max-connections")
                 : Finding.ok(NAME, "this process", value);
     }

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The peers of the metadata log: whether they answer, keep up, and are enough; and whether this one keeps its votes. */
+/** Checks that the Raft peers respond, keep up and are enough, and that this peer stores its votes durably. */
 public final class RaftCheck implements Check {
 
     private static final String NAME = "metadata";
 
-    /** Entries: a second or two of a busy cluster. */
+    /** A lag in log entries that equals one or two seconds in a busy cluster. */
     private static final long FAR_BEHIND = 50_000;
 
     private final Metadata metadata;
@@ -26,8 +26,8 @@ public final class RaftCheck implements Check {
     private final boolean foundsAlone;
 
     /**
-     * @param renamesDurable whether this peer's directory makes renames durable by itself
-     * @param foundsAlone whether this process would found a group of its own if that directory were emptied
+     * @param renamesDurable whether renames in this peer's directory are durable without an fsync
+     * @param foundsAlone whether this process would bootstrap its own group if that directory were empty
      */
     public RaftCheck(Metadata metadata, boolean renamesDurable, boolean foundsAlone) {
         this.metadata = metadata;
@@ -68,8 +68,9 @@ public final class RaftCheck implements Check {
                 .orElseGet(() -> Finding.fail(
                         NAME,
                         "leader",
-                        "none is known to " + status.peer(),
-                        "a majority of the voters must run and reach each other: 'flare raft status' shows which do"));
+                        status.peer() + " knows no leader",
+                        "A majority of the voters must be running and able to reach each other. Check with "
+                                + "'flare raft status'"));
     }
 
     private static Finding peer(RaftPeerView peer, String ownId) {
@@ -79,15 +80,15 @@ public final class RaftCheck implements Check {
                     NAME,
                     subject,
                     "this process is running, but did not respond in time at its own Raft address",
-                    "check the machine's load and run the doctor again; if it persists, check that this address belongs to this"
-                            + " machine and that no firewall blocks it");
+                    "Check the machine's load and run the doctor again. If this persists, check that the "
+                            + "address belongs to this machine and that no firewall blocks it");
         }
         if (!peer.isReachable()) {
-            String restart = "start it, or see to the network; if it is gone for good, 'flare raft "
+            String restart = "Start the peer or check the network. If it is permanently gone, run 'flare raft "
                     + (peer.voter() ? "add NEW --replace " : "remove ") + peer.id() + "'";
             return peer.voter()
-                    ? Finding.fail(NAME, subject, "does not answer", restart)
-                    : Finding.warn(NAME, subject, "does not answer; it has no vote", restart);
+                    ? Finding.fail(NAME, subject, "does not respond", restart)
+                    : Finding.warn(NAME, subject, "does not respond (not a voter)", restart);
         }
         String value = peer.role() + (peer.lag() < 0 ? "" : ", " + peer.lag() + " entries behind");
         return peer.lag() > FAR_BEHIND
@@ -95,7 +96,7 @@ public final class RaftCheck implements Check {
                         NAME,
                         subject,
                         value,
-                        "its disk or its network is slow, or it has just been started: look again")
+                        "The peer has just started, or its disk or network is slow. Run the doctor again later")
                 : Finding.ok(NAME, subject, value);
     }
 
@@ -116,8 +117,8 @@ public final class RaftCheck implements Check {
                 ? Finding.warn(
                         NAME,
                         "voters",
-                        voters + ": no more of them may fail than of " + (voters - 1),
-                        "'flare raft add' another one")
+                        voters + ", which tolerates no more failures than " + (voters - 1),
+                        "Add another voter with 'flare raft add'")
                 : Finding.ok(NAME, "voters", Integer.toString(voters));
     }
 
@@ -125,10 +126,10 @@ public final class RaftCheck implements Check {
         return Finding.warn(
                 NAME,
                 "settings of " + status.peer(),
-                "flare.raft.peers names no other peer: were its meta/ emptied, it would not wait for them but vote on what"
-                        + " it has forgotten",
-                "name all voters there, as id@host:port, and set flare.raft.peer and the cluster secret, before its next"
-                        + " start");
+                "flare.raft.peers lists no other peer: if meta/ were lost, this process would not wait for "
+                        + "the others and would vote without its log",
+                "Before the next start, list all voters in flare.raft.peers as id@host:port, and set "
+                        + "flare.raft.peer and the cluster secret");
     }
 
     private Finding votes(RaftStatus status, List<RaftPeerView> peers) {
@@ -136,12 +137,12 @@ public final class RaftCheck implements Check {
             return Finding.ok(NAME, "votes of " + status.peer(), "the only peer, so no second leader is possible");
         }
         return renamesDurable
-                ? Finding.ok(NAME, "votes of " + status.peer(), "kept through a power loss")
+                ? Finding.ok(NAME, "votes of " + status.peer(), "survive a power loss")
                 : Finding.warn(
                         NAME,
                         "votes of " + status.peer(),
-                        "its directory can't have the D attribute: after a power loss it may forget a vote, and two"
-                                + " leaders be elected in one term",
-                        "put meta/ on ext4, or mount its file system with dirsync or wsync");
+                        "the directory does not support the D attribute (synchronous updates): after a "
+                                + "power loss the peer may forget a vote, so two leaders could be elected in one term",
+                        "Put meta/ on ext4, or mount its file system with dirsync or wsync");
     }
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Whether this process could serve now, as its readiness says. */
+/** Reports the readiness of this process. */
 public final class ReadyCheck implements Check {
 
     private static final String NAME = "ready";
@@ -28,7 +28,7 @@ public final class ReadyCheck implements Check {
                         ? List.of(Finding.ok(NAME, "this process", "yes"))
                         : sentences.stream()
                                 .map(sentence -> Finding.fail(
-                                        NAME, "this process", sentence, "the other findings say what to mend first"))
+                                        NAME, "this process", sentence, "See the other findings for what to fix first"))
                                 .toList());
     }
 }

@@ -79,11 +79,14 @@ public final class RequiredFilesCheck implements Check {
             return file.probe()
                     .read()
                     .map(change ->
-                            Finding.warn(NAME, subject, change, "if the change is not intended, " + file.remedy()))
+                            Finding.warn(NAME, subject, change, "If the change is not intended, " + file.remedy()))
                     .orElseGet(() -> Finding.ok(NAME, subject, "readable and valid"));
         } catch (RuntimeException e) {
             return Finding.fail(
-                    NAME, subject, "the next start could not use this file: " + e.getMessage(), file.remedy());
+                    NAME,
+                    subject,
+                    "the next start could not use this file: " + e.getMessage(),
+                    "Before the next start, " + file.remedy());
         }
     }
 
@@ -91,7 +94,7 @@ public final class RequiredFilesCheck implements Check {
         for (Finding problem : now) {
             if (!problems.contains(problem)) {
                 LOG.atLevel(problem.severity() == Severity.FAIL ? Level.ERROR : Level.WARN)
-                        .log("{}: {} (remedy: {})", problem.subject(), problem.value(), problem.wayOut());
+                        .log("{}: {}. {}", problem.subject(), problem.value(), problem.wayOut());
             }
         }
         for (Finding earlier : problems) {

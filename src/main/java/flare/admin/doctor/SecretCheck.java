@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Whether others than the owner can read the cluster secret: who has it may read and delete every chunk. */
+/** Checks that other users cannot read the cluster secret, which allows reading and deleting every chunk. */
 public final class SecretCheck implements Check {
 
     private static final String NAME = "cluster secret";
@@ -24,7 +24,7 @@ public final class SecretCheck implements Check {
     private final Optional<ClusterSecretFile> file;
     private final String user;
 
-    /** @param file empty where the settings hold the secret itself */
+    /** @param file the secret's file, or empty if the settings contain the secret itself */
     public SecretCheck(ClusterSecret secret, Optional<ClusterSecretFile> file) {
         this(secret, file, System.getProperty("user.name"));
     }
@@ -46,13 +46,13 @@ public final class SecretCheck implements Check {
                 .orElseGet(() -> Finding.ok(
                         NAME,
                         "flare.cluster-secret",
-                        used() + "; from the settings, so that another one needs a restart"))));
+                        used() + "; set in the settings, so changing it requires a restart"))));
     }
 
-    /** By what shows that two processes have the same, and not what it is. */
+    /** Describes the secrets by fingerprint, which lets operators compare processes without revealing a secret. */
     private String used() {
         List<String> fingerprints = secret.fingerprints();
-        return fingerprints.get(0) + " signs"
+        return "signing with " + fingerprints.get(0)
                 + (fingerprints.size() == 1
                         ? ""
                         : ", also accepted: " + String.join(", ", fingerprints.subList(1, fingerprints.size())));
@@ -64,9 +64,8 @@ public final class SecretCheck implements Check {
             return Finding.warn(
                     NAME,
                     path.toString(),
-                    used() + "; the file holds what can't be used: "
-                            + watched.problem().get(),
-                    "mend the file: at the next start this process would not come up");
+                    used() + "; the file cannot be loaded: " + watched.problem().get(),
+                    "Fix the file, or the next start of this process will fail");
         }
         try {
             Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
@@ -81,18 +80,19 @@ public final class SecretCheck implements Check {
                     : Finding.warn(
                             NAME,
                             path.toString(),
-                            text + ": not only " + (byGroup ? "its group" : "its owner") + " has it",
-                            "chmod " + (byGroup ? "640 " : "600 ") + path
-                                    + "; if others may have read it, change it (docs/security.md, Change the cluster"
-                                    + " secret)");
+                            text + ": the permissions are too open, only " + (byGroup ? "its group" : "its owner")
+                                    + " needs to read the file",
+                            "Run 'chmod " + (byGroup ? "640 " : "600 ") + path
+                                    + "'. If others may have read the secret, change it (docs/security.md, Change the"
+                                    + " cluster secret)");
         } catch (UnsupportedOperationException e) {
-            return Finding.ok(NAME, path.toString(), used() + "; the file system has no permissions");
+            return Finding.ok(NAME, path.toString(), used() + "; the file system has no POSIX permissions");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Where the file is another user's, such as root's, this process has no other way to it. */
+    /** Returns true if another user, such as root, owns the file, so that this process needs group access to it. */
     private boolean isReadByGroup(Path path) throws IOException {
         boolean unknown = user.equals("?");
         return !unknown

@@ -1,10 +1,10 @@
 package flare.admin.doctor;
 
-/** From what is as it should be to what needs somebody now. */
+/** The severity of a finding, in ascending order. */
 public enum Severity {
     OK,
-    /** Works, and is nearer to not working than it should be. */
+    /** The subject works, but is at risk. */
     WARN,
-    /** Does not work, or loses data with the next failure it is there to survive. */
+    /** The subject does not work, or the next failure that it should tolerate will lose data. */
     FAIL
 }

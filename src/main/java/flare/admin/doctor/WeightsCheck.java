@@ -13,30 +13,26 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Whether data nodes get shares of the bytes that their disks can take. A weight is what an operator says, not the disk's size: a
- * small disk with the weight of a large one is full long before that.
+ * Checks that the weights of the data nodes match their disk sizes. The operator sets the weights, and a small disk
+ * with the weight of a large one fills up long before the others.
  */
 public final class WeightsCheck implements Check {
 
     private static final String NAME = "weight";
 
-    /** Of the room for each unit of weight that all disks have together: with less, a node is told of. */
+    /** A node is reported if its capacity per unit of weight is below this fraction of the cluster's average. */
     private static final double MUCH_LESS = 0.5;
 
     private final Supplier<CompletionStage<Integer>> copies;
     private final Supplier<List<NodeView>> nodes;
 
-    /** @param copies that are wanted of each chunk */
+    /** @param copies supplies the wanted number of copies per chunk */
     public WeightsCheck(Supplier<CompletionStage<Integer>> copies, Supplier<List<NodeView>> nodes) {
         this.copies = copies;
         this.nodes = nodes;
     }
 
-    /**
-     * A node's part of its disk, and of the bytes.
-     *
-     * @param share in any unit
-     */
+    /** A node's part of its disk in bytes, and its share of the data in an arbitrary unit. */
     private record Load(NodeView node, double room, double share) {}
 
     @Override
@@ -58,7 +54,7 @@ public final class WeightsCheck implements Check {
         Map<String, Long> onVolume = known.stream()
                 .map(WeightsCheck::volume)
                 .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
-        // Each of them has a copy of everything then, whatever it weighs.
+        // With no more nodes than copies, every node stores everything regardless of its weight.
         boolean holdAll = known.size() <= wantedCopies;
         List<Load> loads = known.stream()
                 .map(view -> new Load(
@@ -75,7 +71,7 @@ public final class WeightsCheck implements Check {
         List<Finding> findings = new ArrayList<>();
         small.forEach(load -> findings.add(tooSmall(load, fair, holdAll)));
         if (findings.isEmpty() && !loads.isEmpty()) {
-            findings.add(Finding.ok(NAME, "the cluster", "the data nodes' shares fit their disks"));
+            findings.add(Finding.ok(NAME, "the cluster", "the weights of the data nodes match their disk sizes"));
         }
         return findings;
     }
@@ -99,10 +95,11 @@ public final class WeightsCheck implements Check {
                 NAME,
                 id + " at " + load.node.node().url(),
                 "its disk has " + percent
-                        + " % of the room that others have for an equal share: it is full long before them",
+                        + " % of the capacity that other nodes have for the same share of the data, so it will fill up first",
                 holdsAll
-                        ? "it holds a copy of everything, as there are no more nodes than copies: add a node, or give it a larger disk"
-                        : "'flare node set " + id + " --weight " + weight.toPlainString()
-                                + "'; simplest is to give each node the size of its disk in TB");
+                        ? "This node stores a copy of everything because there are no more nodes than"
+                                + " copies. Add a node or give it a larger disk"
+                        : "Run 'flare node set " + id + " --weight " + weight.toPlainString()
+                                + "'. A simple rule is to use each node's disk size in TB as its weight");
     }
 }

@@ -1,4 +1,4 @@
-/** What an operator should know of a cluster before its users do: each finding with the way out. */
+/** The checks of {@code flare doctor}, which find problems before users notice them and suggest a remedy. */
 @NullMarked
 package flare.admin.doctor;
 

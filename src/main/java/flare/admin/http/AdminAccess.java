@@ -9,15 +9,16 @@ import org.apache.pekko.http.javadsl.model.Host;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
- * Who may use the admin port beyond its health: who shows the token, or who reaches loopback where none is set. Of the latter
- * not the web pages that a browser on this machine shows: any of them can have it send an order here.
+ * Access control for everything except the health endpoints. If a token is configured, a request must carry it.
+ * Otherwise the port must be bound to loopback, and the request must not come from a web page, because any page in a
+ * local browser can send requests to loopback.
  */
 public final class AdminAccess {
 
     enum Verdict {
         GRANTED,
         TOKEN_REQUIRED,
-        /** Bound beyond loopback without a token: nobody may, so that a forgotten setting opens nothing. */
+        /** The port is exposed without a token. All access is denied, so that a forgotten setting is harmless. */
         CLOSED,
         WEB_PAGE
     }
@@ -47,7 +48,7 @@ public final class AdminAccess {
         return shown ? Verdict.GRANTED : Verdict.TOKEN_REQUIRED;
     }
 
-    /** This port has no page of its own. What a user types into the browser comes from none either. */
+    /** Treats any page as foreign, because the admin API has none. A URL typed into the browser is allowed. */
     private static boolean isFromWebPage(HttpRequest request) {
         return request.getHeader("origin").isPresent()
                 || request.getHeader("sec-fetch-site")
@@ -57,15 +58,15 @@ public final class AdminAccess {
     }
 
     /**
-     * Whether the request names this machine as {@code localhost} or by an address of loopback. Another name may be that of a page
-     * whose owner had it lead here (DNS rebinding), which makes it of the same origin.
+     * Returns true if the request's host is {@code localhost} or a loopback address. Any other name may belong to a web
+     * page whose owner made it resolve to this machine (DNS rebinding), which would pass the same-origin check.
      */
     public static boolean isAskedAsHere(HttpRequest request) {
         Host host = request.getUri().host();
         if (host.isNamedHost()) {
             return host.address().equalsIgnoreCase("localhost");
         }
-        // The parser lets none through without a host; no page could leave it out.
+        // The parser rejects network requests without a host, and a web page cannot omit it.
         return host.isEmpty() || host.getInetAddresses().iterator().next().isLoopbackAddress();
     }
 }

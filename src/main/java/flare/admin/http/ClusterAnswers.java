@@ -27,8 +27,9 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * The admin port's answers, the same from each API process: what only the leader knows or does is asked of it. The command line asks
- * the leader itself, and a browser can't. For somebody whose right to administrate was found.
+ * Makes the admin API respond identically on every API process by forwarding leader-only calls to the leader. The
+ * console needs this because a browser, unlike the command line, cannot contact the leader itself. Callers must have
+ * authorized the request.
  */
 public final class ClusterAnswers {
 
@@ -59,7 +60,7 @@ public final class ClusterAnswers {
         };
     }
 
-    /** With the leader's work in the place of this process's, but for what this one is alarmed at. */
+    /** Returns the local status with the leader's workers, plus any local workers that have an alarm. */
     private CompletionStage<HttpResponse> status(HttpRequest request) {
         return own(request).thenCompose(answer -> {
             Status own = answer.status();
@@ -68,7 +69,7 @@ public final class ClusterAnswers {
         });
     }
 
-    /** This process's own answer where the leader gives none: it says as much, or why not. */
+    /** Forwards the request. Handles it locally if this process is the leader or the leader does not respond. */
     private CompletionStage<HttpResponse> fromLeader(HttpRequest request, Duration limit) {
         String path = request.getUri().path();
         return own(HttpRequest.GET(STATUS))
@@ -77,7 +78,7 @@ public final class ClusterAnswers {
                 .exceptionallyCompose(failure -> port.handleAuthorized(request));
     }
 
-    /** Those of all API processes that answer, as one. */
+    /** Merges the metrics history of all API processes that respond. */
     private CompletionStage<HttpResponse> figures(HttpRequest request) {
         String path = request.getUri().path()
                 + request.getUri().rawQueryString().map(query -> "?" + query).orElse("");
@@ -147,7 +148,7 @@ public final class ClusterAnswers {
             Status own, String method, String path, Duration limit, Function<byte[], HttpResponse> shown) {
         Status.Raft raft = own.raft();
         if (raft == null || raft.leading() || raft.leaderUrl() == null || raft.leader() == null) {
-            return CompletableFuture.failedStage(new IOException("there is no other process to ask"));
+            return CompletableFuture.failedStage(new IOException("No remote leader is known"));
         }
         return peers.ask(URI.create(raft.leaderUrl()), OpenSession.processOf(raft.leader()), method, path, limit)
                 .thenApply(shown);
@@ -165,8 +166,8 @@ public final class ClusterAnswers {
             return own;
         }
         List<String> warnings = new ArrayList<>(status.warnings() == null ? List.of() : status.warnings());
-        warnings.add("how far the cluster's background work is can't be told: its leader "
-                + (raft.leaderUrl() == null ? "is not known" : raft.leaderUrl() + " does not answer"));
+        warnings.add("the progress of background work is unavailable because the leader "
+                + (raft.leaderUrl() == null ? "is not known" : raft.leaderUrl() + " does not respond"));
         return with(own, Map.of("warnings", warnings));
     }
 
@@ -174,7 +175,7 @@ public final class ClusterAnswers {
         try {
             return AdminJson.read(json, type);
         } catch (IOException e) {
-            throw new UncheckedIOException("an answer of another process is no " + type.getSimpleName(), e);
+            throw new UncheckedIOException("Cannot parse an admin response as " + type.getSimpleName(), e);
         }
     }
 
@@ -182,7 +183,7 @@ public final class ClusterAnswers {
         try {
             return AdminJson.with(json, fields);
         } catch (IOException e) {
-            throw new UncheckedIOException("a status is no JSON object", e);
+            throw new UncheckedIOException("The status is not a JSON object", e);
         }
     }
 

@@ -14,8 +14,8 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's figures as metrics, brought up to date before each scrape. A figure that could not be read is NaN, so
- * that a graph shows a gap and not yesterday's value.
+ * Cluster-wide gauges, updated before each scrape. A value that could not be read is NaN, so that graphs show a gap
+ * instead of a stale value.
  */
 final class ClusterMetrics {
 
@@ -31,32 +31,35 @@ final class ClusterMetrics {
 
     ClusterMetrics(Metrics metrics) {
         this.metrics = metrics;
-        nodeCopies = rows("flare.node.copies", "Chunks recorded as being on the data node");
-        nodeBytes = rows("flare.node.stored.bytes", "Bytes of those chunks");
+        nodeCopies = rows("flare.node.copies", "Copies recorded on the data node");
+        nodeBytes = rows("flare.node.stored.bytes", "Bytes of the copies recorded on the data node");
         nodeFree = rows("flare.node.free.bytes", "Free bytes of the data node's disk");
-        nodeUsable = rows("flare.node.usable", "1 if the data node may take new copies");
-        nodeTrash = rows("flare.node.trash.bytes", "Bytes of deleted copies that the data node still has");
-        raft("flare.raft.term", "Current term", raft -> (double) raft.term());
+        nodeUsable = rows("flare.node.usable", "1 if the data node can accept new copies");
+        nodeTrash = rows("flare.node.trash.bytes", "Bytes of deleted copies in the data node's trash");
+        raft("flare.raft.term", "Current Raft term", raft -> (double) raft.term());
         raft("flare.raft.applied.index", "Last log index applied", raft -> (double) raft.appliedIndex());
-        raft("flare.raft.committed.index", "Last log index known committed", raft -> (double) raft.committedIndex());
-        raft("flare.raft.leading", "1 where the leader is", raft -> raft.leading() ? 1 : 0);
-        raft("flare.raft.voters", "Members of the metadata log whose majority decides", raft -> (double) raft.voters());
+        raft("flare.raft.committed.index", "Last log index known to be committed", raft ->
+                (double) raft.committedIndex());
+        raft("flare.raft.leading", "1 if this process is the Raft leader", raft -> raft.leading() ? 1 : 0);
+        raft("flare.raft.voters", "Voters in the Raft group", raft -> (double) raft.voters());
         raft("flare.raft.leader.known", "1 if a leader is known", raft -> raft.leader() == null ? 0 : 1);
-        raft("flare.session.live", "1 if this process may write", raft -> raft.sessionLive() ? 1 : 0);
+        raft(
+                "flare.session.live",
+                "1 if this process has a live session and can write",
+                raft -> raft.sessionLive() ? 1 : 0);
         counts("flare.objects", "Objects", Status.Counts::objects);
         counts("flare.blobs", "Blobs", Status.Counts::blobs);
         counts("flare.chunks", "Chunks", Status.Counts::chunks);
-        counts("flare.reclaim.dead.blobs", "Blobs nothing refers to that still have copies", Status.Counts::deadBlobs);
-        counts("flare.reclaim.freed.copies", "Copies that wait to be deleted", Status.Counts::freed);
-        counts("flare.repair.pending.copies", "Copies being made", Status.Counts::pending);
+        counts("flare.reclaim.dead.blobs", "Unreferenced blobs that still have copies", Status.Counts::deadBlobs);
+        counts("flare.reclaim.freed.copies", "Copies waiting for deletion", Status.Counts::freed);
+        counts("flare.repair.pending.copies", "Copies being created", Status.Counts::pending);
         counts(
                 "flare.repair.queue",
-                "Chunks that lack copies, or have more than wanted, and copies on LOST nodes",
+                "Chunks with too few or too many copies, plus copies on lost nodes",
                 Status.Counts::repairs);
         space();
-        bucketBytes =
-                rows("flare.bucket.bytes", "Bytes of the bucket: of objects, older versions, parts of open uploads");
-        bucketObjects = rows("flare.bucket.objects", "Objects of the bucket");
+        bucketBytes = rows("flare.bucket.bytes", "Bytes in the bucket, including noncurrent versions and open uploads");
+        bucketObjects = rows("flare.bucket.objects", "Objects in the bucket");
         figure(
                 "flare.sessions",
                 "Live sessions of API processes",
@@ -64,32 +67,34 @@ final class ClusterMetrics {
                 sessions -> sessions.live().size());
         figure(
                 "flare.reclaim.read.mark",
-                "Lowest log index a read may depend on; what was freed since waits",
+                "Lowest log index that a read may depend on; copies freed later are kept",
                 Status::sessions,
                 sessions -> sessions.lowestReadMark() == null ? Double.NaN : (double) sessions.lowestReadMark());
     }
 
-    /** Brought as users stored it, and as it lies on disks. */
     private void space() {
         stored("object", SpaceTotals.Stored::objectBytes);
         stored("older", SpaceTotals.Stored::olderBytes);
         stored("upload", SpaceTotals.Stored::uploadBytes);
         counted("flare.space.blob.bytes", "Bytes of blobs in use", SpaceTotals.Stored::blobBytes);
-        counted("flare.space.dead.bytes", "Bytes of blobs nothing refers to", SpaceTotals.Stored::deadBytes);
-        counted("flare.space.held.bytes", "Bytes that only slices hold, at least", SpaceTotals.Stored::heldBytes);
+        counted("flare.space.dead.bytes", "Bytes of unreferenced blobs", SpaceTotals.Stored::deadBytes);
+        counted(
+                "flare.space.held.bytes",
+                "Lower bound of the bytes kept only for slices",
+                SpaceTotals.Stored::heldBytes);
         raw("flare.space.copy.bytes", "Bytes of all copies", SpaceTotals.Raw::copyBytes);
-        raw("flare.space.freed.bytes", "Bytes of copies that wait to be deleted", SpaceTotals.Raw::freedBytes);
+        raw("flare.space.freed.bytes", "Bytes of copies waiting for deletion", SpaceTotals.Raw::freedBytes);
         raw("flare.space.trash.bytes", "Bytes of deleted copies in the trash", SpaceTotals.Raw::trashBytes);
-        raw("flare.space.raw.total.bytes", "Bytes of the data nodes' disks", SpaceTotals.Raw::totalBytes);
+        raw("flare.space.raw.total.bytes", "Total size of the data nodes' disks", SpaceTotals.Raw::totalBytes);
         raw("flare.space.raw.free.bytes", "Free bytes of the data nodes' disks", SpaceTotals.Raw::freeBytes);
         figure(
                 "flare.space.usable.free.bytes",
-                "Bytes that users can still store, with the wanted copies",
+                "Bytes that users can still store, allowing for copies",
                 Status::space,
                 space -> space.room().freeBytes());
         figure(
                 "flare.space.usable.total.bytes",
-                "Bytes that users could store on empty disks, with the wanted copies",
+                "Bytes that users could store on empty disks, allowing for copies",
                 Status::space,
                 space -> space.room().totalBytes());
     }
@@ -110,7 +115,7 @@ final class ClusterMetrics {
         figure(name, description, Status::space, space -> figure.applyAsDouble(space.raw()));
     }
 
-    /** @param told of the first buckets; empty where that is not wanted or not known */
+    /** @param told the usage of the first buckets; empty if bucket metrics are disabled or unavailable */
     void update(Status status, Optional<Query.BucketSpacePage> told) {
         latest = status;
         boolean counted = told.map(Query.BucketSpacePage::counted).orElse(false);
@@ -122,7 +127,7 @@ final class ClusterMetrics {
                         bucket -> (double) bucket.bytes() + bucket.olderBytes() + bucket.uploadBytes()),
                 true);
         bucketObjects.register(bucketRows(buckets, bucket -> (double) bucket.objects()), true);
-        // A removed one is unusable for good, and no reason for an alarm.
+        // A removed node is permanently unusable and must not trigger an alert.
         List<NodeStatus> nodes =
                 status.nodes().stream().filter(node -> !node.wasRemoved()).toList();
         nodeCopies.register(nodeRows(nodes, node -> (double) node.copies()), true);

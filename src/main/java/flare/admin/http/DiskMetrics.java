@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Tags;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** The disks of this process as metrics, brought up to date before each scrape; what is unknown is left out. */
+/** Gauges for the disks of this process, updated before each scrape. Unknown values are omitted. */
 final class DiskMetrics {
 
     private final MultiGauge free;
@@ -19,7 +19,7 @@ final class DiskMetrics {
         free = rows(metrics, "flare.disk.free.bytes", "Free bytes of a disk of this process");
         total = rows(metrics, "flare.disk.total.bytes", "Size of a disk of this process");
         chunks = rows(metrics, "flare.disk.chunks", "Chunk files of a disk of this process, counted every few minutes");
-        state = rows(metrics, "flare.disk.state", "1 for the state that a disk of this process is in");
+        state = rows(metrics, "flare.disk.state", "1 for the current state of a disk of this process");
     }
 
     private static MultiGauge rows(Metrics metrics, String name, String description) {

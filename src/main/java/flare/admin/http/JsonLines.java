@@ -14,8 +14,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * An answer that takes long: a JSON value a line, each sent when it is there, so that the client sees how far it is. White space
- * before one that takes long itself has nobody take the connection for idle. A client that goes away ends the work.
+ * Streams one JSON value per line, so that the client sees the progress of a long operation. Sends spaces while a value
+ * is slow, so that the connection does not time out. The work stops when the client disconnects.
  */
 final class JsonLines {
 
@@ -25,10 +25,7 @@ final class JsonLines {
 
     private JsonLines() {}
 
-    /**
-     * @param values each of which may block whoever asks for it
-     * @param patience how long nothing is sent
-     */
+    /** @param values an iterator that may block */
     static HttpResponse of(Iterator<?> values, Duration patience) {
         Source<ByteString, NotUsed> lines = Source.fromIterator(() -> values)
                 .map(value -> ByteString.fromArrayUnsafe(AdminJson.bytes(value)).concat(END))

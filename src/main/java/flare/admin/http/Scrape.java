@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code /metrics} tells: this process's own metrics, its disks, and the cluster's figures, which only a process that is
- * part of the metadata log has: elsewhere they are not there, rather than there without values.
+ * Collects the content of {@code /metrics}: this process's metrics, its disks and the cluster's gauges. A process that
+ * is not a Raft peer omits the cluster's gauges instead of exporting them without values.
  */
 public final class Scrape {
 
@@ -26,8 +26,8 @@ public final class Scrape {
     private @Nullable ClusterMetrics clusterMetrics;
 
     /**
-     * @param buckets so many are told of
-     * @param disks of this process, as they are now; never fails
+     * @param buckets the maximum number of buckets with their own metrics
+     * @param disks supplies the current state of this process's disks; never fails
      */
     public Scrape(Metrics metrics, int buckets, Supplier<CompletionStage<List<DiskStatus>>> disks) {
         this.metrics = metrics;
@@ -46,7 +46,7 @@ public final class Scrape {
                         buckets(process, status).thenCombine(disks.get(), (told, own) -> scraped(status, told, own)));
     }
 
-    /** Empty where they can't be known now. */
+    /** Returns empty if bucket metrics are disabled or the metadata is unavailable. */
     private CompletionStage<Optional<Query.BucketSpacePage>> buckets(ProcessStatus process, Status status) {
         return buckets == 0 || status.space() == null
                 ? CompletableFuture.completedStage(Optional.empty())

@@ -16,8 +16,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Orders whose answer may take longer than a connection may be idle. After a while 200 goes out, then an empty line each so
- * often, and the JSON once it is there: that of a {@link Refusal} if it came to one.
+ * Keeps the connection alive during a call that may exceed the idle timeout. After one interval it sends status 200,
+ * then an empty line per interval, and finally the JSON, which is a {@link Refusal} if the call failed.
  */
 final class SlowResponses {
 
@@ -39,7 +39,7 @@ final class SlowResponses {
                 answer(ok.exceptionally(failure -> ErrorResponses.of(uri.path(), failure)))));
     }
 
-    /** @param work never fails, and its entity is in memory */
+    /** @param work a response with a strict entity; must not fail */
     CompletionStage<HttpResponse> answer(CompletionStage<HttpResponse> work) {
         return Timeouts.within(patience, work, () -> begun(work), system);
     }

@@ -1,4 +1,4 @@
-/** The admin port: its routes, who may use them, and metrics. */
+/** The admin API on Pekko HTTP: its routes, access control and metrics endpoint. */
 @NullMarked
 package flare.admin.http;
 

@@ -1,4 +1,4 @@
 package flare.admin.json;
 
-/** @param more whether there are uploads beyond the limit that was asked for: these are still open */
+/** @param more whether more uploads matched than the limit allowed; those are still open */
 public record AbortedUploads(int aborted, boolean more) {}

@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.util.Map;
 
-/** The admin API's JSON, the same on both sides. Fields that a newer server adds are passed over. */
+/** JSON encoding for the admin API and its clients. Unknown fields from a newer server are ignored. */
 public final class AdminJson {
 
     private static final ObjectMapper MAPPER =
@@ -46,13 +46,13 @@ public final class AdminJson {
         try {
             return MAPPER.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("no JSON for " + value.getClass(), e);
+            throw new IllegalStateException("Cannot serialize " + value.getClass(), e);
         }
     }
 
     /**
-     * Writes it indented for people, and leaves {@code out} open. What an iterator in it has may be more than memory holds, and
-     * what that throws comes as it is.
+     * Writes indented JSON and leaves {@code out} open. Iterators in the value are streamed, so they may be larger than
+     * memory, and their exceptions are rethrown unwrapped.
      */
     public static void write(Writer out, Object value) throws IOException {
         try {
@@ -65,12 +65,12 @@ public final class AdminJson {
         }
     }
 
-    /** Throws {@link IOException} for what is not the JSON of such a record. */
+    /** Throws {@link IOException} if the JSON does not match the type. */
     public static <T> T read(byte[] json, Class<T> type) throws IOException {
         JavaType target = MAPPER.constructType(type);
         T value = MAPPER.readValue(json, target);
         if (value == null) {
-            throw new IOException("null instead of " + type.getSimpleName());
+            throw new IOException("expected " + type.getSimpleName() + ", found null");
         }
         return value;
     }
@@ -79,19 +79,18 @@ public final class AdminJson {
     public static <T> T readStrictly(byte[] json, Class<T> type) throws IOException {
         T value = STRICT.readValue(json, type);
         if (value == null) {
-            throw new IOException("null instead of " + type.getSimpleName());
+            throw new IOException("expected " + type.getSimpleName() + ", found null");
         }
         return value;
     }
 
-    /** The same JSON object with other fields; those that are not known here stay. */
+    /** Returns the JSON object with the given fields replaced. Keeps all other fields, including unknown ones. */
     public static byte[] with(byte[] object, Map<String, Object> fields) throws IOException {
         ObjectNode tree = read(object, ObjectNode.class);
         fields.forEach((name, value) -> tree.set(name, MAPPER.valueToTree(value)));
         return bytes(tree);
     }
 
-    /** The same JSON, indented for people. */
     public static String indented(byte[] json) throws IOException {
         return MAPPER.readTree(json).toPrettyString();
     }

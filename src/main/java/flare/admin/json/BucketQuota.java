@@ -3,7 +3,7 @@ package flare.admin.json;
 import flare.model.Quota;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON of {@code POST /admin/buckets/quota}: what a bucket may hold from now on. Null: as much as fits. */
+/** The JSON of {@code POST /admin/buckets/quota}: the bucket's new quota. A null limit means unlimited. */
 public record BucketQuota(
         String bucket, @Nullable Long maxBytes, @Nullable Long maxObjects) {
 

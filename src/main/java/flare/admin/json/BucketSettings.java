@@ -7,7 +7,7 @@ import java.util.TreeMap;
 /**
  * The JSON of {@code /admin/buckets/settings}.
  *
- * @param documents what is set, each as S3's own document, by the names of {@code flare bucket set}
+ * @param documents the S3 configuration documents, keyed by the names that {@code flare bucket set} uses
  */
 public record BucketSettings(String bucket, Map<String, String> documents) {
 

@@ -4,11 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificate that this process's object port serves.
+ * The certificate of this process's S3 endpoint.
  *
- * @param names DNS names it is good for
- * @param notAfter ISO 8601
- * @param problem why what its files hold now is not served, or null
+ * @param names the DNS names for which the certificate is valid
+ * @param notAfter the expiry time in ISO 8601
+ * @param problem the reason why the current certificate files cannot be loaded, or null
  */
 public record CertificateStatus(
         List<String> names,

@@ -4,25 +4,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line of the JSON of {@code POST /admin/fsck/disks}: how far the comparison is, and on the last line what it came to.
+ * One line of the response to {@code POST /admin/fsck/disks}: the progress so far or, on the last line, the result. The
+ * three lists are filled only on the last line.
  *
- * @param finished whether this is the last line, and the comparison reached its end
- * @param error why it did not
- * @param chunks looked at
- * @param ofChunks recorded when it began
- * @param copies recorded of them
- * @param onDisks copies met on disks
- * @param inFlight those of them whose upload's outcome is not known yet
- * @param missing recorded copies that their node does not have, or not whole
- * @param repaired those of the missing ones that are made again now, as was asked for
- * @param lost chunks of which no recorded copy is left
- * @param doubtful chunks none of whose copies was seen, while not all of their nodes could be asked
- * @param orphans copies on disks that nothing refers to
- * @param unlocated copies on disks of chunks that are counted on, whose records do not name the node
- * @param foreign copies on disks of sessions that were never issued
- * @param notAsked nodes of which not all was looked at, and why; last line only, as what follows
- * @param first findings, a sentence each
- * @param damaged the first versions and parts that have bytes in lost chunks
+ * @param finished whether the comparison has completed
+ * @param error the reason why the comparison stopped early, or null
+ * @param chunks the chunks checked so far
+ * @param ofChunks the chunks in the metadata when the comparison started
+ * @param copies the recorded copies of the checked chunks
+ * @param onDisks the copies found on disks
+ * @param inFlight the copies on disks whose upload has no known outcome yet
+ * @param missing the recorded copies that are absent or incomplete on their node
+ * @param repaired the missing copies that are being recreated, if repair was requested
+ * @param lost the chunks that have no recorded copy left
+ * @param doubtful the chunks of which no copy was found, but some of whose nodes could not be queried
+ * @param orphans the copies on disks that nothing refers to
+ * @param unlocated the copies of referenced chunks that are on a node that the chunk's record does not list
+ * @param foreign the copies on disks that belong to sessions that this cluster never issued
+ * @param notAsked the nodes that were not fully checked, each with the reason
+ * @param first descriptions of the first findings
+ * @param damaged the first object versions and parts that have data in lost chunks
  */
 public record DiskComparison(
         boolean finished,
@@ -50,10 +51,10 @@ public record DiskComparison(
     }
 
     /**
-     * @param version of the object; null for a part
-     * @param newest whether it is what the key alone stands for
-     * @param upload that is open; null for a version
-     * @param part its number; 0 for a version
+     * @param version the object's version id, or null for a part
+     * @param newest whether this is the current version of the key
+     * @param upload the id of the open multipart upload, or null for a version
+     * @param part the part number, or 0 for a version
      */
     public record Damaged(
             String bucket,
@@ -63,12 +64,12 @@ public record DiskComparison(
             @Nullable String upload,
             int part) {}
 
-    /** Whether all nodes were asked for all they have. */
+    /** Returns true if every node was fully checked. */
     public boolean coversAll() {
         return notAsked.isEmpty();
     }
 
-    /** Whether copies are not where they should be and are not made again, or are what no cluster should have. Orphans wait for their sweep. */
+    /** Returns true for unrepaired, lost or foreign copies. Orphans are not damage, because a sweep removes them. */
     public boolean findsDamage() {
         return missing > repaired || lost > 0 || foreign > 0;
     }

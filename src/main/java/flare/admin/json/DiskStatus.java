@@ -1,12 +1,10 @@
 package flare.admin.json;
 
 /**
- * A disk of this process, as its data node sees it.
+ * A disk of this process. Sizes and counts are -1 while they are unknown.
  *
- * @param uuid of the data node, which is one disk
- * @param state ok, full or failed; unknown if it does not answer
- * @param freeBytes -1 when unknown
- * @param totalBytes -1 when unknown
- * @param chunks in its directory, counted now and then; -1 before they are
+ * @param uuid the id of the data node that owns the disk
+ * @param state ok, full or failed; unknown if the node does not respond
+ * @param chunks the number of chunks in the node's directory, counted periodically
  */
 public record DiskStatus(String uuid, String state, long freeBytes, long totalBytes, long chunks) {}

@@ -3,18 +3,18 @@ package flare.admin.json;
 import java.util.List;
 
 /**
- * The JSON of {@code GET /admin/encryption}. No key is in it.
+ * The JSON of {@code GET /admin/encryption}. It contains no key material.
  *
- * @param masterKeys the last one is for new objects
- * @param missing fingerprints of keys that this process's file lacks
- * @param memoryOnly the missing keys that the process still has in memory: a restart would lose them
- * @param file where this process has the key that opens them
+ * @param masterKeys all master keys; the last one encrypts new objects
+ * @param missing the fingerprints of keys that are missing from this process's key file
+ * @param memoryOnly the missing keys that the process still has in memory, which a restart would lose
+ * @param file the path of this process's key file
  */
 public record EncryptionStatus(List<Key> masterKeys, List<String> missing, List<String> memoryOnly, String file) {
 
     /**
-     * @param openedBy fingerprint of the key in the file
-     * @param created ISO 8601
+     * @param openedBy the fingerprint of the file key that decrypts this master key
+     * @param created the creation time in ISO 8601
      */
     public record Key(String id, String openedBy, String created) {}
 

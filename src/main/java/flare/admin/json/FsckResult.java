@@ -5,10 +5,10 @@ import java.util.List;
 /**
  * The JSON of {@code POST /admin/fsck}.
  *
- * @param index of the log's entry that the rows are the state after
- * @param rows looked at
- * @param problems found
- * @param first of them, a sentence each
+ * @param index the index of the last log entry that was applied to the checked rows
+ * @param rows the number of rows checked
+ * @param problems the number of problems found
+ * @param first descriptions of the first problems
  */
 public record FsckResult(long index, long rows, long problems, List<String> first) {
 

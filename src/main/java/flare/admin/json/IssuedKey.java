@@ -1,6 +1,6 @@
 package flare.admin.json;
 
-/** A key pair that was just made: the one time that the secret is told. */
+/** Newly created credentials. This is the only response that contains the secret key. */
 public record IssuedKey(String user, String id, String accessKey, String secretKey) {
 
     @Override

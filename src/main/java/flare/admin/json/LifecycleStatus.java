@@ -6,11 +6,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The JSON of {@code GET /admin/lifecycle}.
  *
- * @param state expiring, waiting for midnight, paused, or restored: then nothing is deleted until repair is resumed with its orphans
- * @param buckets that have lifecycle rules
- * @param waiting some of those whose rules are still to be acted on
- * @param midnight the next one
- * @param last the last pass that ended, or null
+ * @param state expiring, waiting (for midnight), paused, or restored. After a restore, nothing is deleted until repair
+ *     is resumed with its orphan sweep.
+ * @param buckets the number of buckets with lifecycle rules
+ * @param waiting some of the buckets whose rules have not been applied yet
+ * @param midnight the next midnight
+ * @param last the last completed pass, or null
  */
 public record LifecycleStatus(
         String state,
@@ -19,7 +20,7 @@ public record LifecycleStatus(
         String midnight,
         @Nullable Pass last) {
 
-    /** What expired in it. */
+    /** The end time of a pass and the number of items that it expired. */
     public record Pass(String ended, long objects, long noncurrent, long deleteMarkers, long uploads) {}
 
     public LifecycleStatus {

@@ -4,11 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON of {@code GET /admin/objects/locate}: a page of an object's bytes in order, and where they are.
+ * The JSON of {@code GET /admin/objects/locate}: one page of an object's byte ranges, with their locations.
  *
- * @param version as clients name it
- * @param internalVersion never used twice: pages with the same one are pages of the same object
- * @param next the {@code from} of the next page; null on the last one
+ * @param version the S3 version id
+ * @param internalVersion a number that is never reused, so pages with the same number belong to the same object
+ * @param next the {@code from} parameter for the next page, or null on the last page
  */
 public record LocatedObject(
         String bucket,
@@ -26,11 +26,11 @@ public record LocatedObject(
     }
 
     /**
-     * A run of the object's bytes.
+     * A byte range of the object. The three chunk fields are null if the bytes are stored inline in the metadata.
      *
-     * @param chunk {@code {blob}/{ordinal}}; null where the bytes are in the metadata itself, as are its length and checksum
-     * @param chunkLength of the whole chunk, of which a copied range may use a part
-     * @param crc32c of the whole chunk, eight hex digits
+     * @param chunk the chunk id, {@code {blob}/{ordinal}}
+     * @param chunkLength the length of the whole chunk, of which a copied range may use only a part
+     * @param crc32c the checksum of the whole chunk, as eight hex digits
      */
     public record Piece(
             long offset,
@@ -47,9 +47,9 @@ public record LocatedObject(
 
     /**
      * @param nodeState active, draining or lost
-     * @param state located; pending while it is made; freed while it waits to be deleted
-     * @param check sound, corrupt, missing or unknown; null where the node was not asked
-     * @param note why; null where there is nothing to say
+     * @param state located, pending (being created) or freed (waiting for deletion)
+     * @param check sound, corrupt, missing or unknown; null if the copy was not verified
+     * @param note an explanation of a problem, or null
      */
     public record Copy(
             int node,

@@ -2,7 +2,7 @@ package flare.admin.json;
 
 import org.jspecify.annotations.Nullable;
 
-/** The JSON of {@code POST /admin/users/{name}/keys}: both or neither; without them a key pair is made. */
+/** The body of {@code POST /admin/users/{name}/keys}. Both keys are given, or both are omitted and generated. */
 public record NewKey(@Nullable String accessKey, @Nullable String secretKey) {
 
     @Override

@@ -3,11 +3,10 @@ package flare.admin.json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON of {@code PUT /admin/users/{name}}: all of it may be missing.
+ * The body of {@code PUT /admin/users/{name}}. Every field is optional. The access key and the secret key must be given
+ * together, and are generated if omitted.
  *
- * @param id canonical id, for one that is known from another store; else a random one is made
- * @param accessKey of the first key; else one is made
- * @param secretKey that goes with it: both or neither
+ * @param id the canonical id of a user migrated from another store; generated if omitted
  */
 public record NewUser(
         @Nullable String id,

@@ -3,17 +3,15 @@ package flare.admin.json;
 import flare.model.NodeId;
 
 /**
- * What probes of a data node say.
+ * The result of this process's probes of a data node. The byte counts are -1 until the node has responded.
  *
- * @param usable may take new copies
- * @param readable answers, and its disk has not failed: the copies on it can be read
- * @param reason why it is not usable; empty when it is
- * @param lags in what of this process's transfers it is behind its siblings, such as "reads"; empty where it keeps up
- * @param freeBytes of its disk, -1 when not heard yet
- * @param totalBytes of its disk, -1 when not heard yet
- * @param reserveBytes of the free ones, no new copy may take; -1 when not heard yet
- * @param trashBytes of deleted copies that are still there, -1 when not heard yet
- * @param volume the file system: nodes that name the same one share it; empty where that is not known
+ * @param usable whether the node can accept new copies
+ * @param readable whether the node responds and its disk has not failed
+ * @param reason the reason why the node is not usable, or empty
+ * @param lags the kinds of transfers in which the node is slower than the others, such as "reads", or empty
+ * @param reserveBytes the free space that new copies must not use
+ * @param trashBytes the size of deleted copies that are still on the disk
+ * @param volume the id of the file system, which is equal for nodes that share one; empty if unknown
  */
 public record NodeHealth(
         NodeId node,

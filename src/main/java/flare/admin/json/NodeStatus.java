@@ -3,20 +3,19 @@ package flare.admin.json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data node: its entry in the node map, what it holds by record, and what probes from this process say.
+ * A data node: its entry in the node map, its recorded usage, and this process's probe results. The byte counts of the
+ * disk are -1 until the node has responded.
  *
  * @param state active, draining, lost or removed
- * @param usable whether this process would place new copies there
- * @param reason why it is not usable; null when it is
- * @param stuck why a node that is drained can't get rid of all its copies as things are, and the way out; else null
- * @param lags in which transfers of this process it is so slow that others serve in its place; null where it keeps up
- * @param copies chunks recorded as being there
- * @param bytes of those copies
- * @param freeBytes of its disk, -1 when not heard yet
- * @param totalBytes of its disk, -1 when not heard yet
- * @param reserveBytes of the free ones, no new copy may take; -1 when not heard yet
- * @param trashBytes of deleted copies that are still there, -1 when not heard yet
- * @param volume its disk: nodes that name the same one share it; empty where that is not known
+ * @param usable whether this process would place new copies on the node
+ * @param reason the reason why the node is not usable, or null
+ * @param stuck the reason why a drain cannot finish, with the remedy, or null
+ * @param lags the kinds of transfers for which this process avoids the node because it is slow, or null
+ * @param copies the number of copies recorded on the node
+ * @param bytes the size of those copies
+ * @param reserveBytes the free space that new copies must not use
+ * @param trashBytes the size of deleted copies that are still on the disk
+ * @param volume the id of the file system, which is equal for nodes that share one; empty if unknown
  */
 public record NodeStatus(
         int id,
@@ -42,7 +41,7 @@ public record NodeStatus(
         return volume != null && !volume.isEmpty() && volume.equals(other.volume);
     }
 
-    /** It stays in the list, so that its number is never given to another. */
+    /** A removed node stays in the list, so that its id is never reused. */
     public boolean wasRemoved() {
         return state.equals("removed");
     }

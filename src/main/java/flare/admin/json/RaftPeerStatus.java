@@ -1,12 +1,12 @@
 package flare.admin.json;
 
 /**
- * A member of the metadata log's group.
+ * A member of the metadata's Raft group. The term and the indexes are -1 if the member does not respond.
  *
- * @param role leader, follower, candidate, listener; unreachable when it does not answer
- * @param voter whether it counts for the majority
- * @param term of its last entry, as the indexes -1 when it does not answer
- * @param lag entries committed and not applied there; -1 where that is not known
+ * @param role leader, follower, candidate, listener or unreachable
+ * @param voter whether the member counts toward the majority
+ * @param term the term of the member's last log entry
+ * @param lag the number of committed entries that the member has not applied, or -1 if unknown
  */
 public record RaftPeerStatus(
         String id,

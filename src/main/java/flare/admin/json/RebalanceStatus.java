@@ -6,14 +6,11 @@ import java.util.List;
  * The JSON of {@code /admin/rebalance}.
  *
  * @param state balanced, moving or called_off
- * @param nodes the ACTIVE ones
+ * @param nodes the active nodes
  */
 public record RebalanceStatus(String state, List<NodeFill> nodes) {
 
-    /**
-     * @param bytes of the node's copies
-     * @param shareBytes what it should have by its weight
-     */
+    /** The bytes that a node stores, and the bytes that it should store according to its weight. */
     public record NodeFill(int id, long bytes, long shareBytes) {}
 
     public RebalanceStatus {

@@ -2,10 +2,10 @@ package flare.admin.json;
 
 import flare.model.Fault;
 
-/** The JSON of every answer that is no success: one sentence. */
+/** The JSON of every error response. */
 public record Refusal(String error) {
 
-    /** The status that goes with it. */
+    /** Returns the HTTP status code for a fault. */
     public static int statusOf(Fault fault) {
         return switch (fault) {
             case NO_SUCH_NODE,

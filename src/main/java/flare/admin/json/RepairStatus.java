@@ -6,10 +6,10 @@ import java.util.List;
  * The JSON of {@code /admin/repair}.
  *
  * @param state running or paused
- * @param lacking chunks with fewer copies than wanted, or more, and copies that count as lost with their node
- * @param pulling copies being made
- * @param freed copies that wait to be deleted
- * @param workers those of this process that repair; stopped where it does not lead, none before it ever did
+ * @param lacking the chunks with too few or too many copies, plus the copies on lost nodes
+ * @param pulling the copies being created
+ * @param freed the copies waiting for deletion
+ * @param workers this process's repair workers; stopped if it is not the leader, and empty if it never was
  */
 public record RepairStatus(String state, long lacking, long pulling, long freed, List<WorkerStatus> workers) {
 

@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The JSON of {@code GET /admin/scrub}.
  *
- * @param state running, waiting for the next pass, ordered and not begun, paused, or off
- * @param byHand whether an operator ordered the pass under way
- * @param pass the one under way, or null
- * @param last the last one that ended, or null
- * @param heldCopies that there are to be checked
- * @param bytesPerSecond at which a pass goes now
- * @param next when the next pass begins by itself, or null
+ * @param state running, waiting (for the next pass), ordered (requested but not started), paused or off
+ * @param byHand whether an operator started the current pass
+ * @param pass the current pass, or null
+ * @param last the last completed pass, or null
+ * @param heldCopies the total number of copies to verify
+ * @param bytesPerSecond the current scrub rate
+ * @param next the start time of the next scheduled pass, or null
  */
 public record ScrubStatus(
         String state,
@@ -24,11 +24,11 @@ public record ScrubStatus(
         @Nullable String next) {
 
     /**
-     * @param ended null while it is under way
-     * @param copies that answered
-     * @param kept bad copies whose location stays, since no other copy was known to be good
-     * @param damaged chunks without a good copy
-     * @param unanswered copies whose node did not answer
+     * @param ended the end time, or null while the pass is running
+     * @param copies the copies whose node responded
+     * @param kept the bad copies that stay recorded because no other copy was known to be good
+     * @param damaged the chunks without a good copy
+     * @param unanswered the copies whose node did not respond
      */
     public record Pass(
             String started,

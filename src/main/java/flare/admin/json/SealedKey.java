@@ -1,8 +1,4 @@
 package flare.admin.json;
 
-/**
- * The JSON of {@code GET /admin/encryption/file-key}, which only processes of the cluster can open.
- *
- * @param key hexadecimal, wrapped under the cluster's secret
- */
+/** The JSON of {@code GET /admin/encryption/file-key}: a key encrypted with the cluster secret, in hexadecimal. */
 public record SealedKey(String key) {}

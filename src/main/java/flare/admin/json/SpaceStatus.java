@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The JSON of {@code GET /admin/space}.
  *
- * @param buckets a page of them, by name; their bytes are 0 while {@code totals} are not counted
- * @param next what to pass as {@code after} for the next page; null on the last
- * @param waiting why space is not back yet, a sentence each
+ * @param buckets one page of buckets, sorted by name; their byte counts are 0 until {@code totals} is counted
+ * @param next the {@code after} parameter for the next page, or null on the last page
+ * @param waiting the reasons why some space has not been reclaimed yet
  */
 public record SpaceStatus(
         SpaceTotals totals,
@@ -24,10 +24,12 @@ public record SpaceStatus(
     }
 
     /**
-     * @param copyBytes of the copies it has by record
-     * @param freedCopies that wait to be deleted
-     * @param freedBytes of these, as far as that is known
-     * @param trashBytes of deleted copies that are still there; this, the free and the total ones -1 when not heard yet
+     * The space of one node. Trash, free and total bytes are -1 until the node has responded.
+     *
+     * @param copyBytes the size of the copies recorded on the node
+     * @param freedCopies the copies waiting for deletion
+     * @param freedBytes the size of those copies, as far as it is known
+     * @param trashBytes the size of deleted copies that are still on the disk
      */
     public record NodeSpace(
             int id,
@@ -39,11 +41,11 @@ public record SpaceStatus(
             long totalBytes) {}
 
     /**
-     * @param objects as readers see them: their newest versions
-     * @param olderVersions and delete markers
-     * @param uploads open ones
-     * @param maxBytes its quota, which all three sums of bytes count for; null: none
-     * @param maxObjects the same of objects and older versions
+     * @param objects the number of current versions
+     * @param olderVersions the number of noncurrent versions and delete markers
+     * @param uploads the number of open multipart uploads
+     * @param maxBytes the quota on the sum of the three byte counts, or null
+     * @param maxObjects the quota on {@code objects} plus {@code olderVersions}, or null
      */
     public record BucketSpace(
             String name,

@@ -3,43 +3,40 @@ package flare.admin.json;
 /**
  * The space of the whole cluster, in bytes.
  *
- * @param counted whether what is stored has been counted: false for a while after an update, and then its figures are 0
- * @param stored as users see it
- * @param raw as the data nodes' disks see it
- * @param room as users would see it: copies are taken off
+ * @param counted false while the stored data is being counted after an upgrade; {@code stored} is then all zero
+ * @param stored the logical size of the data
+ * @param raw the usage of the data nodes' disks
+ * @param room the usable capacity, after accounting for copies
  */
 public record SpaceTotals(boolean counted, Stored stored, Raw raw, Room room) {
 
     /**
-     * Each byte as often as users stored it.
+     * Logical sizes, which count a byte once for each time that users stored it.
      *
-     * @param objectBytes of the newest versions
-     * @param olderBytes of versions that are not their key's newest
-     * @param uploadBytes of parts of open uploads
-     * @param blobBytes that this needs in blobs; copies of objects share theirs, and small objects have none
-     * @param deadBytes of blobs that nothing refers to, and copies of which are still there
-     * @param heldBytes of the needed blobs that are in no object or part any more, at least: a slice holds all of its blob
+     * @param objectBytes the size of current versions
+     * @param olderBytes the size of noncurrent versions
+     * @param uploadBytes the size of the parts of open multipart uploads
+     * @param blobBytes the size of the blobs in use; copied objects share blobs, and small objects have none
+     * @param deadBytes the size of unreferenced blobs that still have copies
+     * @param heldBytes a lower bound of the bytes that belong to no object or part, but are kept because a slice
+     *     references their blob
      */
     public record Stored(
             long objectBytes, long olderBytes, long uploadBytes, long blobBytes, long deadBytes, long heldBytes) {
 
-        /** What users stored, in all. */
         public long bytes() {
             return objectBytes + olderBytes + uploadBytes;
         }
     }
 
     /**
-     * Nodes that are lost or removed are left out.
+     * Disk usage, excluding lost and removed nodes.
      *
-     * @param totalBytes of the disks
-     * @param freeBytes of the disks
-     * @param reserveBytes of the free ones, no new copy may take
-     * @param copyBytes of all copies
-     * @param freedCopies that wait to be deleted
-     * @param freedBytes of these, as far as that is known
-     * @param trashBytes of deleted copies that are still there
-     * @param unheardNodes that told nothing of their disks yet
+     * @param reserveBytes the free space that new copies must not use
+     * @param freedCopies the copies waiting for deletion
+     * @param freedBytes the size of those copies, as far as it is known
+     * @param trashBytes the size of deleted copies that are still on the disks
+     * @param unheardNodes the nodes that have not reported their disk yet
      */
     public record Raw(
             long totalBytes,
@@ -52,10 +49,10 @@ public record SpaceTotals(boolean counted, Stored stored, Raw raw, Room room) {
             int unheardNodes) {}
 
     /**
-     * With the wanted copies, each on another node: a small node limits what others can take with it.
+     * The usable capacity if every copy is on a different node, so a small node can limit the others.
      *
-     * @param totalBytes that empty disks would take
-     * @param freeBytes that fit as well as what there is
+     * @param totalBytes the capacity if the disks were empty
+     * @param freeBytes the remaining capacity
      */
     public record Room(int copies, long totalBytes, long freeBytes) {}
 }

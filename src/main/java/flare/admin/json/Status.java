@@ -4,16 +4,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON of {@code GET /admin/status}: the cluster as this process sees it.
+ * The JSON of {@code GET /admin/status}: the cluster as this process sees it. If the metadata cannot be read,
+ * {@code cluster}, {@code sessions}, {@code counts} and {@code space} are null and {@code problem} gives the reason.
  *
- * @param cluster null when it could not be read, as are sessions and counts; {@code problem} then says why
- * @param raft null in a process that keeps chunks only
- * @param space null where counts are
- * @param workers background work; only where the coordinator runs does it move
- * @param certificate null where the object port speaks no TLS
- * @param problem one sentence, or null
- * @param obstacles why this process can't serve now, a sentence each, as {@code GET /health/ready} has them
- * @param warnings what works and is at risk, a sentence each with the way out
+ * @param raft null in a process that runs only data nodes
+ * @param workers the background workers, which make progress only in the coordinator's process
+ * @param certificate null if the S3 endpoint does not use TLS
+ * @param obstacles the reasons why this process is not ready, as in {@code GET /health/ready}
+ * @param warnings risks that do not yet prevent service, each with its remedy
  */
 public record Status(
         String version,
@@ -32,7 +30,7 @@ public record Status(
     public Status {
         nodes = List.copyOf(nodes);
         workers = List.copyOf(workers);
-        // An older server tells none of either.
+        // An older server sends neither field.
         obstacles = obstacles == null ? List.of() : List.copyOf(obstacles);
         warnings = warnings == null ? List.of() : List.copyOf(warnings);
     }
@@ -49,18 +47,18 @@ public record Status(
                 version, null, raft, List.of(), null, null, null, workers, certificate, problem, obstacles, List.of());
     }
 
-    /** Identity and replicated choices. */
+    /** The cluster's identity and replicated settings. */
     public record Cluster(
             String id, int epoch, int featureLevel, int wantedCopies, int chunkBytes, String placementStrategy) {}
 
     /**
-     * This process's view of the metadata log.
+     * This process's view of the Raft group.
      *
-     * @param leader peer id, or null when none is known
-     * @param leading whether this process leads and is ready to
-     * @param sessionLive whether it is registered: only then does it write
-     * @param voters members whose majority decides, 0 where that is not known
-     * @param leaderUrl the leader's admin port, where the cluster's background work is told of; null where it is not known
+     * @param leader the leader's peer id, or null if no leader is known
+     * @param leading whether this process is the leader and is ready to serve
+     * @param sessionLive whether this process has a live session, which it needs for writes
+     * @param voters the number of voters, or 0 if unknown
+     * @param leaderUrl the leader's admin API, which reports the cluster's background work; null if unknown
      */
     public record Raft(
             String peer,
@@ -73,10 +71,10 @@ public record Status(
             int voters,
             @Nullable String leaderUrl) {}
 
-    /** @param lowestReadMark copies freed at or after this index wait for a read under way; null without a session */
+    /** @param lowestReadMark the log index from which freed copies must wait for reads; null without sessions */
     public record Sessions(List<Session> live, @Nullable Long lowestReadMark) {}
 
-    /** @param url of the process's admin port; null where it told none */
+    /** @param url the process's admin API, or null if the process registered none */
     public record Session(
             long id,
             String process,
@@ -86,9 +84,9 @@ public record Status(
             @Nullable String url) {}
 
     /**
-     * Rows of the metadata; large ones are estimates.
+     * Row counts of the metadata. Large counts are estimates.
      *
-     * @param repairs chunks with fewer copies than wanted, or more, and copies that count as lost with their node
+     * @param repairs the chunks with too few or too many copies, plus the copies on lost nodes
      */
     public record Counts(
             long objects, long blobs, long chunks, long deadBlobs, long freed, long pending, long repairs) {}

@@ -2,7 +2,7 @@ package flare.admin.json;
 
 import java.util.List;
 
-/** @param more whether there are uploads beyond the limit that was asked for */
+/** @param more whether more uploads matched than the limit allowed */
 public record UploadList(List<UploadStatus> uploads, boolean more) {
 
     public UploadList {

@@ -7,11 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user, without secrets.
+ * A user, without secret keys. Times are in ISO 8601.
  *
- * @param created ISO 8601
- * @param policies their names
- * @param warnings about a policy that was just stored; omitted from the JSON if there are none
+ * @param policies the names of the user's policies
+ * @param warnings warnings about a policy that was just stored; omitted from the JSON if there are none
  */
 public record UserStatus(
         String name,
@@ -34,7 +33,6 @@ public record UserStatus(
         return new UserStatus(name, id, displayName, email, enabled, created, keys, policies, messages);
     }
 
-    /** @param created ISO 8601 */
     public record Key(String accessKey, boolean enabled, String created) {}
 
     public static UserStatus of(UserInfo user) {

@@ -3,16 +3,16 @@ package flare.admin.json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Progress of one background worker.
+ * The progress of one background worker.
  *
- * @param name such as heal or reclaim
- * @param state busy, idle, done, failing, or stopped in a process that does not lead
- * @param done items handled since this process began to lead
- * @param left items known to be left, -1 when unknown
- * @param perSecond items handled a second of late
- * @param secondsLeft at that rate; null when unknown
- * @param note what it is at or waits for, or its last failure; may be empty
- * @param alarm what an operator must look at, or null
+ * @param name the worker's name, such as heal or reclaim
+ * @param state busy, idle, done or failing; stopped if this process is not the leader
+ * @param done the items processed since this process became the leader
+ * @param left the items known to remain, or -1 if unknown
+ * @param perSecond the recent rate in items per second
+ * @param secondsLeft the estimated time to completion at that rate, or null if unknown
+ * @param note the worker's current activity, reason for waiting or last failure; may be empty
+ * @param alarm a problem that needs an operator's attention, or null
  */
 public record WorkerStatus(
         String name,

@@ -1,4 +1,4 @@
-/** What the admin port answers, as JSON; the command line reads the same records. */
+/** The JSON records of the admin API, shared by the server and the command line. */
 @NullMarked
 package flare.admin.json;
 

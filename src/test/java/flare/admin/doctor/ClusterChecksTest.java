@@ -192,18 +192,18 @@ class ClusterChecksTest {
         assertThat(bad(raft()))
                 .extracting(Finding::severity, Finding::value)
                 .containsExactly(
-                        tuple(Severity.WARN, "does not answer; it has no vote"),
+                        tuple(Severity.WARN, "does not respond (not a voter)"),
                         tuple(Severity.WARN, "listener, 1000000 entries behind"));
     }
 
     @Test
     void warnsOfOneVoterAndOfTwo() throws Exception {
         peer("a", "leader", true, 0);
-        assertThat(onlyBad(raft()).value()).contains("a single voter holds the only metadata");
+        assertThat(onlyBad(raft()).value()).contains("the metadata has a single voter");
         metadata.copies = 1;
         assertThat(bad(raft())).isEmpty();
         peer("b", "follower", true, 0);
-        assertThat(onlyBad(raft()).value()).isEqualTo("2: no more of them may fail than of 1");
+        assertThat(onlyBad(raft()).value()).isEqualTo("2, which tolerates no more failures than 1");
     }
 
     @Test
@@ -237,7 +237,7 @@ class ClusterChecksTest {
         peer("b", "follower", true, 0);
         peer("c", "follower", true, 0);
         assertThat(onlyBad(look(new RaftCheck(metadata, true, true))).value())
-                .contains("flare.raft.peers names no other peer");
+                .contains("flare.raft.peers lists no other peer");
     }
 
     @ParameterizedTest
@@ -262,7 +262,7 @@ class ClusterChecksTest {
         healthy(1, "east");
         healthy(2, "east");
         healthy(3, "west");
-        assertThat(onlyBad(nodes()).wayOut()).contains("have nodes in 3 zones");
+        assertThat(onlyBad(nodes()).wayOut()).contains("Spread the nodes over 3 zones");
         healthy(4, "north");
         assertThat(bad(nodes())).isEmpty();
     }
@@ -311,8 +311,8 @@ class ClusterChecksTest {
         assertThat(bad(nodes()))
                 .extracting(Finding::severity, Finding::value)
                 .containsExactly(
-                        tuple(Severity.FAIL, "does not answer: connection refused"),
-                        tuple(Severity.FAIL, "does not answer: not connected"),
+                        tuple(Severity.FAIL, "does not respond: connection refused"),
+                        tuple(Severity.FAIL, "does not respond: not connected"),
                         tuple(Severity.WARN, "lost"));
     }
 
@@ -349,7 +349,8 @@ class ClusterChecksTest {
         nodes.remove(1);
         node(2, "", NodeState.DRAINING, Optional.of("its disk failed"), new NodeAnswer(NOW, "failed", 0));
         assertThat(onlyBad(nodes()).wayOut())
-                .startsWith("its copies are being made elsewhere; when it has no copies left, run 'flare node lost 2'");
+                .startsWith(
+                        "Its copies are being recreated on other nodes; when it has no copies left, run 'flare node lost 2'");
     }
 
     @ParameterizedTest
@@ -398,6 +399,6 @@ class ClusterChecksTest {
     void warnsOfCopiesThatAreSetAside() throws Exception {
         metadata.copies = 1;
         node(1, "", NodeState.ACTIVE, Optional.empty(), new NodeAnswer(NOW, "ok", 3));
-        assertThat(onlyBad(nodes()).value()).isEqualTo("3 corrupt copies are set aside");
+        assertThat(onlyBad(nodes()).value()).isEqualTo("3 corrupt copies are quarantined");
     }
 }

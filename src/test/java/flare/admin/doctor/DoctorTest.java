@@ -60,7 +60,7 @@ class DoctorTest {
                         tuple("sound", Severity.OK, "yes"),
                         tuple("throws", Severity.FAIL, "a disk hangs"),
                         tuple("fails", Severity.FAIL, "no leader"),
-                        tuple("hangs", Severity.FAIL, "no answer within 0 s"));
+                        tuple("hangs", Severity.FAIL, "timed out after 100 ms"));
         assertThat(report.findings())
                 .filteredOn(finding -> finding.severity() != Severity.OK)
                 .allSatisfy(finding -> assertThat(finding.wayOut()).isNotNull());

@@ -27,7 +27,7 @@ class EncryptionKeyCheckTest {
                 .singleElement()
                 .satisfies(finding -> {
                     assertThat(finding.severity()).isEqualTo(Severity.OK);
-                    assertThat(finding.value()).contains("Without any copy", "lost");
+                    assertThat(finding.value()).contains("Keep a backup", "lost");
                 });
     }
 

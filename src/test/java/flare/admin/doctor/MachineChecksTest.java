@@ -35,7 +35,7 @@ class MachineChecksTest {
 
         assertThat(findings).extracting(Finding::check).containsExactly("fsync", "space");
         assertThat(findings).allSatisfy(finding -> assertThat(finding.subject()).isEqualTo("metadata in " + directory));
-        assertThat(findings.get(0).value()).matches("[0-9.]+ ms in the middle, [0-9.]+ ms at most, of [0-9]+.*");
+        assertThat(findings.get(0).value()).matches("median [0-9.]+ ms, max [0-9.]+ ms, [0-9]+ samples.*");
         try (var left = Files.list(directory)) {
             assertThat(left).isEmpty();
         }
@@ -51,7 +51,7 @@ class MachineChecksTest {
 
         assertThat(findings).hasSize(3);
         assertThat(findings.get(0).severity()).isEqualTo(Severity.FAIL);
-        assertThat(findings.get(0).value()).contains("can't be written", "gone");
+        assertThat(findings.get(0).value()).contains("cannot write to the directory", "gone");
     }
 
     @ParameterizedTest
@@ -61,7 +61,7 @@ class MachineChecksTest {
                 new CheckedDirectory("metadata", directory, "flare.raft.reserve", 0.05), free << 30, 100L << 30);
 
         assertThat(finding.severity()).isEqualTo(severity);
-        assertThat(finding.value()).isEqualTo(free + ".0 % of 100 GiB are free");
+        assertThat(finding.value()).isEqualTo(free + ".0 % of 100 GiB free");
         assertThat(finding.wayOut() == null).isEqualTo(severity == Severity.OK);
     }
 
@@ -93,7 +93,7 @@ class MachineChecksTest {
     @Test
     void readsTheOpenFilesOfThisVeryProcess() throws Exception {
         assertThat(look(new OpenFilesCheck(Path.of("/proc/self"), 1)).get(0).value())
-                .matches("[0-9]+ of .*|not told by this system");
+                .matches("[0-9]+ of .*|not reported by this operating system");
         assertThat(look(new OpenFilesCheck(directory, 1)).get(0).severity()).isEqualTo(Severity.OK);
     }
 
@@ -142,12 +142,12 @@ class MachineChecksTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         ClusterSecretFile followed = new ClusterSecretFile(file);
         assertThat(look(check(followed)).get(0).value())
-                .matches("[0-9a-f]{8} signs, also accepted: [0-9a-f]{8}; rw-------");
+                .matches("signing with [0-9a-f]{8}, also accepted: [0-9a-f]{8}; rw-------");
         Files.delete(file);
         followed.refresh();
         followed.refresh();
         Finding finding = look(check(followed)).get(0);
         assertThat(finding.severity()).isEqualTo(Severity.WARN);
-        assertThat(finding.value()).contains("the file holds what can't be used");
+        assertThat(finding.value()).contains("the file cannot be loaded");
     }
 }

@@ -27,7 +27,7 @@ class NodeCertificateCheckTest {
         Finding finding = look("2026-06-01T00:00:00Z", Optional.empty());
         assertThat(finding.severity()).isEqualTo(Severity.OK);
         assertThat(finding.subject()).isEqualTo("CN=node-1");
-        assertThat(finding.value()).isEqualTo("good until 2026-06-30T00:00:00Z");
+        assertThat(finding.value()).isEqualTo("valid until 2026-06-30T00:00:00Z");
     }
 
     @Test
@@ -39,13 +39,13 @@ class NodeCertificateCheckTest {
     void failsOnceItHasExpired() {
         Finding finding = look("2026-06-30T00:00:01Z", Optional.empty());
         assertThat(finding.severity()).isEqualTo(Severity.FAIL);
-        assertThat(finding.value()).isEqualTo("expired on 2026-06-30T00:00:00Z: other nodes refuse it");
+        assertThat(finding.value()).isEqualTo("expired on 2026-06-30T00:00:00Z, so other nodes reject it");
     }
 
     @Test
     void warnsOfFilesThatWouldNotDoAtTheNextStart() {
         Finding finding = look("2026-06-01T00:00:00Z", Optional.of("node.key: there is no such file"));
         assertThat(finding.severity()).isEqualTo(Severity.WARN);
-        assertThat(finding.value()).endsWith("; the files hold what can't be used: node.key: there is no such file");
+        assertThat(finding.value()).endsWith("; the files cannot be loaded: node.key: there is no such file");
     }
 }

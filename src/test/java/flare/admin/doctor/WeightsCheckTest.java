@@ -83,7 +83,7 @@ class WeightsCheckTest {
                 .singleElement()
                 .extracting(Finding::wayOut)
                 .asString()
-                .contains("add a node");
+                .contains("Add a node");
     }
 
     @Test

@@ -33,7 +33,8 @@ class ClusterNodesTest extends AdminPortFixture {
 
         assertThat(refused.status().intValue()).isEqualTo(409);
         assertThat(json(refused).path("error").asText())
-                .startsWith("a write needs 2 usable data nodes, and without node 2 there are 1: add one first");
+                .startsWith(
+                        "Cannot drain node 2: a write needs 2 usable data nodes, and only 1 would remain. Add a node");
         assertThat(metadata.submitted).isEmpty();
         assertThat(order("draining?force=true").status().intValue()).isEqualTo(200);
     }
@@ -50,8 +51,8 @@ class ClusterNodesTest extends AdminPortFixture {
         health.set(2, healthy(3));
 
         assertThat(json(order("draining")).path("stuck").asText())
-                .isEqualTo("not all of its copies can move away: 3 copies of a chunk need as many active nodes, and"
-                        + " there are 2: add one");
+                .isEqualTo("the drain cannot finish: 3 copies per chunk need as many active nodes, but the"
+                        + " cluster has 2. Add a node");
         assertThat(json(order("active")).path("stuck").isNull()).isTrue();
     }
 
@@ -64,7 +65,7 @@ class ClusterNodesTest extends AdminPortFixture {
 
         assertThat(refused.status().intValue()).isEqualTo(409);
         assertThat(json(refused).path("error").asText())
-                .startsWith("node 2 at http://127.0.0.1:9002 answers, and its 200 copies can be read")
+                .startsWith("Node 2 at http://127.0.0.1:9002 is responding, and its 200 copies are readable")
                 .contains("'flare node drain 2'", "--force");
         assertThat(metadata.submitted).isEmpty();
         assertThat(order("lost?force=true").status().intValue()).isEqualTo(200);
@@ -87,7 +88,7 @@ class ClusterNodesTest extends AdminPortFixture {
 
         assertThat(refused.status().intValue()).isEqualTo(409);
         assertThat(json(refused).path("error").asText())
-                .startsWith("without node 2, 1 of 2 nodes would be LOST with copies");
+                .startsWith("Cannot remove node 2: 1 of the remaining 2 nodes would be lost and still have copies");
     }
 
     private HttpResponse order(String order) {

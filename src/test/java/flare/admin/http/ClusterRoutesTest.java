@@ -47,8 +47,8 @@ class ClusterRoutesTest extends AdminPortFixture {
         assertThat(status.path("obstacles"))
                 .extracting(JsonNode::asText)
                 .containsExactly(
-                        "a write needs 2 usable data nodes and there are 0; node 3: full",
-                        "this process has no live session with the metadata, so it can't write");
+                        "a write needs 2 usable data nodes, but the cluster has 0; node 3: full",
+                        "this process has no live metadata session, so it cannot write");
         assertThat(get(LOOPBACK, "/admin/nodes").status().intValue()).isEqualTo(200);
     }
 
@@ -59,7 +59,7 @@ class ClusterRoutesTest extends AdminPortFixture {
         JsonNode status = json(get(LOOPBACK, "/admin/status"));
 
         assertThat(status.path("raft").path("term").asLong()).isEqualTo(3);
-        assertThat(status.path("problem").asText()).isEqualTo("the metadata can't be read: no leader is known");
+        assertThat(status.path("problem").asText()).isEqualTo("cannot read the metadata: no leader is known");
         assertThat(status.path("obstacles").path(0)).isEqualTo(status.path("problem"));
         assertThat(get(LOOPBACK, "/admin/nodes").status().intValue()).isEqualTo(503);
     }
@@ -73,7 +73,7 @@ class ClusterRoutesTest extends AdminPortFixture {
 
         assertThat(status.path("problem").isNull()).isTrue();
         assertThat(status.path("warnings").path(0).asText())
-                .startsWith("a single voter holds the only metadata, though 3 copies of each chunk are kept")
+                .startsWith("the metadata has a single voter, although 3 copies of each chunk are kept")
                 .contains("flare raft add");
         assertThat(text(get(LOOPBACK, "/metrics"))).contains("flare_raft_voters 1.0");
     }

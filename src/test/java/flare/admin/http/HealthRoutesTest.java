@@ -36,7 +36,8 @@ class HealthRoutesTest extends AdminPortFixture {
 
         assertThat(response.status().intValue()).isEqualTo(503);
         assertThat(json(response).path("reasons").get(0).asText())
-                .isEqualTo("a write needs 2 usable data nodes and there are 1; node 2: its disk failed; node 3: full");
+                .isEqualTo(
+                        "a write needs 2 usable data nodes, but the cluster has 1; node 2: its disk failed; node 3: full");
     }
 
     @Test
@@ -47,7 +48,7 @@ class HealthRoutesTest extends AdminPortFixture {
 
         assertThat(response.status().intValue()).isEqualTo(503);
         assertThat(json(response).path("reasons").get(0).asText())
-                .isEqualTo("the metadata can't be read: The metadata did not respond within 200 ms");
+                .isEqualTo("cannot read the metadata: The metadata did not respond within 200 ms");
     }
 
     @Test
@@ -58,8 +59,8 @@ class HealthRoutesTest extends AdminPortFixture {
         assertThat(json(get(LOOPBACK, "/health/ready")).path("reasons"))
                 .extracting(JsonNode::asText)
                 .containsExactly(
-                        "the metadata can't be read: no leader is known",
-                        "this process has no live session with the metadata, so it can't write");
+                        "cannot read the metadata: no leader is known",
+                        "this process has no live metadata session, so it cannot write");
     }
 
     @Test
@@ -84,7 +85,8 @@ class HealthRoutesTest extends AdminPortFixture {
 
         assertThat(anonymous.status().intValue()).isEqualTo(503);
         assertThat(text(anonymous))
-                .isEqualTo("{\"ready\":false,\"reasons\":[\"a write needs 2 usable data nodes and there are 1\"]}");
+                .isEqualTo(
+                        "{\"ready\":false,\"reasons\":[\"a write needs 2 usable data nodes, but the cluster has 1\"]}");
         assertThat(text(withToken)).contains("/srv/disk2 is gone");
     }
 

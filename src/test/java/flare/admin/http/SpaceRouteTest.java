@@ -32,10 +32,11 @@ class SpaceRouteTest extends AdminPortFixture {
         assertThat(space.path("buckets").get(1).path("uploadBytes").asLong()).isEqualTo(70);
         assertThat(space.path("next").asText()).isEqualTo("b-bucket");
         assertThat(space.path("waiting").toString())
-                .contains("3 copies with 90 bytes wait on node 1: 1 of the first 2 for reads of session 17"
-                        + " (process " + FixedMetadata.PROCESS + "), which may read as of log entry 90")
-                .contains("600 bytes are in older versions of objects")
-                .contains("20 bytes or more are in no object any more")
+                .contains(
+                        "3 copies (90 bytes) await deletion on node 1: 1 of the first 2 may still be read by session 17"
+                                + " (process " + FixedMetadata.PROCESS + "), whose read mark is log entry 90")
+                .contains("600 bytes are in noncurrent object versions")
+                .contains("20 bytes or more belong to no object")
                 .contains("7 bytes are in the trash of node 3");
         assertThat(json(get(LOOPBACK, "/admin/space?after=b-bucket"))
                         .path("next")
@@ -48,7 +49,8 @@ class SpaceRouteTest extends AdminPortFixture {
         metadata.restored = true;
 
         assertThat(json(get(LOOPBACK, "/admin/space")).path("waiting").toString())
-                .contains("3 copies with 90 bytes wait on node 1: nothing is deleted from disks since the metadata was")
+                .contains(
+                        "3 copies (90 bytes) await deletion on node 1: nothing is deleted from disks because the metadata was")
                 .doesNotContain("being deleted");
     }
 

@@ -84,7 +84,7 @@ class UserRoutesTest extends AdminPortFixture {
         assertThat(send("DELETE", "/admin/users/anna", "").toString())
                 .contains("anna")
                 .doesNotContain(secret);
-        assertThat(refused(404, send("GET", "/admin/users/anna", ""))).isEqualTo("there is no user 'anna'");
+        assertThat(refused(404, send("GET", "/admin/users/anna", ""))).isEqualTo("User 'anna' does not exist");
     }
 
     @Test
@@ -108,8 +108,8 @@ class UserRoutesTest extends AdminPortFixture {
             delimiter = '|',
             value = {
                 "{'id':'x'} | Invalid canonical id 'x': expected 64 lower-case hexadecimal digits",
-                "{'accessKey':'A'} | access key A without a secret key is not allowed: both or neither are",
-                "{'secretKey':'a secret of anna'} | a secret key without an access key is not allowed",
+                "{'accessKey':'A'} | Access key A was given without a secret key. Specify both or neither",
+                "{'secretKey':'a secret of anna'} | A secret key was given without an access key",
                 "{'accessKey':'a b','secretKey':'a secret of anna'} | Invalid access key 'a b'",
                 "{'accessKey':'A','secretKey':'short'} | The secret key must be 8 to 128 bytes long, but has 5 bytes",
                 "{'displayname':'a secret of anna'} | The request body must be a JSON object with only these optional string fields: id, displayName, email,",
@@ -127,9 +127,9 @@ class UserRoutesTest extends AdminPortFixture {
     @Test
     void refusesWhatIsTheRoots() throws Exception {
         assertThat(refused(400, add("anna", "{\"id\":\"" + settings.s3().rootId() + "\"}")))
-                .contains("is that of the root");
+                .contains("belongs to the root account");
         assertThat(refused(409, add("anna", "{\"accessKey\":\"ROOT\",\"secretKey\":\"" + SECRET + "\"}")))
-                .contains("access key ROOT is that of the root");
+                .contains("Access key ROOT belongs to the root account");
     }
 
     @Test
@@ -194,11 +194,11 @@ class UserRoutesTest extends AdminPortFixture {
         assertThat(send("DELETE", "/admin/users/anna/policies/photos", "").path("policies"))
                 .hasSize(1);
         assertThat(refused(404, send("GET", "/admin/users/anna/policies/photos", "")))
-                .isEqualTo("user anna has no policy photos");
+                .isEqualTo("User 'anna' has no policy 'photos'");
         assertThat(refused(400, send("PUT", "/admin/users/anna/policies/photos", "[]")))
                 .contains("photos");
         assertThat(refused(400, send("PUT", "/admin/users/anna/policies/nonesuch", "")))
-                .contains("there is no built-in policy 'nonesuch'", "readwrite");
+                .contains("Unknown built-in policy 'nonesuch'", "readwrite");
     }
 
     @Test
