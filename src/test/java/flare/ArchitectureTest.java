@@ -100,7 +100,7 @@ class ArchitectureTest {
 
     /** The other metadata subpackages have public classes only for each other. */
     @ArchTest
-    static final ArchRule METADATA_IS_ITS_CONTRACT_AND_ITS_PEER = noClasses()
+    static final ArchRule METADATA_EXPOSES_ONLY_API_AND_PEER = noClasses()
             .that()
             .resideOutsideOfPackage("flare.metadata..")
             .should()
@@ -120,7 +120,7 @@ class ArchitectureTest {
 
     /** Other packages use only the interfaces, their implementations, and what those are constructed with. */
     @ArchTest
-    static final ArchRule OBJECT_IS_ITS_CONTRACT_AND_ITS_SERVICES = noClasses()
+    static final ArchRule OBJECT_EXPOSES_ONLY_API_AND_SERVICES = noClasses()
             .that()
             .resideOutsideOfPackage("flare.object..")
             .should()
@@ -130,7 +130,7 @@ class ArchitectureTest {
 
     /** Other packages use only the entry point, the types that it returns, and the node map feed. */
     @ArchTest
-    static final ArchRule REPAIR_IS_ITS_DOOR = noClasses()
+    static final ArchRule REPAIR_EXPOSES_ONLY_ITS_API = noClasses()
             .that()
             .resideOutsideOfPackage("flare.repair..")
             .should()
@@ -141,11 +141,11 @@ class ArchitectureTest {
                             + "|Scrub|ScrubReport|ScrubPass|DiskFsck|DiskReport|NodeMapFeed)(\\$.*)?"))));
 
     @ArchTest
-    static final ArchRule RATIS_CARRIES_THE_LOG_ONLY =
+    static final ArchRule RATIS_IS_USED_ONLY_FOR_THE_LOG =
             onlyIn("org.apache.ratis..", "flare.metadata.raft", "flare.metadata.group", "flare.metadata.files");
 
     @ArchTest
-    static final ArchRule ROCKSDB_KEEPS_ROWS_ONLY = noClasses()
+    static final ArchRule ROCKSDB_IS_USED_ONLY_FOR_ROWS = noClasses()
             .that()
             .resideOutsideOfPackages("flare.metadata.rows", "flare.rocksdb")
             .and()
@@ -164,7 +164,7 @@ class ArchitectureTest {
             "flare.metadata.fsck");
 
     @ArchTest
-    static final ArchRule ACTORS_STAND_IN_FRONT_OF_THE_METADATA = noClasses()
+    static final ArchRule METADATA_USES_PEKKO_ONLY_IN_PEER = noClasses()
             .that()
             .resideInAPackage("flare.metadata..")
             .and()

@@ -176,7 +176,7 @@ final class AdminConnection {
 
     record Body(byte[] bytes) {
 
-        static final Body NOTHING = new Body(new byte[0]);
+        static final Body EMPTY = new Body(new byte[0]);
 
         static Body json(Object value) {
             return new Body(AdminJson.bytes(value));

@@ -107,11 +107,7 @@ final class BucketSettingCommands {
             String path = PATH + Text.encoded(bucket) + "&setting=" + changed.cliName();
             if (changed.isRemovedBy(value)) {
                 server.request(
-                        "DELETE",
-                        path,
-                        AdminConnection.Body.NOTHING,
-                        BucketSettings.class,
-                        BucketSettingCommands::print);
+                        "DELETE", path, AdminConnection.Body.EMPTY, BucketSettings.class, BucketSettingCommands::print);
                 return;
             }
             byte[] document = document(changed).getBytes(StandardCharsets.UTF_8);

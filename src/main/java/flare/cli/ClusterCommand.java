@@ -119,7 +119,7 @@ final class ClusterCommand implements Runnable {
         @Option(names = "--tls", description = "Use TLS between nodes, with certificates generated in DIR/tls.")
         private boolean tls;
 
-        private ClusterPlan fresh(Network network) {
+        private ClusterPlan newPlan(Network network) {
             int apis = or(api, DEFAULT_NODES);
             int datas = or(data, DEFAULT_NODES);
             return new ClusterPlan(
@@ -160,7 +160,7 @@ final class ClusterCommand implements Runnable {
         }
 
         /** Returns the plan with the heap size, settings and JVM options replaced by those given. */
-        private ClusterPlan over(ClusterPlan plan) {
+        private ClusterPlan applyTo(ClusterPlan plan) {
             return plan.with(
                     or(heap, plan.heapMebibytes()),
                     settings == null ? plan.settings() : settings,
@@ -196,7 +196,7 @@ final class ClusterCommand implements Runnable {
                 cluster = LocalCluster.up(
                         common.directory,
                         existing -> existing.map(plan -> resumed(plan, options, common))
-                                .orElseGet(() -> options.fresh(
+                                .orElseGet(() -> options.newPlan(
                                         options.netns ? Network.separate(common.directory) : Network.LOOPBACK)),
                         Duration.ofSeconds(waitSeconds),
                         watcher(progress));
@@ -214,7 +214,7 @@ final class ClusterCommand implements Runnable {
                             + String.join("; ", differences) + ". Resume it with 'flare cluster up --dir "
                             + common.directory + "', or choose another --dir.");
         }
-        return options.over(plan);
+        return options.applyTo(plan);
     }
 
     @Command(

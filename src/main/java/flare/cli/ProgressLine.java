@@ -21,27 +21,27 @@ final class ProgressLine implements LongConsumer, AutoCloseable {
     private static final double MIN_ESTIMATED_SECONDS = 2;
 
     private final PrintWriter out;
-    private final String what;
-    private final boolean shown;
+    private final String label;
+    private final boolean enabled;
     private final LongSupplier nanoTime;
-    private final long beganNanos;
+    private final long startNanos;
     private long nextNanos;
-    private double beganAt = -1;
+    private double startFraction = -1;
     private boolean written;
     private @Nullable Timer ticker;
 
-    /** @param what the name of the activity, such as "Exporting" */
-    ProgressLine(PrintWriter out, String what, boolean shown) {
-        this(out, what, shown, System::nanoTime);
+    /** @param label the name of the activity, such as "Exporting" */
+    ProgressLine(PrintWriter out, String label, boolean enabled) {
+        this(out, label, enabled, System::nanoTime);
     }
 
-    ProgressLine(PrintWriter out, String what, boolean shown, LongSupplier nanoTime) {
+    ProgressLine(PrintWriter out, String label, boolean enabled, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
-        this.beganNanos = nanoTime.getAsLong();
-        this.nextNanos = beganNanos + PERIOD_NANOS;
+        this.startNanos = nanoTime.getAsLong();
+        this.nextNanos = startNanos + PERIOD_NANOS;
         this.out = out;
-        this.what = what;
-        this.shown = shown;
+        this.label = label;
+        this.enabled = enabled;
     }
 
     /** Returns true if standard error is a terminal. {@code System.console()} only checks input and output. */
@@ -62,49 +62,50 @@ final class ProgressLine implements LongConsumer, AutoCloseable {
     /**
      * Shows a progress bar and estimates the remaining time from the rate so far.
      *
-     * @param done the completed work, in the same unit as {@code of}
+     * @param done the completed work, in the same unit as {@code total}
      * @param state called only when the line is redrawn
      */
-    void show(long done, long of, Supplier<String> state) {
-        double part = of <= 0 ? 0 : Math.max(0, Math.min(1, (double) done / of));
-        if (beganAt < 0) {
-            beganAt = part;
+    void show(long done, long total, Supplier<String> state) {
+        double fraction = total <= 0 ? 0 : Math.max(0, Math.min(1, (double) done / total));
+        if (startFraction < 0) {
+            startFraction = fraction;
         }
-        show(() -> bar(part) + left(part, (nanoTime.getAsLong() - beganNanos) / 1e9) + "; " + state.get());
+        show(() -> bar(fraction) + remaining(fraction, (nanoTime.getAsLong() - startNanos) / 1e9) + "; " + state.get());
     }
 
-    private static String bar(double part) {
-        int full = (int) (BAR_WIDTH * part);
-        return "[" + "#".repeat(full) + ".".repeat(BAR_WIDTH - full) + "] " + (int) (100 * part) + " %";
+    private static String bar(double fraction) {
+        int full = (int) (BAR_WIDTH * fraction);
+        return "[" + "#".repeat(full) + ".".repeat(BAR_WIDTH - full) + "] " + (int) (100 * fraction) + " %";
     }
 
-    private String left(double part, double seconds) {
-        return part <= beganAt || seconds < MIN_ESTIMATED_SECONDS
+    private String remaining(double fraction, double seconds) {
+        return fraction <= startFraction || seconds < MIN_ESTIMATED_SECONDS
                 ? ""
-                : ", " + Text.duration((long) Math.ceil(seconds * (1 - part) / (part - beganAt))) + " left";
+                : ", " + Text.duration((long) Math.ceil(seconds * (1 - fraction) / (fraction - startFraction)))
+                        + " left";
     }
 
     /** @param state called only when the line is redrawn */
     synchronized void show(Supplier<String> state) {
         long now = nanoTime.getAsLong();
-        if (shown && now - nextNanos >= 0) {
+        if (enabled && now - nextNanos >= 0) {
             nextNanos = now + PERIOD_NANOS;
             written = true;
             // Turn off line wrapping, because only the last row of a wrapped line would be erased.
-            out.print("\r\033[K\033[?7l" + what + ": " + state.get() + "\033[?7h");
+            out.print("\r\033[K\033[?7l" + label + ": " + state.get() + "\033[?7h");
             out.flush();
         }
     }
 
     /** Starts showing the elapsed time every second. */
     ProgressLine ticking() {
-        if (shown) {
+        if (enabled) {
             ticker = new Timer("shown-progress", true);
             ticker.schedule(
                     new TimerTask() {
                         @Override
                         public void run() {
-                            show(() -> Text.duration((nanoTime.getAsLong() - beganNanos) / 1_000_000_000));
+                            show(() -> Text.duration((nanoTime.getAsLong() - startNanos) / 1_000_000_000));
                         }
                     },
                     2_000,

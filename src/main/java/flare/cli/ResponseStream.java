@@ -18,14 +18,14 @@ final class ResponseStream extends FilterInputStream {
 
     private final HttpClient client;
     private final String server;
-    private final Duration silenceLimit;
+    private final Duration idleTimeout;
 
     /** @param server the server's name for error messages */
-    ResponseStream(InputStream bytes, HttpClient client, String server, Duration silenceLimit) {
+    ResponseStream(InputStream bytes, HttpClient client, String server, Duration idleTimeout) {
         super(bytes);
         this.client = client;
         this.server = server;
-        this.silenceLimit = silenceLimit;
+        this.idleTimeout = idleTimeout;
     }
 
     @Override
@@ -37,31 +37,31 @@ final class ResponseStream extends FilterInputStream {
     /** Throws {@link CommandFailedException} if no data arrives in time. */
     @Override
     public int read(byte[] into, int offset, int length) throws IOException {
-        CompletableFuture<Void> silence =
-                new CompletableFuture<Void>().orTimeout(silenceLimit.toMillis(), TimeUnit.MILLISECONDS);
-        var unused = silence.whenComplete((came, tooLong) -> {
-            if (tooLong != null) {
-                giveUp();
+        CompletableFuture<Void> idle =
+                new CompletableFuture<Void>().orTimeout(idleTimeout.toMillis(), TimeUnit.MILLISECONDS);
+        var unused = idle.whenComplete((result, timeout) -> {
+            if (timeout != null) {
+                abort();
             }
         });
         try {
             return in.read(into, offset, length);
         } catch (IOException e) {
-            if (silence.isCompletedExceptionally()) {
+            if (idle.isCompletedExceptionally()) {
                 throw new CommandFailedException(
                         ExitCode.UNREACHABLE,
                         server + " started to respond but has sent nothing for "
-                                + Text.duration(silenceLimit.toSeconds())
+                                + Text.duration(idleTimeout.toSeconds())
                                 + ". The server is stuck or the connection is lost.");
             }
             throw e;
         } finally {
-            silence.complete(null);
+            idle.complete(null);
         }
     }
 
     /** Closes the stream so that the blocked read fails. */
-    private void giveUp() {
+    private void abort() {
         try {
             in.close();
         } catch (IOException e) {

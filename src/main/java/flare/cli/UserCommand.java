@@ -168,7 +168,7 @@ final class UserCommand implements Runnable {
         server.request(
                 "DELETE",
                 path(name),
-                Body.NOTHING,
+                Body.EMPTY,
                 UserStatus.class,
                 (user, out) -> out.println(
                         "Removed user " + user.name() + ". Its buckets and objects are still owned by " + user.id()));
@@ -191,7 +191,7 @@ final class UserCommand implements Runnable {
         server.request(
                 "PUT",
                 path(name) + "/" + action,
-                Body.NOTHING,
+                Body.EMPTY,
                 UserStatus.class,
                 (user, out) -> out.println("User " + user.name() + " is " + (user.enabled() ? "enabled" : "disabled")));
     }

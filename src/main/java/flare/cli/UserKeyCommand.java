@@ -86,7 +86,7 @@ final class UserKeyCommand implements Runnable {
         server.request(
                 method,
                 UserCommand.path(name) + "/keys/" + UserCommand.segment(key) + action,
-                Body.NOTHING,
+                Body.EMPTY,
                 UserStatus.class,
                 (user, out) -> out.println("Access key " + key + " of user " + user.name() + " is " + done));
     }

@@ -56,7 +56,7 @@ final class UserPolicyCommand implements Runnable {
                                     + "policy named POLICY).")
                     @Nullable
                     String file) {
-        Body document = file == null ? Body.NOTHING : new Body(read(file));
+        Body document = file == null ? Body.EMPTY : new Body(read(file));
         for (String warning :
                 change(server, "PUT", name, policy, document, "set").warnings()) {
             spec.commandLine().getErr().println("flare: warning: policy " + policy + ": " + warning);
@@ -104,7 +104,7 @@ final class UserPolicyCommand implements Runnable {
             @Mixin AdminConnection server,
             @Parameters(paramLabel = "NAME", description = UserCommand.NAME) String name,
             @Parameters(paramLabel = "POLICY", description = POLICY) String policy) {
-        change(server, "DELETE", name, policy, Body.NOTHING, "removed");
+        change(server, "DELETE", name, policy, Body.EMPTY, "removed");
     }
 
     private static UserStatus change(

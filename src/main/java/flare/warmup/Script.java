@@ -37,8 +37,8 @@ final class Script {
 
     /** The ways to send a body after the headers. */
     private enum BodyMode {
-        WITH_IT,
-        APART,
+        WITH_HEADERS,
+        SEPARATE,
         AFTER_CONTINUE
     }
 
@@ -57,17 +57,17 @@ final class Script {
     List<Request> round(String folder) {
         String keys = BUCKET + "/" + folder + "/";
         return List.of(
-                put(keys + "inline", 3 * KIB, BodyMode.WITH_IT),
-                put(keys + "small", 5 * KIB, BodyMode.WITH_IT),
+                put(keys + "inline", 3 * KIB, BodyMode.WITH_HEADERS),
+                put(keys + "small", 5 * KIB, BodyMode.WITH_HEADERS),
                 get(keys + "inline"),
                 get(keys + "small"),
-                put(keys + "other.jpg", 16 * KIB, BodyMode.WITH_IT).every(2),
+                put(keys + "other.jpg", 16 * KIB, BodyMode.WITH_HEADERS).every(2),
                 get(keys + "other.jpg"),
-                put(keys + "blocks", 70 * KIB, BodyMode.APART).every(8),
+                put(keys + "blocks", 70 * KIB, BodyMode.SEPARATE).every(8),
                 get(keys + "blocks"),
-                put(keys + "file", 600 * KIB, BodyMode.APART).every(32),
+                put(keys + "file", 600 * KIB, BodyMode.SEPARATE).every(32),
                 get(keys + "file").every(2),
-                put(keys + "large", 9 * KIB * KIB, BodyMode.APART).every(4096),
+                put(keys + "large", 9 * KIB * KIB, BodyMode.SEPARATE).every(4096),
                 get(keys + "large").every(128),
                 hashed(keys + "hashed", 5 * KIB).every(2),
                 chunked(keys + "framed", 5 * KIB).every(2),
@@ -117,7 +117,7 @@ final class Script {
                 CRC32_HEADER,
                 "x-amz-content-sha256",
                 Payload.UNSIGNED_CHUNKS_WITH_TRAILER.text());
-        return put(path, headers, Payload.UNSIGNED_CHUNKS_WITH_TRAILER, body.toByteArray(), BodyMode.APART);
+        return put(path, headers, Payload.UNSIGNED_CHUNKS_WITH_TRAILER, body.toByteArray(), BodyMode.SEPARATE);
     }
 
     private Request put(String path, Map<String, String> headers, Payload payload, byte[] body, BodyMode mode) {
@@ -127,7 +127,7 @@ final class Script {
             all.put("expect", "100-continue");
         }
         byte[] head = head("PUT", path, "", all, payload);
-        if (mode != BodyMode.WITH_IT) {
+        if (mode != BodyMode.WITH_HEADERS) {
             return new Request("PUT " + path, List.of(head, body), mode == BodyMode.AFTER_CONTINUE, OK, 1);
         }
         byte[] whole = Arrays.copyOf(head, head.length + body.length);
