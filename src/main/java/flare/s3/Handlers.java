@@ -1,6 +1,7 @@
 package flare.s3;
 
 import flare.config.Settings;
+import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketRef;
 import flare.model.FlareException;
 import flare.model.ObjectKey;
@@ -17,6 +18,7 @@ import flare.s3.op.BucketHandlers;
 import flare.s3.op.CopyHandler;
 import flare.s3.op.Cors;
 import flare.s3.op.DeleteObjectsHandler;
+import flare.s3.op.DocumentBody;
 import flare.s3.op.FormHandler;
 import flare.s3.op.KeepAliveResponses;
 import flare.s3.op.LifecycleHandlers;
@@ -73,30 +75,30 @@ final class Handlers {
         this.service = services.objects();
         ObjectService objects = service;
         Owners owners = new Owners(services.users(), settings.s3());
+        DocumentBody bodies = new DocumentBody(settings.http(), materializer);
         this.buckets = new BucketHandlers(
-                services.buckets(), owners, new NewBucketConfig(services, settings), settings, materializer);
+                services.buckets(), owners, new NewBucketConfig(services, settings), settings, bodies);
         this.lifecycles = new LifecycleHandlers(
                 services.buckets(),
                 buckets,
                 new LifecycleDays(settings.lifecycle().day()),
-                settings.http(),
-                materializer);
+                bodies);
         this.objects = new ObjectHandlers(objects, lifecycles, settings.object(), materializer);
-        this.configs = new BucketConfigHandlers(services.buckets(), buckets, settings.http(), materializer);
-        this.unsupported = new UnsupportedConfigHandlers(buckets, settings.http(), materializer);
+        this.configs = new BucketConfigHandlers(buckets, bodies);
+        this.unsupported = new UnsupportedConfigHandlers(buckets, bodies);
         this.minioAdminApi = new MinioAdminApi(services.buckets());
         this.cors = new Cors(services.buckets());
         this.attributes = new AttributesHandler(objects, settings.http().maxListPage());
         this.lists = new ListHandlers(objects, owners, settings.http());
         KeepAliveResponses keepAlive = new KeepAliveResponses(settings.http().longAnswerAfter(), materializer);
         this.copies = new CopyHandler(objects, buckets, lifecycles, settings.object(), keepAlive);
-        this.uploads = new MultipartHandlers(
-                services.uploads(), buckets, lifecycles, owners, settings, keepAlive, materializer);
-        this.tags = new TaggingHandler(objects, settings.http(), materializer);
+        this.uploads =
+                new MultipartHandlers(services.uploads(), buckets, lifecycles, owners, settings, keepAlive, bodies);
+        this.tags = new TaggingHandler(objects, bodies);
         this.deletes = new DeleteObjectsHandler(objects, settings.http(), materializer);
         this.forms = new FormHandler(services.objects(), access.forms(), authorizer, settings, materializer);
-        this.access = new AccessHandlers(services, buckets, owners, settings, materializer);
-        this.locks = new ObjectLockHandler(services.buckets(), buckets, objects, settings.http(), materializer);
+        this.access = new AccessHandlers(services, buckets, owners, settings, bodies);
+        this.locks = new ObjectLockHandler(services.buckets(), buckets, objects, bodies);
     }
 
     /** Returns true if other uploads need the memory that slow uploads hold. */
@@ -148,27 +150,27 @@ final class Handlers {
             case LIST_UPLOADS -> uploads.listUploads(bucket, request);
             case GET_POLICY -> access.policy(bucket);
             case PUT_POLICY -> access.putPolicy(bucket, request);
-            case DELETE_POLICY -> access.deletePolicy(bucket);
+            case DELETE_POLICY -> buckets.deleteDocument(bucket, DocumentKind.POLICY);
             case GET_POLICY_STATUS -> access.policyStatus(bucket);
             case GET_ACL -> access.acl(bucket);
             case PUT_ACL -> access.putAcl(bucket, request);
             case GET_OWNERSHIP -> access.ownership(bucket);
             case PUT_OWNERSHIP -> access.putOwnership(bucket, request);
-            case DELETE_OWNERSHIP -> access.deleteOwnership(bucket);
+            case DELETE_OWNERSHIP -> buckets.deleteDocument(bucket, DocumentKind.OWNERSHIP_CONTROLS);
             case GET_PUBLIC_ACCESS -> access.publicAccess(bucket);
             case PUT_PUBLIC_ACCESS -> access.putPublicAccess(bucket, request);
-            case DELETE_PUBLIC_ACCESS -> access.deletePublicAccess(bucket);
+            case DELETE_PUBLIC_ACCESS -> buckets.deleteDocument(bucket, DocumentKind.PUBLIC_ACCESS_BLOCK);
             case GET_TAGGING -> configs.tagging(bucket);
             case PUT_TAGGING -> configs.setTagging(bucket, request);
-            case DELETE_TAGGING -> configs.deleteTagging(bucket);
+            case DELETE_TAGGING -> buckets.deleteDocument(bucket, DocumentKind.TAGGING);
             case GET_CORS -> configs.cors(bucket);
             case PUT_CORS -> configs.setCors(bucket, request);
-            case DELETE_CORS -> configs.deleteCors(bucket);
+            case DELETE_CORS -> buckets.deleteDocument(bucket, DocumentKind.CORS);
             case GET_REQUEST_PAYMENT -> configs.requestPayment(bucket);
             case PUT_REQUEST_PAYMENT -> configs.setRequestPayment(bucket, request);
             case GET_ENCRYPTION -> configs.encryption(bucket);
             case PUT_ENCRYPTION -> configs.setEncryption(bucket, request);
-            case DELETE_ENCRYPTION -> configs.deleteEncryption(bucket);
+            case DELETE_ENCRYPTION -> buckets.deleteDocument(bucket, DocumentKind.ENCRYPTION);
             case GET_OBJECT_LOCK -> locks.get(bucket);
             case PUT_OBJECT_LOCK -> locks.put(bucket, request);
             case GET_LIFECYCLE -> lifecycles.get(bucket);

@@ -9,7 +9,6 @@ import flare.access.Ownership;
 import flare.access.Policy;
 import flare.access.PublicAccessBlock;
 import flare.config.Settings;
-import flare.model.BucketInfo;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketRef;
 import flare.model.Fault;
@@ -23,6 +22,7 @@ import flare.s3.authz.NewObjectAcl;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.Owners;
 import flare.s3.wire.Responses;
+import flare.s3.wire.S3Errors;
 import flare.s3.wire.Services;
 import flare.s3.wire.XmlElement;
 import flare.s3.wire.XmlWriter;
@@ -32,13 +32,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.stream.Materializer;
 
 /** Handlers for access control: bucket policies, ownership controls, public access blocks and ACLs. */
 public final class AccessHandlers {
@@ -47,31 +45,29 @@ public final class AccessHandlers {
     private final BucketHandlers buckets;
     private final Owners owners;
     private final Grantees grantees;
-    private final Settings settings;
-    private final Materializer materializer;
+
+    private final DocumentBody bodies;
 
     public AccessHandlers(
-            Services services, BucketHandlers buckets, Owners owners, Settings settings, Materializer materializer) {
+            Services services, BucketHandlers buckets, Owners owners, Settings settings, DocumentBody bodies) {
         this.services = services;
         this.buckets = buckets;
         this.owners = owners;
         this.grantees = new Grantees(services.users(), settings.s3());
-        this.settings = settings;
-        this.materializer = materializer;
+
+        this.bodies = bodies;
     }
 
     public CompletionStage<HttpResponse> policy(BucketRef name) {
-        return buckets.withBucket(
-                name,
-                bucket -> CompletableFuture.completedFuture(bucket.document(DocumentKind.POLICY)
-                        .map(json -> Responses.empty(200)
-                                .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, json)))
-                        .orElseThrow(() -> new FlareException(
-                                Fault.NO_SUCH_BUCKET_POLICY, "Bucket " + name + " has no bucket policy"))));
+        return buckets.respond(name, bucket -> {
+            byte[] json = bucket.document(DocumentKind.POLICY)
+                    .orElseThrow(() -> S3Errors.notConfigured(Fault.NO_SUCH_BUCKET_POLICY, name, "bucket policy"));
+            return Responses.empty(200).withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, json));
+        });
     }
 
     public CompletionStage<HttpResponse> putPolicy(BucketRef name, AuthorizedRequest request) {
-        return readBody(request)
+        return bodies.read(request)
                 .thenCompose(json -> buckets.withBucket(name, bucket -> {
                     Policy policy = Policy.ofNewBucketPolicy(json, bucket.name());
                     if (policy.isPublic()
@@ -84,56 +80,45 @@ public final class AccessHandlers {
                                         + name);
                     }
                     return grantees.requireExisting(policy)
-                            .thenCompose(known -> set(bucket, DocumentKind.POLICY, json, 204));
+                            .thenCompose(known -> buckets.setDocument(bucket, DocumentKind.POLICY, json, 204));
                 }));
     }
 
-    public CompletionStage<HttpResponse> deletePolicy(BucketRef name) {
-        return remove(name, DocumentKind.POLICY);
-    }
-
     public CompletionStage<HttpResponse> policyStatus(BucketRef name) {
-        return buckets.withBucket(name, bucket -> {
+        return buckets.respond(name, bucket -> {
             boolean isPublic = BucketAccess.of(bucket).isPublic();
-            return CompletableFuture.completedFuture(Responses.xml(200, XmlWriter.document(out -> {
-                out.root("PolicyStatus");
-                out.element("IsPublic", Boolean.toString(isPublic));
-            })));
+            return Responses.xml(
+                    200,
+                    XmlWriter.document("PolicyStatus", out -> out.element("IsPublic", Boolean.toString(isPublic))));
         });
     }
 
     public CompletionStage<HttpResponse> ownership(BucketRef name) {
-        return buckets.withBucket(name, bucket -> {
+        return buckets.respond(name, bucket -> {
             Ownership ownership = BucketAccess.of(bucket)
                     .ownership()
-                    .orElseThrow(() -> new FlareException(
-                            Fault.NO_OWNERSHIP_CONTROLS, "Bucket " + name + " has no ownership controls"));
-            return CompletableFuture.completedFuture(Responses.xml(200, XmlWriter.document(out -> {
-                out.root("OwnershipControls");
+                    .orElseThrow(() -> S3Errors.notConfigured(Fault.NO_OWNERSHIP_CONTROLS, name, "ownership controls"));
+            return Responses.xml(200, XmlWriter.document("OwnershipControls", out -> {
                 out.open("Rule");
                 out.element("ObjectOwnership", ownership.label());
                 out.close();
-            })));
+            }));
         });
     }
 
     public CompletionStage<HttpResponse> putOwnership(BucketRef name, AuthorizedRequest request) {
-        return readBody(request).thenCompose(document -> {
+        return bodies.read(request).thenCompose(document -> {
             String label = XmlElement.parse(document, "OwnershipControls")
                     .allowOnly("Rule")
                     .only("Rule")
                     .allowOnly("ObjectOwnership")
-                    .only("ObjectOwnership")
-                    .text()
-                    .strip();
+                    .value("ObjectOwnership");
             Ownership ownership = Ownership.of(label)
-                    .orElseThrow(() -> XmlElement.malformed(
-                            "Invalid ObjectOwnership '" + label
-                                    + "'; expected BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter",
-                            null));
+                    .orElseThrow(() -> XmlElement.malformed("Invalid ObjectOwnership '" + label
+                            + "'; expected BucketOwnerEnforced, BucketOwnerPreferred or ObjectWriter"));
             return buckets.withBucket(name, bucket -> {
                 requireNoGrants(BucketAccess.of(bucket, EnumSet.of(DocumentKind.ACL)), ownership);
-                return set(bucket, DocumentKind.OWNERSHIP_CONTROLS, bytes(ownership.label()), 200);
+                return buckets.setDocument(bucket, DocumentKind.OWNERSHIP_CONTROLS, bytes(ownership.label()), 200);
             });
         });
     }
@@ -151,47 +136,37 @@ public final class AccessHandlers {
         }
     }
 
-    public CompletionStage<HttpResponse> deleteOwnership(BucketRef name) {
-        return remove(name, DocumentKind.OWNERSHIP_CONTROLS);
-    }
-
     public CompletionStage<HttpResponse> publicAccess(BucketRef name) {
-        return buckets.withBucket(name, bucket -> {
+        return buckets.respond(name, bucket -> {
             PublicAccessBlock block = BucketAccess.of(bucket)
                     .block()
-                    .orElseThrow(() -> new FlareException(
-                            Fault.NO_PUBLIC_ACCESS_BLOCK,
-                            "Bucket " + name + " has no public access block configuration"));
-            return CompletableFuture.completedFuture(Responses.xml(200, XmlWriter.document(out -> {
-                out.root("PublicAccessBlockConfiguration");
+                    .orElseThrow(() -> S3Errors.notConfigured(
+                            Fault.NO_PUBLIC_ACCESS_BLOCK, name, "public access block configuration"));
+            return Responses.xml(200, XmlWriter.document("PublicAccessBlockConfiguration", out -> {
                 for (String part : PublicAccessBlock.NAMES) {
                     out.element(part, Boolean.toString(block.isEnabled(part)));
                 }
-            })));
+            }));
         });
     }
 
     public CompletionStage<HttpResponse> putPublicAccess(BucketRef name, AuthorizedRequest request) {
-        return readBody(request).thenCompose(document -> {
+        return bodies.read(request).thenCompose(document -> {
             XmlElement root = XmlElement.parse(document, "PublicAccessBlockConfiguration")
                     .allowOnly(PublicAccessBlock.NAMES.toArray(String[]::new));
             Set<String> blocked = new HashSet<>();
             for (String part : PublicAccessBlock.NAMES) {
-                String value =
-                        root.child(part).map(child -> child.text().strip()).orElse("false");
+                String value = root.optionalValue(part).orElse("false");
                 if (value.equalsIgnoreCase("true")) {
                     blocked.add(part);
                 } else if (!value.equalsIgnoreCase("false")) {
-                    throw XmlElement.malformed(part + " must be true or false, but is '" + value + "'", null);
+                    throw XmlElement.malformed(part + " must be true or false, but is '" + value + "'");
                 }
             }
             byte[] text = bytes(PublicAccessBlock.of(blocked).text());
-            return buckets.withBucket(name, bucket -> set(bucket, DocumentKind.PUBLIC_ACCESS_BLOCK, text, 200));
+            return buckets.withBucket(
+                    name, bucket -> buckets.setDocument(bucket, DocumentKind.PUBLIC_ACCESS_BLOCK, text, 200));
         });
-    }
-
-    public CompletionStage<HttpResponse> deletePublicAccess(BucketRef name) {
-        return remove(name, DocumentKind.PUBLIC_ACCESS_BLOCK);
     }
 
     public CompletionStage<HttpResponse> acl(BucketRef name) {
@@ -207,7 +182,7 @@ public final class AccessHandlers {
             BucketAccess access = BucketAccess.of(bucket, NewObjectAcl.ACL_SETTINGS);
             return requestedAcl(request, access.owner()).thenCompose(acl -> {
                 requireAllowed(access, acl);
-                return set(bucket, DocumentKind.ACL, bytes(acl.text()), 200);
+                return buckets.setDocument(bucket, DocumentKind.ACL, bytes(acl.text()), 200);
             });
         });
     }
@@ -255,7 +230,7 @@ public final class AccessHandlers {
     /** Parses the requested ACL from the headers or from the body. */
     private CompletionStage<Acl> requestedAcl(AuthorizedRequest request, String owner) {
         Optional<Acl> fromHeaders = AclHeaders.parse(request.head().headers());
-        return readBody(request).thenCompose(document -> {
+        return bodies.read(request).thenCompose(document -> {
             if (fromHeaders.isEmpty() && document.length == 0) {
                 throw new FlareException(
                                 Fault.MISSING_SECURITY_HEADER,
@@ -285,24 +260,6 @@ public final class AccessHandlers {
                 .map(grant -> Optional.of(((Grantee.User) grant.grantee()).id()));
         return owners.resolve(Stream.concat(Stream.of(Optional.of(owner)), users))
                 .thenApply(named -> Responses.xml(200, AclXml.document(named.of(Optional.of(owner)), grants, named)));
-    }
-
-    private CompletionStage<byte[]> readBody(AuthorizedRequest request) {
-        return DocumentBody.read(request, settings.http(), materializer);
-    }
-
-    private CompletionStage<HttpResponse> set(BucketInfo bucket, DocumentKind kind, byte[] document, int status) {
-        return services.buckets()
-                .setDocument(bucket.id(), kind, Optional.of(document))
-                .thenApply(done -> Responses.empty(status));
-    }
-
-    private CompletionStage<HttpResponse> remove(BucketRef name, DocumentKind kind) {
-        return buckets.withBucket(
-                name,
-                bucket -> services.buckets()
-                        .setDocument(bucket.id(), kind, Optional.empty())
-                        .thenApply(done -> Responses.empty(204)));
     }
 
     private static byte[] bytes(String text) {

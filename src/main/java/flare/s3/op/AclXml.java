@@ -30,8 +30,7 @@ final class AclXml {
             XmlElement root = XmlElement.parse(document, "AccessControlPolicy", MAX_ELEMENTS)
                     .allowOnly("Owner", "AccessControlList");
             String owner = root.child("Owner")
-                    .flatMap(element -> element.allowOnly("ID", "DisplayName").child("ID"))
-                    .map(id -> id.text().strip())
+                    .flatMap(element -> element.allowOnly("ID", "DisplayName").optionalValue("ID"))
                     .orElse("");
             List<Grant> grants = new ArrayList<>();
             for (XmlElement grant :
@@ -40,8 +39,7 @@ final class AclXml {
             }
             if (grants.size() > Acl.MAX_GRANTS) {
                 throw XmlElement.malformed(
-                        "An ACL can have at most " + Acl.MAX_GRANTS + " grants, but this one has " + grants.size(),
-                        null);
+                        "An ACL can have at most " + Acl.MAX_GRANTS + " grants, but this one has " + grants.size());
             }
             return new Parsed(owner, new Acl.Granted(grants));
         } catch (FlareException e) {
@@ -52,32 +50,29 @@ final class AclXml {
     }
 
     private static Grant grant(XmlElement grant) {
-        String name = grant.only("Permission").text().strip();
+        String name = grant.value("Permission");
         Permission permission = Permission.of(name)
-                .orElseThrow(() -> XmlElement.malformed(
-                        "Invalid Permission '" + name + "'; expected READ, WRITE, READ_ACP, WRITE_ACP or FULL_CONTROL",
-                        null));
+                .orElseThrow(() -> XmlElement.malformed("Invalid Permission '" + name
+                        + "'; expected READ, WRITE, READ_ACP, WRITE_ACP or FULL_CONTROL"));
         // Type is not in S3's schema, but clients that were written for MinIO send it.
         XmlElement grantee = grant.only("Grantee").allowOnly("ID", "DisplayName", "URI", "EmailAddress", "Type");
         if (grantee.child("EmailAddress").isPresent()) {
-            throw AclHeaders.unsupportedEmail(
-                    grantee.only("EmailAddress").text().strip());
+            throw AclHeaders.unsupportedEmail(grantee.value("EmailAddress"));
         }
         boolean namesUser =
                 grantee.child("ID").filter(id -> !id.text().isBlank()).isPresent();
         if (namesUser && grantee.child("URI").isPresent()) {
-            throw XmlElement.malformed("A Grantee has both a user ID and a group URI. Remove one of them", null);
+            throw XmlElement.malformed("A Grantee has both a user ID and a group URI. Remove one of them");
         }
         return new Grant(
                 grantee.child("URI").isPresent()
-                        ? AclHeaders.group(grantee.only("URI").text().strip())
-                        : new Grantee.User(grantee.only("ID").text().strip()),
+                        ? AclHeaders.group(grantee.value("URI"))
+                        : new Grantee.User(grantee.value("ID")),
                 permission);
     }
 
     static byte[] document(Owners.Owner owner, List<Grant> grants, Owners.Resolver named) {
-        return XmlWriter.document(out -> {
-            out.root("AccessControlPolicy");
+        return XmlWriter.document("AccessControlPolicy", out -> {
             out.owner(owner);
             out.open("AccessControlList");
             for (Grant grant : grants) {

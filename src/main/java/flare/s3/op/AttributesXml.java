@@ -18,8 +18,7 @@ final class AttributesXml {
 
     static byte[] of(Set<Attribute> requested, Page page, PartsPage parts) {
         ObjectInfo info = parts.info();
-        return XmlWriter.document(out -> {
-            out.root("GetObjectAttributesResponse");
+        return XmlWriter.document("GetObjectAttributesResponse", out -> {
             if (requested.contains(Attribute.ETAG)) {
                 out.element("ETag", info.etag());
             }
@@ -61,11 +60,7 @@ final class AttributesXml {
             out.open("Part");
             out.element("PartNumber", Integer.toString(part.number()));
             out.element("Size", Long.toString(part.size()));
-            if (part.checksum().isPresent()) {
-                out.element(
-                        "Checksum" + part.checksum().get().algorithm().name(),
-                        part.checksum().get().value());
-            }
+            part.checksum().ifPresent(out::checksumValue);
             out.close();
         }
         out.element("PartsCount", Integer.toString(parts.info().parts()));

@@ -1,23 +1,19 @@
 package flare.s3.op;
 
-import flare.config.HttpSettings;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketRef;
 import flare.model.Fault;
-import flare.model.FlareException;
-import flare.object.BucketService;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.wire.Responses;
+import flare.s3.wire.S3Errors;
 import flare.s3.wire.S3Xml;
 import flare.s3.wire.TagSet;
 import flare.s3.wire.XmlElement;
 import flare.s3.wire.XmlWriter;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.stream.Materializer;
 
 /**
  * Handlers for a bucket's tags and its CORS, encryption and request payment configurations. Each document is parsed and
@@ -28,21 +24,17 @@ public final class BucketConfigHandlers {
     /** S3's limit on the number of tags of a bucket. Objects have a lower limit. */
     static final int MAX_TAGS = 50;
 
-    private final BucketService buckets;
-    private final BucketHandlers bucketHandlers;
-    private final HttpSettings limits;
-    private final Materializer materializer;
+    private final BucketHandlers buckets;
+    private final DocumentBody bodies;
 
-    public BucketConfigHandlers(
-            BucketService buckets, BucketHandlers bucketHandlers, HttpSettings limits, Materializer materializer) {
+    public BucketConfigHandlers(BucketHandlers buckets, DocumentBody bodies) {
         this.buckets = buckets;
-        this.bucketHandlers = bucketHandlers;
-        this.limits = limits;
-        this.materializer = materializer;
+
+        this.bodies = bodies;
     }
 
     public CompletionStage<HttpResponse> tagging(BucketRef bucket) {
-        return get(bucket, DocumentKind.TAGGING, Fault.NO_SUCH_TAG_SET, "has no tags");
+        return get(bucket, DocumentKind.TAGGING, Fault.NO_SUCH_TAG_SET, "tags");
     }
 
     public CompletionStage<HttpResponse> setTagging(BucketRef bucket, AuthorizedRequest request) {
@@ -54,12 +46,8 @@ public final class BucketConfigHandlers {
                 204);
     }
 
-    public CompletionStage<HttpResponse> deleteTagging(BucketRef bucket) {
-        return delete(bucket, DocumentKind.TAGGING);
-    }
-
     public CompletionStage<HttpResponse> cors(BucketRef bucket) {
-        return get(bucket, DocumentKind.CORS, Fault.NO_SUCH_CORS, "has no CORS configuration");
+        return get(bucket, DocumentKind.CORS, Fault.NO_SUCH_CORS, "CORS configuration");
     }
 
     public CompletionStage<HttpResponse> setCors(BucketRef bucket, AuthorizedRequest request) {
@@ -71,70 +59,45 @@ public final class BucketConfigHandlers {
                 200);
     }
 
-    public CompletionStage<HttpResponse> deleteCors(BucketRef bucket) {
-        return delete(bucket, DocumentKind.CORS);
-    }
-
     public CompletionStage<HttpResponse> encryption(BucketRef bucket) {
-        return get(bucket, DocumentKind.ENCRYPTION, Fault.NO_ENCRYPTION, "has no encryption configuration");
+        return get(bucket, DocumentKind.ENCRYPTION, Fault.NO_ENCRYPTION, "encryption configuration");
     }
 
     public CompletionStage<HttpResponse> setEncryption(BucketRef bucket, AuthorizedRequest request) {
         return put(bucket, DocumentKind.ENCRYPTION, request, EncryptionRules::parse, 200);
     }
 
-    public CompletionStage<HttpResponse> deleteEncryption(BucketRef bucket) {
-        return delete(bucket, DocumentKind.ENCRYPTION);
-    }
-
     /** Returns the request payment configuration. The bucket owner pays by default. */
-    public CompletionStage<HttpResponse> requestPayment(BucketRef bucket) {
-        return bucketHandlers.withBucket(
-                bucket,
-                found -> CompletableFuture.completedFuture(Responses.xml(
-                        200,
-                        found.document(DocumentKind.REQUEST_PAYMENT)
-                                .orElseGet(() -> paymentDocument(Payer.BucketOwner)))));
+    public CompletionStage<HttpResponse> requestPayment(BucketRef name) {
+        return buckets.respond(name, bucket -> {
+            Optional<byte[]> document = bucket.document(DocumentKind.REQUEST_PAYMENT);
+            return Responses.xml(200, document.orElseGet(() -> paymentDocument("BucketOwner")));
+        });
     }
 
     public CompletionStage<HttpResponse> setRequestPayment(BucketRef bucket, AuthorizedRequest request) {
         return put(bucket, DocumentKind.REQUEST_PAYMENT, request, document -> paymentDocument(payer(document)), 200);
     }
 
-    /** The constants are spelled as in the XML document. */
-    enum Payer {
-        BucketOwner,
-        Requester
+    private static byte[] paymentDocument(String payer) {
+        return XmlWriter.document("RequestPaymentConfiguration", out -> out.element("Payer", payer));
     }
 
-    private static byte[] paymentDocument(Payer payer) {
-        return XmlWriter.document(out -> {
-            out.root("RequestPaymentConfiguration");
-            out.element("Payer", payer.name());
-        });
-    }
-
-    private static Payer payer(byte[] document) {
+    private static String payer(byte[] document) {
         String text = XmlElement.parse(document, "RequestPaymentConfiguration")
                 .allowOnly("Payer")
-                .only("Payer")
-                .text()
-                .strip();
-        for (Payer payer : Payer.values()) {
-            if (payer.name().equals(text)) {
-                return payer;
-            }
+                .value("Payer");
+        if (!text.equals("BucketOwner") && !text.equals("Requester")) {
+            throw XmlElement.malformed("Payer must be BucketOwner or Requester, but is '" + text + "'");
         }
-        throw XmlElement.malformed("Payer must be BucketOwner or Requester, but is '" + text + "'", null);
+        return text;
     }
 
-    private CompletionStage<HttpResponse> get(BucketRef bucket, DocumentKind kind, Fault missing, String message) {
-        return bucketHandlers.withBucket(
-                bucket,
-                found -> CompletableFuture.completedFuture(Responses.xml(
-                        200,
-                        found.document(kind)
-                                .orElseThrow(() -> new FlareException(missing, "Bucket " + bucket + " " + message)))));
+    private CompletionStage<HttpResponse> get(BucketRef name, DocumentKind kind, Fault missing, String description) {
+        return buckets.respond(name, bucket -> {
+            Optional<byte[]> document = bucket.document(kind);
+            return Responses.xml(200, document.orElseThrow(() -> S3Errors.notConfigured(missing, name, description)));
+        });
     }
 
     /** @param normalize validates the request body and returns the document to store */
@@ -144,18 +107,9 @@ public final class BucketConfigHandlers {
             AuthorizedRequest request,
             UnaryOperator<byte[]> normalize,
             int status) {
-        return DocumentBody.read(request, limits, materializer).thenCompose(document -> {
-            Optional<byte[]> stored = Optional.of(normalize.apply(document));
-            return bucketHandlers.withBucket(
-                    bucket,
-                    found -> buckets.setDocument(found.id(), kind, stored).thenApply(done -> Responses.empty(status)));
-        });
-    }
-
-    private CompletionStage<HttpResponse> delete(BucketRef bucket, DocumentKind kind) {
-        return bucketHandlers.withBucket(
-                bucket,
-                found -> buckets.setDocument(found.id(), kind, Optional.empty())
-                        .thenApply(done -> Responses.empty(204)));
+        return bodies.read(request)
+                .thenApply(normalize)
+                .thenCompose(stored ->
+                        buckets.withBucket(bucket, found -> buckets.setDocument(found, kind, stored, status)));
     }
 }

@@ -12,6 +12,7 @@ import flare.model.FlareException;
 import flare.object.BucketService;
 import flare.s3.authz.Authorization;
 import flare.s3.authz.AuthorizedRequest;
+import flare.s3.authz.VisibleBuckets;
 import flare.s3.route.BucketHosts;
 import flare.s3.route.ServiceRoute;
 import flare.s3.wire.Owners;
@@ -31,7 +32,6 @@ import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.stream.Materializer;
 
 /** Handlers that list, create and delete buckets and configure versioning. */
 public final class BucketHandlers {
@@ -48,21 +48,21 @@ public final class BucketHandlers {
     private final NewBucketConfig initialConfig;
     private final VirtualHostCheck virtualHostCheck;
     private final Settings settings;
-    private final Materializer materializer;
+    private final DocumentBody bodies;
 
     public BucketHandlers(
             BucketService buckets,
             Owners owners,
             NewBucketConfig initialConfig,
             Settings settings,
-            Materializer materializer) {
+            DocumentBody bodies) {
         this.buckets = buckets;
         this.owners = owners;
         this.initialConfig = initialConfig;
         this.virtualHostCheck =
                 new VirtualHostCheck(new BucketHosts(settings.s3().domain()), buckets);
         this.settings = settings;
-        this.materializer = materializer;
+        this.bodies = bodies;
     }
 
     /** Looks up the bucket and runs the action on it. Fails with NO_SUCH_BUCKET. */
@@ -72,6 +72,20 @@ public final class BucketHandlers {
                 .orElseGet(() -> buckets.find(name.name())
                         .thenApply(found -> found.orElseThrow(() -> S3Errors.noSuchBucket(name.name())))
                         .thenCompose(action));
+    }
+
+    /** Looks up the bucket and builds a response from it. Fails with NO_SUCH_BUCKET. */
+    CompletionStage<HttpResponse> respond(BucketRef name, Function<BucketInfo, HttpResponse> response) {
+        return withBucket(name, response.andThen(CompletableFuture::completedFuture));
+    }
+
+    CompletionStage<HttpResponse> setDocument(BucketInfo bucket, DocumentKind kind, byte[] document, int status) {
+        return buckets.setDocument(bucket.id(), kind, Optional.of(document)).thenApply(done -> Responses.empty(status));
+    }
+
+    public CompletionStage<HttpResponse> deleteDocument(BucketRef name, DocumentKind kind) {
+        return withBucket(name, bucket -> buckets.setDocument(bucket.id(), kind, Optional.empty()))
+                .thenApply(done -> Responses.empty(204));
     }
 
     public CompletionStage<HttpResponse> list(AuthorizedRequest request) {
@@ -91,27 +105,17 @@ public final class BucketHandlers {
                         .anyMatch(name -> target.parameter(name).isPresent())
                 ? Optional.of(serverRegion)
                 : Optional.empty();
-        if (target.parameter("bucket-region")
-                .filter(requested -> !requested.equals(serverRegion))
-                .isPresent()) {
-            return CompletableFuture.completedFuture(Responses.xml(
-                    200,
-                    S3Xml.buckets(
-                            owners.of(request.principal()),
-                            new S3Xml.BucketPage(List.of(), region, prefix, Optional.empty()))));
+        Owners.Owner caller = owners.of(request.principal());
+        if (!target.parameter("bucket-region").orElse(serverRegion).equals(serverRegion)) {
+            S3Xml.BucketPage empty = new S3Xml.BucketPage(List.of(), region, prefix, Optional.empty());
+            return CompletableFuture.completedFuture(Responses.xml(200, S3Xml.buckets(caller, empty)));
         }
-        return request.permissions()
-                .visibleBuckets()
-                .list(buckets, prefix, after, limit)
-                .thenApply(page -> Responses.xml(
-                        200,
-                        S3Xml.buckets(
-                                owners.of(request.principal()),
-                                new S3Xml.BucketPage(
-                                        page.buckets(),
-                                        region,
-                                        prefix,
-                                        page.next().map(next -> ContinuationToken.encodeText(next, scope))))));
+        VisibleBuckets visible = request.permissions().visibleBuckets();
+        return visible.list(buckets, prefix, after, limit).thenApply(page -> {
+            Optional<String> token = page.next().map(next -> ContinuationToken.encodeText(next, scope));
+            S3Xml.BucketPage listed = new S3Xml.BucketPage(page.buckets(), region, prefix, token);
+            return Responses.xml(200, S3Xml.buckets(caller, listed));
+        });
     }
 
     public CompletionStage<HttpResponse> create(BucketRef name, AuthorizedRequest request) {
@@ -135,7 +139,7 @@ public final class BucketHandlers {
         return virtualHostCheck
                 .otherBucket(name.name(), request.head())
                 .thenCompose(other -> CompletableFuture.completedFuture(other)
-                        .thenCompose(same -> DocumentBody.read(request, settings.http(), materializer))
+                        .thenCompose(same -> bodies.read(request))
                         .thenApply(document -> document.length == 0 && other.isEmpty()
                                 ? Map.<String, String>of()
                                 : parseConfiguration(document))
@@ -195,8 +199,7 @@ public final class BucketHandlers {
     }
 
     private void requireRegion(XmlElement configuration) {
-        Optional<String> requested =
-                configuration.child("LocationConstraint").map(XmlElement::text).map(String::strip);
+        Optional<String> requested = configuration.optionalValue("LocationConstraint");
         if (requested.isPresent() && !requested.get().equals(settings.s3().region())) {
             throw new FlareException(
                             Fault.INVALID_LOCATION,
@@ -207,11 +210,8 @@ public final class BucketHandlers {
     }
 
     public CompletionStage<HttpResponse> head(BucketRef name) {
-        return withBucket(
-                name,
-                bucket -> CompletableFuture.completedFuture(Responses.empty(200)
-                        .addHeader(arn(name))
-                        .addHeader(RawHeader.create("x-amz-access-point-alias", "false"))));
+        HttpHeader alias = RawHeader.create("x-amz-access-point-alias", "false");
+        return respond(name, bucket -> Responses.empty(200).addHeader(arn(name)).addHeader(alias));
     }
 
     public CompletionStage<HttpResponse> delete(BucketRef name) {
@@ -219,40 +219,33 @@ public final class BucketHandlers {
     }
 
     public CompletionStage<HttpResponse> location(BucketRef name) {
-        return withBucket(
-                name,
-                bucket -> CompletableFuture.completedFuture(
-                        Responses.xml(200, S3Xml.location(settings.s3().region()))));
+        String region = settings.s3().region();
+        return respond(name, bucket -> Responses.xml(200, S3Xml.location(region)));
     }
 
     public CompletionStage<HttpResponse> versioning(BucketRef name) {
-        return withBucket(
-                name,
-                bucket -> CompletableFuture.completedFuture(Responses.xml(200, S3Xml.versioning(bucket.versioning()))));
+        return respond(name, bucket -> Responses.xml(200, S3Xml.versioning(bucket.versioning())));
     }
 
     public CompletionStage<HttpResponse> setVersioning(BucketRef name, AuthorizedRequest request) {
-        return DocumentBody.read(request, settings.http(), materializer).thenCompose(document -> {
+        return bodies.read(request).thenCompose(document -> {
             XmlElement root =
                     XmlElement.parse(document, "VersioningConfiguration").allowOnly("Status", "MfaDelete");
-            String mfaDelete =
-                    root.child("MfaDelete").map(XmlElement::text).orElse("").strip();
+            String mfaDelete = root.optionalValue("MfaDelete").orElse("");
             if (mfaDelete.equals("Enabled")) {
                 throw new FlareException(Fault.NOT_IMPLEMENTED, "MfaDelete is not implemented");
             }
             if (!mfaDelete.isEmpty() && !mfaDelete.equalsIgnoreCase("Disabled")) {
-                throw XmlElement.malformed("MfaDelete must be Enabled or Disabled, but is '" + mfaDelete + "'", null);
+                throw XmlElement.malformed("MfaDelete must be Enabled or Disabled, but is '" + mfaDelete + "'");
             }
-            boolean enabled = switch (root.only("Status").text().strip()) {
+            boolean enabled = switch (root.value("Status")) {
                 case "Enabled" -> true;
                 case "Suspended" -> false;
-                default -> throw XmlElement.malformed("Status must be Enabled or Suspended", null);
+                default -> throw XmlElement.malformed("Status must be Enabled or Suspended");
             };
-            return withBucket(
-                    name,
-                    bucket -> buckets.setVersioning(bucket.id(), enabled)
-                            .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withS3Message(failure)))
-                            .thenApply(done -> Responses.empty(200)));
+            return withBucket(name, bucket -> buckets.setVersioning(bucket.id(), enabled))
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withS3Message(failure)))
+                    .thenApply(done -> Responses.empty(200));
         });
     }
 

@@ -94,7 +94,7 @@ record CorsRules(List<Rule> rules) {
                 .all("CORSRule");
         if (listed.isEmpty() || listed.size() > MAX_RULES) {
             throw XmlElement.malformed(
-                    "A CORS configuration must have 1 to " + MAX_RULES + " rules, but has " + listed.size(), null);
+                    "A CORS configuration must have 1 to " + MAX_RULES + " rules, but has " + listed.size());
         }
         return new CorsRules(RuleList.parse(listed, "CORS rule", CorsRules::rule));
     }
@@ -108,7 +108,7 @@ record CorsRules(List<Rule> rules) {
         List<String> methods = texts(rule, "AllowedMethod");
         List<String> origins = texts(rule, "AllowedOrigin");
         if (methods.isEmpty() || origins.isEmpty()) {
-            throw XmlElement.malformed("The rule must have at least one AllowedMethod and one AllowedOrigin", null);
+            throw XmlElement.malformed("The rule must have at least one AllowedMethod and one AllowedOrigin");
         }
         for (String method : methods) {
             if (!METHODS.contains(method)) {
@@ -146,7 +146,7 @@ record CorsRules(List<Rule> rules) {
     private static int seconds(XmlElement element) {
         String text = element.text().strip();
         if (!SECONDS.matcher(text).matches()) {
-            throw XmlElement.malformed("MaxAgeSeconds must be a non-negative integer, but is '" + text + "'", null);
+            throw XmlElement.malformed("MaxAgeSeconds must be a non-negative integer, but is '" + text + "'");
         }
         return Integer.parseInt(text);
     }
@@ -161,8 +161,7 @@ record CorsRules(List<Rule> rules) {
 
     /** Renders the rules as they are stored and returned to clients. */
     byte[] document() {
-        return XmlWriter.document(out -> {
-            out.root("CORSConfiguration");
+        return XmlWriter.document("CORSConfiguration", out -> {
             for (Rule rule : rules) {
                 out.open("CORSRule");
                 rule.id().ifPresent(id -> out.element("ID", id));

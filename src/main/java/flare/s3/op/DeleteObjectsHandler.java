@@ -34,11 +34,13 @@ public final class DeleteObjectsHandler {
 
     private final ObjectService objects;
     private final HttpSettings limits;
+    private final DocumentBody bodies;
     private final Materializer materializer;
 
     public DeleteObjectsHandler(ObjectService objects, HttpSettings limits, Materializer materializer) {
         this.objects = objects;
         this.limits = limits;
+        this.bodies = new DocumentBody(limits, materializer);
         this.materializer = materializer;
     }
 
@@ -53,13 +55,9 @@ public final class DeleteObjectsHandler {
             throw new FlareException(
                     Fault.INVALID_REQUEST, "DeleteObjects requires a Content-MD5 or x-amz-checksum-* header");
         }
-        return DocumentBody.read(request, limits, materializer).thenCompose(document -> {
+        return bodies.read(request).thenCompose(document -> {
             XmlElement root = XmlElement.parse(document, "Delete").allowOnly("Object", "Quiet");
-            boolean quiet = root.child("Quiet")
-                    .map(XmlElement::text)
-                    .map(String::strip)
-                    .filter("true"::equals)
-                    .isPresent();
+            boolean quiet = root.optionalValue("Quiet").filter("true"::equals).isPresent();
             List<Entry> requested = parseEntries(root);
             return Source.from(requested)
                     .mapAsync(PARALLELISM, one -> deleteOne(bucket, one, request))
@@ -76,10 +74,8 @@ public final class DeleteObjectsHandler {
         List<XmlElement> listed = root.all("Object");
         int max = limits.maxDeletes();
         if (listed.isEmpty() || listed.size() > max) {
-            throw XmlElement.malformed(
-                    "DeleteObjects must list 1 to " + max + " objects (flare.http.max-deletes), but lists "
-                            + listed.size(),
-                    null);
+            throw XmlElement.malformed("DeleteObjects must list 1 to " + max
+                    + " objects (flare.http.max-deletes), but lists " + listed.size());
         }
         return listed.stream()
                 .map(object -> object.allowOnly("Key", "VersionId", "ETag", "LastModifiedTime", "Size"))
@@ -96,8 +92,8 @@ public final class DeleteObjectsHandler {
         // An empty VersionId means none: clients that serialize all fields send it for unversioned objects.
         return new Entry(
                 object.only("Key").text(),
-                object.child("VersionId").map(version -> version.text().strip()).filter(text -> !text.isEmpty()),
-                object.child("ETag").map(etag -> etag.text().strip().replace("\"", "")));
+                object.optionalValue("VersionId").filter(text -> !text.isEmpty()),
+                object.optionalValue("ETag").map(etag -> etag.replace("\"", "")));
     }
 
     private CompletionStage<Result> deleteOne(BucketRef bucket, Entry requested, AuthorizedRequest request) {
@@ -129,16 +125,13 @@ public final class DeleteObjectsHandler {
 
     /** Renders the DeleteResult. In quiet mode it lists only the errors. */
     private static byte[] document(List<Result> results, boolean quiet) {
-        return XmlWriter.document(out -> {
-            out.root("DeleteResult");
+        return XmlWriter.document("DeleteResult", out -> {
             for (Result result : results) {
                 if (result.error().isPresent()) {
                     FlareException error = result.error().get();
                     out.open("Error");
                     out.element("Key", result.entry().key());
-                    if (result.entry().version().isPresent()) {
-                        out.element("VersionId", result.entry().version().get());
-                    }
+                    result.entry().version().ifPresent(version -> out.element("VersionId", version));
                     out.element("Code", ErrorMapping.of(error.fault()).code());
                     out.element("Message", S3Errors.message(error));
                     out.close();
@@ -153,14 +146,10 @@ public final class DeleteObjectsHandler {
         Deletion done = result.deletion().orElseThrow();
         out.open("Deleted");
         out.element("Key", result.entry().key());
-        if (result.entry().version().isPresent()) {
-            out.element("VersionId", result.entry().version().get());
-        }
+        result.entry().version().ifPresent(version -> out.element("VersionId", version));
         if (done.deleteMarker()) {
             out.element("DeleteMarker", "true");
-            if (done.versionId().isPresent()) {
-                out.element("DeleteMarkerVersionId", done.versionId().get().toString());
-            }
+            done.versionId().ifPresent(id -> out.element("DeleteMarkerVersionId", id.toString()));
         }
         out.close();
     }

@@ -40,9 +40,9 @@ public final class EncryptionRules {
 
     private static void requireSseS3(XmlElement byDefault) {
         byDefault.allowOnly("SSEAlgorithm", "KMSMasterKeyID");
-        String algorithm = byDefault.only("SSEAlgorithm").text().strip();
+        String algorithm = byDefault.value("SSEAlgorithm");
         if (!List.of(AES256, "aws:kms", "aws:kms:dsse").contains(algorithm)) {
-            throw XmlElement.malformed("SSEAlgorithm must be AES256, but is '" + algorithm + "'", null);
+            throw XmlElement.malformed("SSEAlgorithm must be AES256, but is '" + algorithm + "'");
         }
         EncryptionHeaders.requireKnown(algorithm);
         if (byDefault.child("KMSMasterKeyID").isPresent()) {
@@ -59,7 +59,7 @@ public final class EncryptionRules {
                 .toList();
         if (types.size() > 1 || !BLOCKED_TYPES.containsAll(types)) {
             throw XmlElement.malformed(
-                    BLOCKED + " must be either " + String.join(" or ", BLOCKED_TYPES) + ", but is " + types, null);
+                    BLOCKED + " must be either " + String.join(" or ", BLOCKED_TYPES) + ", but is " + types);
         }
         return types;
     }
@@ -69,7 +69,7 @@ public final class EncryptionRules {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "1" -> true;
             case "false", "0", "" -> false;
-            default -> throw XmlElement.malformed(BUCKET_KEY + " must be true or false, but is '" + text + "'", null);
+            default -> throw XmlElement.malformed(BUCKET_KEY + " must be true or false, but is '" + text + "'");
         };
     }
 
@@ -79,8 +79,7 @@ public final class EncryptionRules {
     }
 
     private static byte[] document(boolean bucketKey, List<String> blocked) {
-        return XmlWriter.document(out -> {
-            out.root(ROOT);
+        return XmlWriter.document(ROOT, out -> {
             out.open("Rule");
             out.open(BY_DEFAULT);
             out.element("SSEAlgorithm", AES256);

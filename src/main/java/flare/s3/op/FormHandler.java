@@ -7,14 +7,12 @@ import flare.iam.Principal;
 import flare.model.BucketRef;
 import flare.model.FlareException;
 import flare.model.ObjectKey;
-import flare.model.Origin;
 import flare.object.ObjectService;
 import flare.object.ObjectService.PutRequest;
 import flare.s3.authn.Forms;
 import flare.s3.authn.PostPolicy.AllowedLength;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.authz.Authorizer;
-import flare.s3.authz.RequestPermissions;
 import flare.s3.authz.WriteOptions;
 import flare.s3.route.AmzHeaders;
 import flare.s3.route.HeaderList;
@@ -76,11 +74,8 @@ public final class FormHandler {
                 .thenCompose(prepared -> objects.put(prepared.put(), prepared.bytes())
                         .thenApply(stored -> {
                             CrashPoint.BEFORE_RESPONSE.reached();
-                            return prepared.response()
-                                    .render(
-                                            bucket.name(),
-                                            stored,
-                                            request.head().url(bucket.name(), stored.key()));
+                            String url = request.head().url(bucket.name(), stored.key());
+                            return prepared.response().render(bucket.name(), stored, url);
                         }));
     }
 
@@ -96,21 +91,25 @@ public final class FormHandler {
             Map<String, String> tags = tags(fields);
             Map<String, String> policyFields = new HashMap<>(form.fields());
             policyFields.put("key", key.text());
+            Optional<String> contentType = fields.first("content-type").or(form::contentType);
             Operation putObject = new Operation.OfObject(ObjectRoute.PUT_OBJECT, bucket.name(), key);
             return forms.check(request.principal(), bucket.name(), policyFields)
                     .thenCompose(signed -> authorizer
                             .authorize(signed.signer(), putObject, head(request, fields, tags, signed))
-                            .thenApply(rights -> new PreparedUpload(
-                                    putRequest(
-                                            rights.bucket(bucket.name()),
-                                            key,
-                                            rights,
-                                            form,
-                                            fields,
-                                            tags,
-                                            request.head().origin()),
-                                    enforceLength(signed.length(), form.file()),
-                                    response)));
+                            .thenApply(permissions -> {
+                                WriteOptions options = WriteOptions.from(fields, permissions);
+                                PutRequest put = new PutRequest(
+                                        permissions.bucket(bucket.name()),
+                                        key,
+                                        Optional.empty(),
+                                        ObjectHeaders.contentMd5(fields),
+                                        options.attributes(contentType, limits.maxUserMetadata()),
+                                        options.extras().withTags(tags),
+                                        ChecksumHeaders.ofForm(fields),
+                                        options.encryption(request.head().origin()),
+                                        options.condition());
+                                return new PreparedUpload(put, enforceLength(signed.length(), form.file()), response);
+                            }));
         } catch (FlareException error) {
             return CompletableFuture.failedFuture(error);
         }
@@ -149,28 +148,6 @@ public final class FormHandler {
                     allowed.requireNotAbove(bytes.addAndGet(piece.get().size()));
                     return List.of(piece.get());
                 });
-    }
-
-    private PutRequest putRequest(
-            BucketRef bucket,
-            ObjectKey key,
-            RequestPermissions rights,
-            FormUpload form,
-            Headers fields,
-            Map<String, String> tags,
-            Origin origin) {
-        Optional<String> contentType = fields.first("content-type").or(form::contentType);
-        WriteOptions options = WriteOptions.from(fields, rights);
-        return new PutRequest(
-                bucket,
-                key,
-                Optional.empty(),
-                ObjectHeaders.contentMd5(fields),
-                options.attributes(contentType, limits.maxUserMetadata()),
-                options.extras().withTags(tags),
-                ChecksumHeaders.ofForm(fields),
-                options.encryption(origin),
-                options.condition());
     }
 
     /** Parses the tags. A form has them as an XML document, unlike the URL-encoded header of PutObject. */

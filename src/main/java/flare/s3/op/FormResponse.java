@@ -9,6 +9,7 @@ import flare.s3.wire.ChecksumHeaders;
 import flare.s3.wire.EncryptionHeaders;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.Responses;
+import flare.s3.wire.S3Errors;
 import flare.s3.wire.S3Xml;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -54,10 +55,7 @@ record FormResponse(int status, Optional<URI> redirect) {
     }
 
     private static FlareException invalidRedirect(String text) {
-        return FlareException.ofArgument(
-                "success_action_redirect",
-                text,
-                "success_action_redirect must be an absolute HTTP or HTTPS URL, but is '" + text + "'");
+        return S3Errors.invalid("success_action_redirect", text, "an absolute HTTP or HTTPS URL");
     }
 
     HttpResponse render(BucketName bucket, ObjectInfo stored, String location) {

@@ -1,6 +1,5 @@
 package flare.s3.op;
 
-import flare.config.HttpSettings;
 import flare.http.HttpDate;
 import flare.model.BucketId;
 import flare.model.BucketRef;
@@ -16,6 +15,7 @@ import flare.object.BucketService;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.route.HeaderList;
 import flare.s3.wire.Responses;
+import flare.s3.wire.S3Errors;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,7 +25,6 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.stream.Materializer;
 
 /** Handlers for a bucket's lifecycle configuration. Also adds lifecycle headers to other responses. */
 public final class LifecycleHandlers {
@@ -36,28 +35,21 @@ public final class LifecycleHandlers {
     private final BucketService service;
     private final BucketHandlers buckets;
     private final LifecycleDays days;
-    private final HttpSettings limits;
-    private final Materializer materializer;
+    private final DocumentBody bodies;
 
-    public LifecycleHandlers(
-            BucketService service,
-            BucketHandlers buckets,
-            LifecycleDays days,
-            HttpSettings limits,
-            Materializer materializer) {
+    public LifecycleHandlers(BucketService service, BucketHandlers buckets, LifecycleDays days, DocumentBody bodies) {
         this.service = service;
         this.buckets = buckets;
         this.days = days;
-        this.limits = limits;
-        this.materializer = materializer;
+        this.bodies = bodies;
     }
 
     public CompletionStage<HttpResponse> get(BucketRef name) {
         return buckets.withBucket(
                 name,
                 bucket -> service.lifecycle(bucket.id()).thenApply(found -> {
-                    LifecycleRules rules = found.orElseThrow(() -> new FlareException(
-                            Fault.NO_LIFECYCLE, "Bucket " + name + " has no lifecycle configuration"));
+                    LifecycleRules rules = found.orElseThrow(
+                            () -> S3Errors.notConfigured(Fault.NO_LIFECYCLE, name, "lifecycle configuration"));
                     return Responses.xml(200, LifecycleXml.write(rules)).addHeader(minimumSize(rules));
                 }));
     }
@@ -70,7 +62,7 @@ public final class LifecycleHandlers {
                     Fault.INVALID_REQUEST,
                     HeaderList.TRANSITION_SIZE + " must be one of " + MINIMUM_SIZES + ", but is '" + minimumSize + "'");
         }
-        return DocumentBody.read(request, limits, materializer).thenCompose(document -> {
+        return bodies.read(request).thenCompose(document -> {
             LifecycleRules rules = LifecycleXml.parse(document, minimumSize);
             return buckets.withBucket(
                     name,

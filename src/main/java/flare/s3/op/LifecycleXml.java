@@ -10,6 +10,7 @@ import flare.model.lifecycle.LifecycleRule.Filter;
 import flare.model.lifecycle.LifecycleRule.Form;
 import flare.model.lifecycle.LifecycleRule.Noncurrent;
 import flare.model.lifecycle.LifecycleRules;
+import flare.s3.wire.S3Errors;
 import flare.s3.wire.XmlElement;
 import flare.s3.wire.XmlWriter;
 import java.nio.charset.StandardCharsets;
@@ -49,16 +50,14 @@ final class LifecycleXml {
         XmlElement root = XmlElement.parse(document, ROOT, MAX_ELEMENTS).allowOnly("Rule");
         List<XmlElement> listed = root.all("Rule");
         if (listed.isEmpty() || listed.size() > LifecycleRules.MAX_RULES) {
-            throw XmlElement.malformed(
-                    "A lifecycle configuration must have 1 to " + LifecycleRules.MAX_RULES + " rules, but has "
-                            + listed.size(),
-                    null);
+            throw XmlElement.malformed("A lifecycle configuration must have 1 to " + LifecycleRules.MAX_RULES
+                    + " rules, but has " + listed.size());
         }
         Set<String> ids = new HashSet<>();
         List<LifecycleRule> rules = RuleList.parse(listed, "Lifecycle rule", LifecycleXml::rule);
         for (LifecycleRule rule : rules) {
             if (!ids.add(rule.id())) {
-                throw invalidArgument(
+                throw FlareException.ofArgument(
                         "ID", rule.id(), "Rule IDs must be unique, but two rules have the ID '" + rule.id() + "'");
             }
         }
@@ -89,7 +88,7 @@ final class LifecycleXml {
         Optional<Integer> abort = rule.child("AbortIncompleteMultipartUpload")
                 .map(action -> days(action.allowOnly("DaysAfterInitiation").only("DaysAfterInitiation")));
         if (expiration.isEmpty() && noncurrent.isEmpty() && abort.isEmpty()) {
-            throw XmlElement.malformed("The rule must have at least one expiration or abort action", null);
+            throw XmlElement.malformed("The rule must have at least one expiration or abort action");
         }
         boolean filtersByTagsOrSize = !filter.tags().isEmpty() || filter.isBySize();
         if (filtersByTagsOrSize && abort.isPresent()) {
@@ -114,18 +113,18 @@ final class LifecycleXml {
     private static String id(XmlElement rule) {
         String id = rule.child("ID").map(XmlElement::text).orElse("");
         if (id.length() > LifecycleRule.MAX_ID_LENGTH) {
-            throw invalidArgument(
+            throw FlareException.ofArgument(
                     "ID", id, "The ID must be at most " + LifecycleRule.MAX_ID_LENGTH + " characters long");
         }
         return id.isEmpty() ? UUID.randomUUID().toString() : id;
     }
 
     private static boolean isEnabled(XmlElement rule) {
-        String status = rule.only("Status").text().strip();
+        String status = rule.value("Status");
         return switch (status) {
             case "Enabled" -> true;
             case "Disabled" -> false;
-            default -> throw XmlElement.malformed("Status must be Enabled or Disabled, but is '" + status + "'", null);
+            default -> throw XmlElement.malformed("Status must be Enabled or Disabled, but is '" + status + "'");
         };
     }
 
@@ -135,11 +134,10 @@ final class LifecycleXml {
         if (filter.isEmpty() && prefix.isEmpty()) {
             throw XmlElement.malformed(
                     "The rule has no Filter. To apply it to all objects, add \"Filter\": {} in JSON or "
-                            + "<Filter/> in XML",
-                    null);
+                            + "<Filter/> in XML");
         }
         if (filter.isPresent() && prefix.isPresent()) {
-            throw XmlElement.malformed("The rule has both Filter and Prefix. Move the Prefix into the Filter", null);
+            throw XmlElement.malformed("The rule has both Filter and Prefix. Move the Prefix into the Filter");
         }
         if (prefix.isPresent()) {
             return new Filter(
@@ -148,10 +146,10 @@ final class LifecycleXml {
         XmlElement in = filter.get();
         Optional<XmlElement> and = in.child("And");
         if (in.children().size() > 1) {
-            throw XmlElement.malformed("A Filter with more than one condition must wrap them in an And element", null);
+            throw XmlElement.malformed("A Filter with more than one condition must wrap them in an And element");
         }
         if (and.isPresent() && and.get().children().isEmpty()) {
-            throw XmlElement.malformed("The And element must contain at least one condition", null);
+            throw XmlElement.malformed("The And element must contain at least one condition");
         }
         return and.isPresent() ? conditions(Form.AND, and.get()) : conditions(Form.SINGLE, in);
     }
@@ -214,8 +212,7 @@ final class LifecycleXml {
                 .orElse(false);
         int settings = (days.isPresent() ? 1 : 0) + (date.isPresent() ? 1 : 0) + (markers ? 1 : 0);
         if (settings > 1 || action.children().isEmpty()) {
-            throw XmlElement.malformed(
-                    "Expiration must have exactly one of Days, Date and ExpiredObjectDeleteMarker", null);
+            throw XmlElement.malformed("Expiration must have exactly one of Days, Date and ExpiredObjectDeleteMarker");
         }
         return settings == 0 ? Optional.empty() : Optional.of(new Expiration(days, date, markers));
     }
@@ -227,16 +224,13 @@ final class LifecycleXml {
         Optional<Integer> kept = action.child("NewerNoncurrentVersions").map(element -> {
             long number = number(element);
             if (number < 1 || number > Noncurrent.MAX_KEPT) {
-                throw invalidArgument(
-                        element.name(),
-                        element.text(),
-                        element.name() + " must be between 1 and " + Noncurrent.MAX_KEPT + ", but is " + number);
+                throw S3Errors.invalid(element.name(), element.text(), "between 1 and " + Noncurrent.MAX_KEPT);
             }
             return (int) number;
         });
         if (days.isEmpty() && kept.isEmpty()) {
             throw XmlElement.malformed(
-                    "NoncurrentVersionExpiration must have NoncurrentDays or NewerNoncurrentVersions", null);
+                    "NoncurrentVersionExpiration must have NoncurrentDays or NewerNoncurrentVersions");
         }
         return new Noncurrent(days, kept);
     }
@@ -245,15 +239,14 @@ final class LifecycleXml {
         return switch (element.text().strip()) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw XmlElement.malformed(element.name() + " must be true or false", null);
+            default -> throw XmlElement.malformed(element.name() + " must be true or false");
         };
     }
 
     private static int days(XmlElement element) {
         long days = number(element);
         if (days < 1 || days > Integer.MAX_VALUE) {
-            throw invalidArgument(
-                    element.name(), element.text(), element.name() + " must be a positive integer, but is " + days);
+            throw S3Errors.invalid(element.name(), element.text(), "a positive integer");
         }
         return (int) days;
     }
@@ -261,7 +254,7 @@ final class LifecycleXml {
     private static long number(XmlElement element) {
         String text = element.text().strip();
         if (!NUMBER.matcher(text).matches()) {
-            throw XmlElement.malformed(element.name() + " must be an integer, but is '" + text + "'", null);
+            throw XmlElement.malformed(element.name() + " must be an integer, but is '" + text + "'");
         }
         return Long.parseLong(text);
     }
@@ -278,20 +271,13 @@ final class LifecycleXml {
                     "Date must be in ISO 8601 format, such as 2027-01-31T00:00:00Z, but is '" + text + "'", e);
         }
         if (date.getEpochSecond() % Duration.ofDays(1).toSeconds() != 0 || date.getNano() != 0) {
-            throw invalidArgument(element.name(), text, "Date must be at midnight UTC, but is '" + text + "'");
+            throw S3Errors.invalid(element.name(), text, "at midnight UTC");
         }
         return date;
     }
 
-    private static FlareException invalidArgument(String name, String value, String message) {
-        return FlareException.ofArgument(name, value, message);
-    }
-
     static byte[] write(LifecycleRules rules) {
-        return XmlWriter.document(out -> {
-            out.root(ROOT);
-            rules.rules().forEach(rule -> write(out, rule));
-        });
+        return XmlWriter.document(ROOT, out -> rules.rules().forEach(rule -> write(out, rule)));
     }
 
     private static void write(XmlWriter out, LifecycleRule rule) {
@@ -328,12 +314,7 @@ final class LifecycleXml {
 
     private static void write(XmlWriter out, Filter filter) {
         filter.prefix().ifPresent(prefix -> out.element("Prefix", prefix));
-        filter.tags().forEach((key, value) -> {
-            out.open("Tag");
-            out.element("Key", key);
-            out.element("Value", value);
-            out.close();
-        });
+        filter.tags().forEach(out::tag);
         filter.largerThan().ifPresent(size -> out.element("ObjectSizeGreaterThan", size.toString()));
         filter.smallerThan().ifPresent(size -> out.element("ObjectSizeLessThan", size.toString()));
     }

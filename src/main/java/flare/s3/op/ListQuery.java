@@ -5,6 +5,7 @@ import flare.model.BucketRef;
 import flare.model.FlareException;
 import flare.model.ObjectKey;
 import flare.object.ObjectService.ListRequest;
+import flare.s3.wire.S3Errors;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -87,8 +88,7 @@ public record ListQuery(
     static boolean urlEncoded(RawTarget target) {
         Optional<String> type = target.parameter("encoding-type");
         if (type.isPresent() && !type.get().equals("url")) {
-            throw FlareException.ofArgument(
-                    "encoding-type", type.get(), "encoding-type must be url, but is '" + type.get() + "'");
+            throw S3Errors.invalid("encoding-type", type.get(), "url");
         }
         return type.isPresent();
     }

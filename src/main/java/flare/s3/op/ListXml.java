@@ -20,8 +20,7 @@ final class ListXml {
     /** @param extension writes additional elements into each entry */
     static byte[] listing(
             ListQuery query, Listing listing, Owners.Resolver owners, BiConsumer<XmlWriter, ObjectInfo> extension) {
-        return XmlWriter.document(out -> {
-            out.root("ListBucketResult");
+        return XmlWriter.document("ListBucketResult", out -> {
             UnaryOperator<String> encode = XmlWriter.encoder(query.urlEncoded());
             out.element("Name", query.bucket().name().value());
             out.element("Prefix", encode.apply(query.prefix()));
@@ -66,12 +65,8 @@ final class ListXml {
         if (!query.startAfter().isEmpty()) {
             out.element("StartAfter", encode.apply(query.startAfter()));
         }
-        if (query.token().isPresent()) {
-            out.element("ContinuationToken", query.token().get());
-        }
-        if (listing.next().isPresent()) {
-            out.element("NextContinuationToken", query.tokenFor(listing.next().get()));
-        }
+        query.token().ifPresent(token -> out.element("ContinuationToken", token));
+        listing.next().ifPresent(next -> out.element("NextContinuationToken", query.tokenFor(next)));
     }
 
     private static void contents(
@@ -94,23 +89,16 @@ final class ListXml {
     }
 
     static byte[] versions(VersionsQuery query, VersionListing listing, Owners.Resolver owners) {
-        return XmlWriter.document(out -> {
-            out.root("ListVersionsResult");
+        return XmlWriter.document("ListVersionsResult", out -> {
             UnaryOperator<String> encode = XmlWriter.encoder(query.urlEncoded());
             out.element("Name", query.bucket().name().value());
             out.element("Prefix", encode.apply(query.prefix()));
             out.element("KeyMarker", encode.apply(query.keyMarker()));
             out.element("VersionIdMarker", query.versionMarker());
-            if (listing.next().isPresent()) {
-                out.element(
-                        "NextKeyMarker",
-                        encode.apply(new String(listing.next().get().keyMarker(), StandardCharsets.UTF_8)));
-                if (listing.next().get().versionMarker().isPresent()) {
-                    out.element(
-                            "NextVersionIdMarker",
-                            listing.next().get().versionMarker().get().toString());
-                }
-            }
+            listing.next().ifPresent(next -> {
+                out.element("NextKeyMarker", encode.apply(new String(next.keyMarker(), StandardCharsets.UTF_8)));
+                next.versionMarker().ifPresent(id -> out.element("NextVersionIdMarker", id.toString()));
+            });
             out.element("MaxKeys", Integer.toString(query.maxKeys()));
             if (!query.delimiter().isEmpty()) {
                 out.element("Delimiter", encode.apply(query.delimiter()));

@@ -29,7 +29,7 @@ final class MinioLifecycle {
             String remedy = REMEDIES.get(child.name());
             if (remedy != null) {
                 throw XmlElement.malformed(
-                        child.name() + " is a MinIO extension that Flare does not support. " + remedy, null);
+                        child.name() + " is a MinIO extension that Flare does not support. " + remedy);
             }
         }
     }

@@ -5,14 +5,12 @@ import flare.http.Conditions;
 import flare.http.Headers;
 import flare.http.RawTarget;
 import flare.model.BucketRef;
-import flare.model.ByteRange;
 import flare.model.Checksum;
 import flare.model.ChecksumAlgorithm;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.model.ObjectAttributes;
 import flare.model.ObjectExtras;
-import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.Origin;
 import flare.model.PartInfo;
@@ -34,6 +32,7 @@ import flare.s3.wire.ChecksumHeaders;
 import flare.s3.wire.EncryptionHeaders;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.Owners;
+import flare.s3.wire.RequestContent;
 import flare.s3.wire.Responses;
 import flare.s3.wire.S3Errors;
 import flare.s3.wire.XmlElement;
@@ -42,10 +41,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.stream.Materializer;
 
 /**
  * Handlers for multipart uploads.
@@ -63,7 +60,7 @@ public final class MultipartHandlers {
     private final Owners owners;
     private final Settings settings;
     private final KeepAliveResponses keepAlive;
-    private final Materializer materializer;
+    private final DocumentBody bodies;
 
     public MultipartHandlers(
             MultipartService uploads,
@@ -72,14 +69,14 @@ public final class MultipartHandlers {
             Owners owners,
             Settings settings,
             KeepAliveResponses keepAlive,
-            Materializer materializer) {
+            DocumentBody bodies) {
         this.uploads = uploads;
         this.buckets = buckets;
         this.lifecycles = lifecycles;
         this.owners = owners;
         this.settings = settings;
         this.keepAlive = keepAlive;
-        this.materializer = materializer;
+        this.bodies = bodies;
     }
 
     public CompletionStage<HttpResponse> create(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
@@ -113,60 +110,46 @@ public final class MultipartHandlers {
         Headers headers = request.head().headers();
         int number = partNumber(request);
         Optional<CustomerKey> customerKey = customerKey(request);
-        return withMatchingUpload(
-                bucket,
-                key,
-                request,
-                upload -> uploads.find(upload)
-                        .thenCompose(info -> uploads.putPart(
-                                        new MultipartService.PartRequest(
-                                                upload,
-                                                number,
-                                                request.content().length(),
-                                                ObjectHeaders.contentMd5(headers),
-                                                ChecksumHeaders.of(headers, request.content(), info.algorithm()),
-                                                customerKey),
-                                        request.content().bytes())
-                                .thenApply(part -> {
-                                    CrashPoint.BEFORE_RESPONSE.reached();
-                                    return ChecksumHeaders.addTo(
-                                            withEncryptionHeaders(
-                                                    Responses.empty(200).addHeader(ObjectHeaders.etag(part.etag())),
-                                                    info.extras(),
-                                                    customerKey),
-                                            part.checksum());
-                                })));
-    }
-
-    private static HttpResponse withEncryptionHeaders(
-            HttpResponse response, ObjectExtras extras, Optional<CustomerKey> key) {
-        return extras.encryption().isEmpty()
-                ? response
-                : response.addHeaders(
-                        EncryptionHeaders.responseHeaders(extras.encryption().map(WrappedKey::mode), key));
+        RequestContent content = request.content();
+        return matchingUpload(bucket, key, request)
+                .thenCompose(upload -> uploads.find(upload).thenCompose(info -> {
+                    MultipartService.PartRequest put = new MultipartService.PartRequest(
+                            upload,
+                            number,
+                            content.length(),
+                            ObjectHeaders.contentMd5(headers),
+                            ChecksumHeaders.of(headers, content, info.algorithm()),
+                            customerKey);
+                    Optional<WrappedKey.Mode> encryption =
+                            info.extras().encryption().map(WrappedKey::mode);
+                    return uploads.putPart(put, content.bytes()).thenApply(part -> {
+                        CrashPoint.BEFORE_RESPONSE.reached();
+                        HttpResponse response = Responses.empty(200)
+                                .addHeader(ObjectHeaders.etag(part.etag()))
+                                .addHeaders(EncryptionHeaders.responseHeaders(encryption, customerKey));
+                        return ChecksumHeaders.addTo(response, part.checksum());
+                    });
+                }));
     }
 
     public CompletionStage<HttpResponse> copyPart(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         Headers headers = request.head().headers();
         int number = partNumber(request);
         CopySource source = CopySource.parse(headers.first(Router.COPY_SOURCE).orElseThrow());
-        Optional<String> range = headers.first(HeaderList.COPY_RANGE);
-        range.ifPresent(CopyRange::parse);
+        Optional<CopyRange> range = headers.first(HeaderList.COPY_RANGE).map(CopyRange::parse);
         Origin origin = request.head().origin();
         Optional<CustomerKey> customerKey = customerKey(request);
         Optional<CustomerKey> sourceKey = EncryptionHeaders.sourceKey(headers, origin);
+        BucketRef sourceBucket = request.permissions().bucket(source.bucket());
         CompletionStage<HttpResponse> response = buckets.withBucket(
-                        request.permissions().bucket(source.bucket()),
-                        from -> withMatchingUpload(
-                                bucket,
-                                key,
-                                request,
-                                upload -> uploads.copyPart(new MultipartService.CopyPartRequest(
+                        sourceBucket,
+                        from -> matchingUpload(bucket, key, request)
+                                .thenCompose(upload -> uploads.copyPart(new MultipartService.CopyPartRequest(
                                         upload,
                                         number,
                                         CopyHandler.toServiceSource(
                                                 from, source, CopyHandler.sourceCheck(request), sourceKey),
-                                        info -> range(range, info),
+                                        info -> range.map(bytes -> bytes.within(info.size())),
                                         customerKey))))
                 .thenApply(copied -> {
                     CrashPoint.BEFORE_RESPONSE.reached();
@@ -177,50 +160,35 @@ public final class MultipartHandlers {
         return keepAlive.respond(request.head(), response);
     }
 
-    private static Optional<ByteRange> range(Optional<String> requested, ObjectInfo source) {
-        return requested.map(text -> CopyRange.parse(text).within(source.size()));
-    }
-
     public CompletionStage<HttpResponse> complete(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         Headers headers = request.head().headers();
         Optional<Long> size = headers.first(HeaderList.OBJECT_SIZE).map(MultipartHandlers::parseSize);
         Optional<String> checksum = ChecksumHeaders.expected(headers);
         Optional<Checksum.Type> type = ChecksumHeaders.type(headers);
         Optional<CustomerKey> customerKey = customerKey(request);
-        return DocumentBody.readUnverified(request, settings.http(), materializer)
-                .thenCompose(document -> {
-                    List<CompletedPart> parts = parseParts(document);
-                    CompletionStage<HttpResponse> completed = withMatchingUpload(
-                                    bucket,
-                                    key,
-                                    request,
-                                    upload -> uploads.complete(new MultipartService.CompleteRequest(
-                                            upload,
-                                            parts,
-                                            checksum,
-                                            type,
-                                            size,
-                                            customerKey,
-                                            Conditions.of(headers).forWrite())))
-                            .thenCompose(stored -> {
-                                // A repeated request finds the upload finished, so nothing has checked its headers yet.
-                                EncryptionHeaders.requireMatch(headers, stored.extras());
-                                if (stored.extras().checksum().isPresent()) {
-                                    CustomerKey.requireForPart(stored.extras().encryption(), customerKey);
-                                }
-                                CrashPoint.BEFORE_RESPONSE.reached();
-                                HttpResponse response = Responses.xml(
-                                                200,
-                                                MultipartXml.completed(
-                                                        bucket.name(),
-                                                        request.head().url(bucket.name(), key),
-                                                        stored))
-                                        .addHeaders(ObjectHeaders.version(stored))
-                                        .addHeaders(EncryptionHeaders.responseHeaders(stored, customerKey));
-                                return lifecycles.withExpiration(response, bucket, stored);
-                            });
-                    return keepAlive.respond(request.head(), completed);
-                });
+        return bodies.readUnverified(request).thenCompose(document -> {
+            List<CompletedPart> parts = parseParts(document);
+            CompletionStage<HttpResponse> completed = matchingUpload(bucket, key, request)
+                    .thenCompose(upload -> {
+                        WriteCondition condition = Conditions.of(headers).forWrite();
+                        return uploads.complete(new MultipartService.CompleteRequest(
+                                upload, parts, checksum, type, size, customerKey, condition));
+                    })
+                    .thenCompose(stored -> {
+                        // A repeated request finds the upload finished, so nothing has checked its headers yet.
+                        EncryptionHeaders.requireMatch(headers, stored.extras());
+                        if (stored.extras().checksum().isPresent()) {
+                            CustomerKey.requireForPart(stored.extras().encryption(), customerKey);
+                        }
+                        CrashPoint.BEFORE_RESPONSE.reached();
+                        String url = request.head().url(bucket.name(), key);
+                        HttpResponse response = Responses.xml(200, MultipartXml.completed(bucket.name(), url, stored))
+                                .addHeaders(ObjectHeaders.version(stored))
+                                .addHeaders(EncryptionHeaders.responseHeaders(stored, customerKey));
+                        return lifecycles.withExpiration(response, bucket, stored);
+                    });
+            return keepAlive.respond(request.head(), completed);
+        });
     }
 
     /** Parses the list of parts. Throws INVALID_REQUEST if the list is empty or missing. */
@@ -242,8 +210,8 @@ public final class MultipartHandlers {
         }
         return listed.stream()
                 .map(part -> new CompletedPart(
-                        parsePartNumber(part.only("PartNumber").text().strip()),
-                        part.only("ETag").text().strip().replace("\"", ""),
+                        parsePartNumber(part.value("PartNumber")),
+                        part.value("ETag").replace("\"", ""),
                         UploadChecksums.ofPart(part)))
                 .toList();
     }
@@ -253,7 +221,7 @@ public final class MultipartHandlers {
     }
 
     public CompletionStage<HttpResponse> abort(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
-        return withUpload(bucket, key, request, uploads::abort).thenApply(done -> Responses.empty(204));
+        return uploadRef(bucket, key, request).thenCompose(uploads::abort).thenApply(done -> Responses.empty(204));
     }
 
     public CompletionStage<HttpResponse> listParts(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
@@ -261,11 +229,8 @@ public final class MultipartHandlers {
         int limit = PageSizes.parse(
                 "max-parts", target.parameter("max-parts"), settings.http().maxListPage());
         int after = PageSizes.marker("part-number-marker", target.parameter("part-number-marker"), PartInfo.MAX_NUMBER);
-        return withUpload(
-                bucket,
-                key,
-                request,
-                upload -> uploads.parts(upload, after, Math.max(1, limit))
+        return uploadRef(bucket, key, request)
+                .thenCompose(upload -> uploads.parts(upload, after, Math.max(1, limit))
                         .thenApply(page -> limit > 0 ? page : new PartsPage(page.upload(), List.of(), false))
                         .thenApply(page -> hideSecretChecksums(page, request))
                         .thenCompose(page -> {
@@ -308,36 +273,26 @@ public final class MultipartHandlers {
                         .thenApply(named -> Responses.xml(200, MultipartXml.uploads(query, page, named))));
     }
 
-    private <T> CompletionStage<T> withUpload(
-            BucketRef bucket,
-            ObjectKey key,
-            AuthorizedRequest request,
-            Function<UploadRef, CompletionStage<T>> action) {
+    private CompletionStage<UploadRef> uploadRef(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         UploadId id =
                 UploadId.parse(request.head().target().parameter("uploadId").orElse(""));
-        return buckets.withBucket(bucket, found -> action.apply(new UploadRef(found.id(), key, id)));
+        return buckets.withBucket(
+                bucket, found -> CompletableFuture.completedFuture(new UploadRef(found.id(), key, id)));
     }
 
-    /** Like {@link #withUpload}, but first checks an SSE-S3 header against the upload. A missing upload is left to the action. */
-    private <T> CompletionStage<T> withMatchingUpload(
-            BucketRef bucket,
-            ObjectKey key,
-            AuthorizedRequest request,
-            Function<UploadRef, CompletionStage<T>> action) {
+    /** Like {@link #uploadRef}, but checks an SSE-S3 header against the upload, if the upload exists. */
+    private CompletionStage<UploadRef> matchingUpload(BucketRef bucket, ObjectKey key, AuthorizedRequest request) {
         Headers headers = request.head().headers();
+        CompletionStage<UploadRef> ref = uploadRef(bucket, key, request);
         if (!headers.has(HeaderList.ENCRYPTION)) {
-            return withUpload(bucket, key, request, action);
+            return ref;
         }
-        return withUpload(
-                bucket,
-                key,
-                request,
-                upload -> uploads.find(upload)
-                        .thenAccept(info -> EncryptionHeaders.requireMatch(headers, info.extras()))
-                        .exceptionallyCompose(failure -> S3Errors.of(failure).fault() == Fault.NO_SUCH_UPLOAD
-                                ? CompletableFuture.completedFuture(null)
-                                : CompletableFuture.failedFuture(failure))
-                        .thenCompose(checked -> action.apply(upload)));
+        return ref.thenCompose(upload -> uploads.find(upload)
+                .thenAccept(info -> EncryptionHeaders.requireMatch(headers, info.extras()))
+                .exceptionallyCompose(failure -> S3Errors.of(failure).fault() == Fault.NO_SUCH_UPLOAD
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure))
+                .thenApply(checked -> upload));
     }
 
     private static Optional<CustomerKey> customerKey(AuthorizedRequest request) {
@@ -354,20 +309,14 @@ public final class MultipartHandlers {
         boolean digits = !text.isEmpty() && text.length() <= 5 && text.chars().allMatch(c -> c >= '0' && c <= '9');
         int number = digits ? Integer.parseInt(text) : 0;
         if (number < 1 || number > PartInfo.MAX_NUMBER) {
-            throw FlareException.ofArgument(
-                    "partNumber",
-                    text,
-                    "Part number must be an integer between 1 and " + PartInfo.MAX_NUMBER + ", but is '" + text + "'");
+            throw S3Errors.invalid("partNumber", text, "an integer between 1 and " + PartInfo.MAX_NUMBER);
         }
         return number;
     }
 
     private static long parseSize(String text) {
         if (text.isEmpty() || text.length() > 18 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
-            throw FlareException.ofArgument(
-                    HeaderList.OBJECT_SIZE,
-                    text,
-                    HeaderList.OBJECT_SIZE + " must be a non-negative integer, but is '" + text + "'");
+            throw S3Errors.invalid(HeaderList.OBJECT_SIZE, text, "a non-negative integer");
         }
         return Long.parseLong(text);
     }

@@ -1,7 +1,6 @@
 package flare.s3.op;
 
 import flare.model.BucketName;
-import flare.model.Checksum;
 import flare.model.ObjectInfo;
 import flare.model.ObjectKey;
 import flare.model.PartInfo;
@@ -24,8 +23,7 @@ final class MultipartXml {
     private MultipartXml() {}
 
     static byte[] created(BucketName bucket, ObjectKey key, UploadId upload) {
-        return XmlWriter.document(out -> {
-            out.root("InitiateMultipartUploadResult");
+        return XmlWriter.document("InitiateMultipartUploadResult", out -> {
             out.element("Bucket", bucket.value());
             out.element("Key", key.text());
             out.element("UploadId", upload.toString());
@@ -33,8 +31,7 @@ final class MultipartXml {
     }
 
     static byte[] copiedPart(PartInfo part) {
-        return XmlWriter.document(out -> {
-            out.root("CopyPartResult");
+        return XmlWriter.document("CopyPartResult", out -> {
             out.element("LastModified", XmlWriter.iso(part.lastModified()));
             out.etag(part.etag());
             out.checksum(part.checksum());
@@ -42,8 +39,7 @@ final class MultipartXml {
     }
 
     static byte[] completed(BucketName bucket, String location, ObjectInfo stored) {
-        return XmlWriter.document(out -> {
-            out.root("CompleteMultipartUploadResult");
+        return XmlWriter.document("CompleteMultipartUploadResult", out -> {
             out.element("Location", location);
             out.element("Bucket", bucket.value());
             out.element("Key", stored.key().text());
@@ -53,8 +49,7 @@ final class MultipartXml {
     }
 
     static byte[] parts(BucketName bucket, MultipartService.PartsPage page, Owner owner, int after, int limit) {
-        return XmlWriter.document(out -> {
-            out.root("ListPartsResult");
+        return XmlWriter.document("ListPartsResult", out -> {
             out.element("Bucket", bucket.value());
             out.element("Key", page.upload().key().text());
             out.element("UploadId", page.upload().id().toString());
@@ -75,10 +70,7 @@ final class MultipartXml {
                 out.element("LastModified", XmlWriter.iso(part.lastModified()));
                 out.etag(part.etag());
                 out.element("Size", Long.toString(part.size()));
-                if (part.checksum().isPresent()) {
-                    Checksum checksum = part.checksum().get();
-                    out.element("Checksum" + checksum.algorithm().name(), checksum.value());
-                }
+                part.checksum().ifPresent(out::checksumValue);
                 out.close();
             }
         });
@@ -107,8 +99,7 @@ final class MultipartXml {
     }
 
     static byte[] uploads(UploadsQuery query, MultipartService.UploadsPage page, Owners.Resolver owners) {
-        return XmlWriter.document(out -> {
-            out.root("ListMultipartUploadsResult");
+        return XmlWriter.document("ListMultipartUploadsResult", out -> {
             UnaryOperator<String> encode = XmlWriter.encoder(query.urlEncoded());
             out.element("Bucket", query.bucket().name().value());
             out.element("KeyMarker", encode.apply(query.keyMarker()));

@@ -1,6 +1,5 @@
 package flare.s3.op;
 
-import flare.config.HttpSettings;
 import flare.model.BucketLock;
 import flare.model.BucketLock.DefaultRetention;
 import flare.model.BucketRef;
@@ -18,14 +17,13 @@ import flare.s3.route.HeaderList;
 import flare.s3.wire.LockHeaders;
 import flare.s3.wire.ObjectHeaders;
 import flare.s3.wire.Responses;
+import flare.s3.wire.S3Errors;
 import flare.s3.wire.XmlElement;
 import flare.s3.wire.XmlWriter;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.stream.Materializer;
 
 /** Handlers for a bucket's Object Lock configuration and for the retention and legal hold of a version. */
 public final class ObjectLockHandler {
@@ -35,42 +33,31 @@ public final class ObjectLockHandler {
     private final BucketService service;
     private final BucketHandlers buckets;
     private final ObjectService objects;
-    private final HttpSettings limits;
-    private final Materializer materializer;
+    private final DocumentBody bodies;
 
     public ObjectLockHandler(
-            BucketService service,
-            BucketHandlers buckets,
-            ObjectService objects,
-            HttpSettings limits,
-            Materializer materializer) {
+            BucketService service, BucketHandlers buckets, ObjectService objects, DocumentBody bodies) {
         this.service = service;
         this.buckets = buckets;
         this.objects = objects;
-        this.limits = limits;
-        this.materializer = materializer;
+        this.bodies = bodies;
     }
 
     /** Returns true if the request asks to bypass governance retention and the caller has permission to do so. */
     static boolean bypassesGovernance(AuthorizedRequest request, String key) {
-        return request.head()
-                        .headers()
-                        .first(HeaderList.BYPASS)
-                        .filter(value -> value.strip().equalsIgnoreCase("true"))
-                        .isPresent()
+        String bypass = request.head().headers().first(HeaderList.BYPASS).orElse("");
+        return bypass.strip().equalsIgnoreCase("true")
                 && request.permissions().otherActions().allow(BYPASS_ACTION, key);
     }
 
     public CompletionStage<HttpResponse> get(BucketRef name) {
-        return buckets.withBucket(name, bucket -> {
+        return buckets.respond(name, bucket -> {
             BucketLock lock = bucket.lock()
-                    .orElseThrow(() -> new FlareException(
-                            Fault.NO_OBJECT_LOCK, "Bucket " + name + " has no Object Lock configuration"));
-            return CompletableFuture.completedFuture(Responses.xml(200, XmlWriter.document(out -> {
-                out.root("ObjectLockConfiguration");
+                    .orElseThrow(() -> S3Errors.notConfigured(Fault.NO_OBJECT_LOCK, name, "Object Lock configuration"));
+            return Responses.xml(200, XmlWriter.document("ObjectLockConfiguration", out -> {
                 out.element("ObjectLockEnabled", "Enabled");
                 lock.defaultRetention().ifPresent(retention -> write(out, retention));
-            })));
+            }));
         });
     }
 
@@ -88,11 +75,11 @@ public final class ObjectLockHandler {
     }
 
     public CompletionStage<HttpResponse> put(BucketRef name, AuthorizedRequest request) {
-        return DocumentBody.read(request, limits, materializer).thenCompose(document -> {
+        return bodies.read(request).thenCompose(document -> {
             XmlElement root =
                     XmlElement.parse(document, "ObjectLockConfiguration").allowOnly("ObjectLockEnabled", "Rule");
-            if (!root.only("ObjectLockEnabled").text().strip().equals("Enabled")) {
-                throw XmlElement.malformed("ObjectLockEnabled must be Enabled. Object Lock cannot be disabled", null);
+            if (!root.value("ObjectLockEnabled").equals("Enabled")) {
+                throw XmlElement.malformed("ObjectLockEnabled must be Enabled. Object Lock cannot be disabled");
             }
             BucketLock lock = new BucketLock(root.child("Rule").map(ObjectLockHandler::parseDefaultRetention));
             return buckets.withBucket(
@@ -107,7 +94,7 @@ public final class ObjectLockHandler {
         Optional<XmlElement> days = retention.child("Days");
         Optional<XmlElement> years = retention.child("Years");
         if (days.isPresent() == years.isPresent()) {
-            throw XmlElement.malformed("DefaultRetention must have exactly one of Days and Years", null);
+            throw XmlElement.malformed("DefaultRetention must have exactly one of Days and Years");
         }
         return days.isPresent()
                 ? new DefaultRetention(mode, period("Days", days.get(), BucketLock.MAX_DAYS), 0)
@@ -119,32 +106,28 @@ public final class ObjectLockHandler {
         boolean isNumber = text.matches("-?[0-9]{1,9}");
         int number = isNumber ? Integer.parseInt(text) : 0;
         if (number < 1 || number > max) {
-            throw FlareException.ofArgument(
-                    unit,
-                    text,
-                    unit + " of the default retention must be between 1 and " + max + ", but is '" + text + "'");
+            throw S3Errors.invalid(unit, text, "between 1 and " + max);
         }
         return number;
     }
 
     private static Mode mode(XmlElement parent) {
         return LockHeaders.parseMode(parent.only("Mode").text())
-                .orElseThrow(() -> XmlElement.malformed("Mode must be GOVERNANCE or COMPLIANCE", null));
+                .orElseThrow(() -> XmlElement.malformed("Mode must be GOVERNANCE or COMPLIANCE"));
     }
 
     public CompletionStage<HttpResponse> retention(VersionRef object) {
         return lockResponse(
                 object,
                 lock -> lock.retention()
-                        .map(retention -> XmlWriter.document(out -> {
-                            out.root("Retention");
+                        .map(retention -> XmlWriter.document("Retention", out -> {
                             out.element("Mode", retention.mode().name());
                             out.element("RetainUntilDate", LockHeaders.formatDate(retention.until()));
                         })));
     }
 
     public CompletionStage<HttpResponse> putRetention(VersionRef object, AuthorizedRequest request) {
-        return DocumentBody.read(request, limits, materializer).thenCompose(document -> {
+        return bodies.read(request).thenCompose(document -> {
             XmlElement root = XmlElement.parse(document, "Retention").allowOnly("Mode", "RetainUntilDate");
             Optional<Retention> retention = root.children().isEmpty()
                     ? Optional.empty()
@@ -152,9 +135,7 @@ public final class ObjectLockHandler {
                             mode(root),
                             LockHeaders.parseDate(root.only("RetainUntilDate").text())
                                     .orElseThrow(() -> XmlElement.malformed(
-                                            "RetainUntilDate must be in ISO 8601 format, such as "
-                                                    + "2030-12-31T00:00:00Z",
-                                            null))));
+                                            "RetainUntilDate must be " + LockHeaders.DATE_FORMAT))));
             boolean bypass = bypassesGovernance(request, object.key().text());
             return request.permissions()
                     .lockCheck()
@@ -168,22 +149,17 @@ public final class ObjectLockHandler {
         return lockResponse(
                 object,
                 lock -> lock.legalHold()
-                        .map(on -> XmlWriter.document(out -> {
-                            out.root("LegalHold");
-                            out.element("Status", on ? "ON" : "OFF");
-                        })));
+                        .map(on -> XmlWriter.document("LegalHold", out -> out.element("Status", on ? "ON" : "OFF"))));
     }
 
     public CompletionStage<HttpResponse> putLegalHold(VersionRef object, AuthorizedRequest request) {
-        return DocumentBody.read(request, limits, materializer).thenCompose(document -> {
+        return bodies.read(request).thenCompose(document -> {
             boolean on = switch (XmlElement.parse(document, "LegalHold")
                     .allowOnly("Status")
-                    .only("Status")
-                    .text()
-                    .strip()) {
+                    .value("Status")) {
                 case "ON" -> true;
                 case "OFF" -> false;
-                default -> throw XmlElement.malformed("Status must be ON or OFF", null);
+                default -> throw XmlElement.malformed("Status must be ON or OFF");
             };
             return request.permissions()
                     .lockCheck()

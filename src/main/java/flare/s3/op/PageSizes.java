@@ -1,6 +1,6 @@
 package flare.s3.op;
 
-import flare.model.FlareException;
+import flare.s3.wire.S3Errors;
 import java.util.Optional;
 
 /** Parses pagination parameters such as {@code max-keys}. Invalid values cause INVALID_ARGUMENT. */
@@ -20,8 +20,7 @@ final class PageSizes {
             return max;
         }
         if (!text.chars().allMatch(c -> c >= '0' && c <= '9')) {
-            throw FlareException.ofArgument(
-                    name, text, name + " must be a non-negative integer, but is '" + text + "'");
+            throw S3Errors.invalid(name, text, "a non-negative integer");
         }
         try {
             return Math.min(Integer.parseInt(text), max);

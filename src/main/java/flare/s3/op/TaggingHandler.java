@@ -1,6 +1,5 @@
 package flare.s3.op;
 
-import flare.config.HttpSettings;
 import flare.object.ObjectService;
 import flare.object.ObjectService.VersionRef;
 import flare.s3.authz.AuthorizedRequest;
@@ -11,19 +10,16 @@ import flare.s3.wire.TagSet;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.stream.Materializer;
 
 /** Handles GetObjectTagging, PutObjectTagging and DeleteObjectTagging. */
 public final class TaggingHandler {
 
     private final ObjectService objects;
-    private final HttpSettings limits;
-    private final Materializer materializer;
+    private final DocumentBody bodies;
 
-    public TaggingHandler(ObjectService objects, HttpSettings limits, Materializer materializer) {
+    public TaggingHandler(ObjectService objects, DocumentBody bodies) {
         this.objects = objects;
-        this.limits = limits;
-        this.materializer = materializer;
+        this.bodies = bodies;
     }
 
     public CompletionStage<HttpResponse> get(VersionRef object, AuthorizedRequest request) {
@@ -34,7 +30,7 @@ public final class TaggingHandler {
     }
 
     public CompletionStage<HttpResponse> put(VersionRef object, AuthorizedRequest request) {
-        return DocumentBody.read(request, limits, materializer)
+        return bodies.read(request)
                 .thenCompose(document -> {
                     Map<String, String> tags = TagSet.ofDocument(document);
                     return request.permissions()

@@ -1,20 +1,18 @@
 package flare.s3.op;
 
-import flare.config.HttpSettings;
 import flare.model.BucketRef;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.s3.authz.AuthorizedRequest;
 import flare.s3.route.BucketRoute;
 import flare.s3.wire.Responses;
+import flare.s3.wire.S3Errors;
 import flare.s3.wire.XmlElement;
 import flare.s3.wire.XmlWriter;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.stream.Materializer;
 
 /**
  * Handlers for bucket configurations that S3 has and Flare does not support. Many tools read, delete or clear these
@@ -45,13 +43,11 @@ public final class UnsupportedConfigHandlers {
             BucketRoute.GET_TIERING, "ListBucketIntelligentTieringConfigurationsOutput");
 
     private final BucketHandlers buckets;
-    private final HttpSettings limits;
-    private final Materializer materializer;
+    private final DocumentBody bodies;
 
-    public UnsupportedConfigHandlers(BucketHandlers buckets, HttpSettings limits, Materializer materializer) {
+    public UnsupportedConfigHandlers(BucketHandlers buckets, DocumentBody bodies) {
         this.buckets = buckets;
-        this.limits = limits;
-        this.materializer = materializer;
+        this.bodies = bodies;
     }
 
     /** Returns true if the route reads or writes an unsupported configuration. */
@@ -60,30 +56,23 @@ public final class UnsupportedConfigHandlers {
     }
 
     public CompletionStage<HttpResponse> get(BucketRoute route, BucketRef bucket, AuthorizedRequest request) {
-        return buckets.withBucket(
-                bucket,
-                found -> CompletableFuture.completedFuture(Responses.xml(
-                        200, document(route, bucket, request.head().target().parameter("id")))));
+        Optional<String> id = request.head().target().parameter("id");
+        return buckets.respond(bucket, found -> Responses.xml(200, document(route, bucket, id)));
     }
 
     private static byte[] document(BucketRoute route, BucketRef bucket, Optional<String> id) {
         Missing missing = MISSING.get(route);
         if (missing != null) {
-            throw new FlareException(missing.fault(), "Bucket " + bucket + " has no " + missing.description());
+            throw S3Errors.notConfigured(missing.fault(), bucket, missing.description());
         }
         String list = LISTS.get(route);
         if (list != null && id.isPresent()) {
             throw new FlareException(
                     Fault.NO_SUCH_CONFIGURATION, "Bucket " + bucket + " has no configuration with the id " + id.get());
         }
-        return XmlWriter.document(out -> {
-            if (list == null) {
-                out.root(root(route));
-            } else {
-                out.root(list);
-                out.element("IsTruncated", "false");
-            }
-        });
+        return list == null
+                ? XmlWriter.document(root(route), out -> {})
+                : XmlWriter.document(list, out -> out.element("IsTruncated", "false"));
     }
 
     private static String root(BucketRoute route) {
@@ -96,8 +85,8 @@ public final class UnsupportedConfigHandlers {
 
     /** Accepts only an empty configuration, which changes nothing. */
     public CompletionStage<HttpResponse> put(BucketRoute route, BucketRef bucket, AuthorizedRequest request) {
-        return DocumentBody.read(request, limits, materializer)
-                .thenCompose(document -> buckets.withBucket(bucket, found -> {
+        return bodies.read(request)
+                .thenCompose(document -> buckets.respond(bucket, found -> {
                     XmlElement root = XmlElement.parse(document, root(route));
                     if (!root.children().isEmpty()) {
                         throw new FlareException(
@@ -105,11 +94,11 @@ public final class UnsupportedConfigHandlers {
                                 route.operation() + " is not implemented. Only an empty " + root.name()
                                         + " is accepted");
                     }
-                    return CompletableFuture.completedFuture(Responses.empty(200));
+                    return Responses.empty(200);
                 }));
     }
 
     public CompletionStage<HttpResponse> delete(BucketRef bucket) {
-        return buckets.withBucket(bucket, found -> CompletableFuture.completedFuture(Responses.empty(204)));
+        return buckets.respond(bucket, found -> Responses.empty(204));
     }
 }

@@ -105,7 +105,7 @@ public final class ChecksumHeaders {
     public static boolean isRequested(Headers headers) {
         Optional<String> mode = headers.first(MODE);
         if (mode.isPresent() && !mode.get().equalsIgnoreCase("ENABLED")) {
-            throw FlareException.ofArgument(MODE, mode.get(), MODE + " must be ENABLED, but is '" + mode.get() + "'");
+            throw S3Errors.invalid(MODE, mode.get(), "ENABLED");
         }
         return mode.isPresent();
     }

@@ -20,6 +20,8 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 /** Parses and renders Object Lock values in headers and XML documents. */
 public final class LockHeaders {
 
+    public static final String DATE_FORMAT = "an ISO 8601 date such as 2030-12-31T00:00:00Z";
+
     private LockHeaders() {}
 
     /** Returns the lock that the headers request for a new version. Throws INVALID_ARGUMENT. */
@@ -31,18 +33,15 @@ public final class LockHeaders {
                     Fault.INVALID_ARGUMENT,
                     HeaderList.LOCK_MODE + " and " + HeaderList.LOCK_UNTIL + " must be specified together");
         }
-        Optional<Retention> retention = mode.map(name -> new Retention(
-                parseMode(name)
-                        .orElseThrow(() -> FlareException.ofArgument(
-                                HeaderList.LOCK_MODE,
-                                name,
-                                HeaderList.LOCK_MODE + " must be GOVERNANCE or COMPLIANCE")),
-                parseDate(until.orElseThrow())
-                        .orElseThrow(() -> FlareException.ofArgument(
-                                HeaderList.LOCK_UNTIL,
-                                until.get(),
-                                HeaderList.LOCK_UNTIL + " must be in ISO 8601 format, such as 2030-12-31T00:00:00Z"))));
+        Optional<Retention> retention = mode.map(name -> retention(name, until.orElseThrow()));
         return new VersionLock(retention, headers.first(HeaderList.LOCK_HOLD).flatMap(LockHeaders::parseLegalHold));
+    }
+
+    private static Retention retention(String mode, String until) {
+        return new Retention(
+                parseMode(mode)
+                        .orElseThrow(() -> S3Errors.invalid(HeaderList.LOCK_MODE, mode, "GOVERNANCE or COMPLIANCE")),
+                parseDate(until).orElseThrow(() -> S3Errors.invalid(HeaderList.LOCK_UNTIL, until, DATE_FORMAT)));
     }
 
     /** Treats OFF like a missing header, because many clients send it with every write. */
@@ -50,9 +49,7 @@ public final class LockHeaders {
         return switch (text.strip().toUpperCase(Locale.ROOT)) {
             case "ON" -> Optional.of(true);
             case "OFF" -> Optional.empty();
-            default ->
-                throw FlareException.ofArgument(
-                        HeaderList.LOCK_HOLD, text, HeaderList.LOCK_HOLD + " must be ON or OFF");
+            default -> throw S3Errors.invalid(HeaderList.LOCK_HOLD, text, "ON or OFF");
         };
     }
 

@@ -1,6 +1,7 @@
 package flare.s3.wire;
 
 import flare.model.BucketName;
+import flare.model.BucketRef;
 import flare.model.Fault;
 import flare.model.FlareException;
 import flare.telemetry.LogMarkers;
@@ -24,6 +25,15 @@ public final class S3Errors {
 
     public static FlareException noSuchBucket(BucketName name) {
         return new FlareException(Fault.NO_SUCH_BUCKET, "Bucket " + name + " does not exist").with("BucketName", name);
+    }
+
+    public static FlareException notConfigured(Fault fault, BucketRef bucket, String configuration) {
+        return new FlareException(fault, "Bucket " + bucket + " has no " + configuration);
+    }
+
+    /** Returns an INVALID_ARGUMENT error that says what the header, parameter or element must be. */
+    public static FlareException invalid(String name, String value, String expected) {
+        return FlareException.ofArgument(name, value, name + " must be " + expected + ", but is '" + value + "'");
     }
 
     /** Returns the message of an error response. A missing bucket is reported in S3's words, which clients compare. */

@@ -19,9 +19,7 @@ public final class S3Xml {
             out.open("Error");
             out.element("Code", code);
             out.element("Message", message);
-            for (Map.Entry<String, String> detail : details.entrySet()) {
-                out.element(detail.getKey(), detail.getValue());
-            }
+            details.forEach(out::element);
             out.element("Resource", requested.path());
             out.element("RequestId", requested.id());
             out.element("HostId", requested.host());
@@ -30,8 +28,7 @@ public final class S3Xml {
 
     /** Renders a LocationConstraint. As in S3, it is empty for us-east-1. */
     public static byte[] location(String region) {
-        return XmlWriter.document(out -> {
-            out.root("LocationConstraint");
+        return XmlWriter.document("LocationConstraint", out -> {
             if (!region.equals("us-east-1")) {
                 out.characters(region);
             }
@@ -48,8 +45,7 @@ public final class S3Xml {
             List<BucketInfo> buckets, Optional<String> region, String prefix, Optional<String> token) {}
 
     public static byte[] buckets(Owner caller, BucketPage page) {
-        return XmlWriter.document(out -> {
-            out.root("ListAllMyBucketsResult");
+        return XmlWriter.document("ListAllMyBucketsResult", out -> {
             out.owner(caller);
             out.open("Buckets");
             for (BucketInfo bucket : page.buckets()) {
@@ -64,9 +60,7 @@ public final class S3Xml {
                 out.close();
             }
             out.close();
-            if (page.token().isPresent()) {
-                out.element("ContinuationToken", page.token().get());
-            }
+            page.token().ifPresent(token -> out.element("ContinuationToken", token));
             if (!page.prefix().isEmpty()) {
                 out.element("Prefix", page.prefix());
             }
@@ -74,8 +68,7 @@ public final class S3Xml {
     }
 
     public static byte[] versioning(BucketInfo.Versioning versioning) {
-        return XmlWriter.document(out -> {
-            out.root("VersioningConfiguration");
+        return XmlWriter.document("VersioningConfiguration", out -> {
             switch (versioning) {
                 case UNVERSIONED -> {}
                 case ENABLED -> out.element("Status", "Enabled");
@@ -85,8 +78,7 @@ public final class S3Xml {
     }
 
     public static byte[] copied(ObjectInfo copy) {
-        return XmlWriter.document(out -> {
-            out.root("CopyObjectResult");
+        return XmlWriter.document("CopyObjectResult", out -> {
             out.element("LastModified", XmlWriter.iso(copy.lastModified()));
             out.etag(copy.etag());
             out.checksum(copy.extras().checksum());
@@ -94,15 +86,9 @@ public final class S3Xml {
     }
 
     public static byte[] tagging(Map<String, String> tags) {
-        return XmlWriter.document(out -> {
-            out.root("Tagging");
+        return XmlWriter.document("Tagging", out -> {
             out.open("TagSet");
-            for (Map.Entry<String, String> tag : tags.entrySet()) {
-                out.open("Tag");
-                out.element("Key", tag.getKey());
-                out.element("Value", tag.getValue());
-                out.close();
-            }
+            tags.forEach(out::tag);
             out.close();
         });
     }

@@ -14,6 +14,7 @@ import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An element of an XML document from a client. As in S3, namespaces are ignored. DTDs and custom entities are rejected, and depth
@@ -92,8 +93,7 @@ public final class XmlElement {
     public String text() {
         if (hasChildren()) {
             throw malformed(
-                    "The element " + name + " must contain text, but contains the element " + children.get(0).name,
-                    null);
+                    "The element " + name + " must contain text, but contains the element " + children.get(0).name);
         }
         return text;
     }
@@ -108,15 +108,23 @@ public final class XmlElement {
     public Optional<XmlElement> child(String childName) {
         List<XmlElement> found = all(childName);
         if (found.size() > 1) {
-            throw malformed(name + " must have at most one " + childName + " element, but has " + found.size(), null);
+            throw malformed(name + " must have at most one " + childName + " element, but has " + found.size());
         }
         return found.stream().findFirst();
     }
 
     /** Returns the child with this name. Throws MALFORMED_XML unless there is exactly one. */
     public XmlElement only(String childName) {
-        return child(childName)
-                .orElseThrow(() -> malformed(name + " is missing the required element " + childName, null));
+        return child(childName).orElseThrow(() -> malformed(name + " is missing the required element " + childName));
+    }
+
+    /** Returns the text of the required child with this name, without surrounding white space. */
+    public String value(String childName) {
+        return only(childName).text().strip();
+    }
+
+    public Optional<String> optionalValue(String childName) {
+        return child(childName).map(child -> child.text().strip());
     }
 
     public List<XmlElement> all(String childName) {
@@ -129,14 +137,17 @@ public final class XmlElement {
         for (XmlElement child : children()) {
             if (!known.contains(child.name)) {
                 throw malformed(
-                        "Unknown element " + child.name + " in " + name + "; expected " + String.join(", ", known),
-                        null);
+                        "Unknown element " + child.name + " in " + name + "; expected " + String.join(", ", known));
             }
         }
         return this;
     }
 
-    public static FlareException malformed(String message, @org.jspecify.annotations.Nullable Throwable cause) {
+    public static FlareException malformed(String message) {
+        return new FlareException(Fault.MALFORMED_XML, message);
+    }
+
+    public static FlareException malformed(String message, Throwable cause) {
         return new FlareException(Fault.MALFORMED_XML, message, cause);
     }
 
@@ -149,8 +160,7 @@ public final class XmlElement {
                     .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                     .toString();
             throw malformed(
-                    "The element " + name + " must contain only elements, but contains the text '" + quoted + "'",
-                    null);
+                    "The element " + name + " must contain only elements, but contains the text '" + quoted + "'");
         }
     }
 
@@ -162,7 +172,7 @@ public final class XmlElement {
         }
     }
 
-    private static String firstLine(@org.jspecify.annotations.Nullable String message) {
+    private static String firstLine(@Nullable String message) {
         return message == null ? "" : message.lines().findFirst().orElse("");
     }
 
@@ -182,11 +192,11 @@ public final class XmlElement {
             while (reader.hasNext()) {
                 int event = reader.next();
                 if (event == XMLStreamConstants.DTD) {
-                    throw malformed("A document type declaration is not allowed", null);
+                    throw malformed("A document type declaration is not allowed");
                 }
                 if (event == XMLStreamConstants.START_ELEMENT) {
                     if (!reader.getLocalName().equals(root)) {
-                        throw malformed("The root element must be " + root + ", but is " + reader.getLocalName(), null);
+                        throw malformed("The root element must be " + root + ", but is " + reader.getLocalName());
                     }
                     XmlElement parsed = element(1);
                     while (reader.hasNext()) {
@@ -195,15 +205,13 @@ public final class XmlElement {
                     return parsed;
                 }
             }
-            throw malformed("The document is empty", null);
+            throw malformed("The document is empty");
         }
 
         private XmlElement element(int depth) throws XMLStreamException {
             if (depth > MAX_DEPTH || ++elements > maxElements) {
-                throw malformed(
-                        "The document has more than " + maxElements + " elements or " + MAX_DEPTH
-                                + " levels of nesting",
-                        null);
+                throw malformed("The document has more than " + maxElements + " elements or " + MAX_DEPTH
+                        + " levels of nesting");
             }
             String name = reader.getLocalName();
             rejectAttributes(name);
@@ -218,7 +226,7 @@ public final class XmlElement {
                     case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA, XMLStreamConstants.SPACE ->
                         text.append(reader.getText());
                     case XMLStreamConstants.COMMENT, XMLStreamConstants.PROCESSING_INSTRUCTION -> {}
-                    default -> throw malformed("The element " + name + " contains an undefined entity", null);
+                    default -> throw malformed("The element " + name + " contains an undefined entity");
                 }
             }
         }
@@ -231,10 +239,8 @@ public final class XmlElement {
             for (int i = 0; i < reader.getAttributeCount(); i++) {
                 QName attribute = reader.getAttributeName(i);
                 if (attribute.getNamespaceURI().isEmpty() && !name.equals("Grantee")) {
-                    throw malformed(
-                            "The element " + name + " must not have the attribute " + attribute.getLocalPart()
-                                    + ". Write values as elements",
-                            null);
+                    throw malformed("The element " + name + " must not have the attribute " + attribute.getLocalPart()
+                            + ". Write values as elements");
                 }
             }
         }

@@ -49,34 +49,37 @@ public final class XmlWriter {
         }
     }
 
+    /** Returns a document whose root element is in S3's namespace. */
+    public static byte[] document(String root, Consumer<XmlWriter> content) {
+        return document(out -> {
+            out.open(root);
+            write(() -> out.xml.writeDefaultNamespace(NAMESPACE));
+            content.accept(out);
+        });
+    }
+
+    private interface Step {
+        void run() throws XMLStreamException;
+    }
+
+    private static void write(Step step) {
+        try {
+            step.run();
+        } catch (XMLStreamException e) {
+            throw writeFailed(e);
+        }
+    }
+
     private static IllegalStateException writeFailed(XMLStreamException e) {
         return new IllegalStateException("Cannot write an XML document to memory", e);
     }
 
-    /** Opens the root element in S3's namespace. */
-    public void root(String name) {
-        open(name);
-        try {
-            xml.writeDefaultNamespace(NAMESPACE);
-        } catch (XMLStreamException e) {
-            throw writeFailed(e);
-        }
-    }
-
     public void open(String name) {
-        try {
-            xml.writeStartElement(name);
-        } catch (XMLStreamException e) {
-            throw writeFailed(e);
-        }
+        write(() -> xml.writeStartElement(name));
     }
 
     public void close() {
-        try {
-            xml.writeEndElement();
-        } catch (XMLStreamException e) {
-            throw writeFailed(e);
-        }
+        write(xml::writeEndElement);
     }
 
     public void element(String name, String value) {
@@ -88,12 +91,8 @@ public final class XmlWriter {
     /** Opens a Grantee element with its {@code xsi:type} attribute. */
     public void grantee(String type) {
         open("Grantee");
-        try {
-            xml.writeNamespace("xsi", SCHEMA_INSTANCE);
-            xml.writeAttribute("xsi", SCHEMA_INSTANCE, "type", type);
-        } catch (XMLStreamException e) {
-            throw writeFailed(e);
-        }
+        write(() -> xml.writeNamespace("xsi", SCHEMA_INSTANCE));
+        write(() -> xml.writeAttribute("xsi", SCHEMA_INSTANCE, "type", type));
     }
 
     public void etag(String etag) {
@@ -101,12 +100,19 @@ public final class XmlWriter {
     }
 
     public void checksum(Optional<Checksum> checksum) {
-        if (checksum.isPresent()) {
-            element(
-                    "Checksum" + checksum.get().algorithm().name(),
-                    checksum.get().value());
-            element("ChecksumType", checksum.get().type().name());
-        }
+        checksum.ifPresent(this::checksumValue);
+        checksum.ifPresent(value -> element("ChecksumType", value.type().name()));
+    }
+
+    public void checksumValue(Checksum checksum) {
+        element("Checksum" + checksum.algorithm().name(), checksum.value());
+    }
+
+    public void tag(String key, String value) {
+        open("Tag");
+        element("Key", key);
+        element("Value", value);
+        close();
     }
 
     public void owner(Owner owner) {
@@ -120,10 +126,10 @@ public final class XmlWriter {
         close();
     }
 
-    public void commonPrefixes(List<byte[]> prefixes, UnaryOperator<String> coded) {
+    public void commonPrefixes(List<byte[]> prefixes, UnaryOperator<String> encode) {
         for (byte[] prefix : prefixes) {
             open("CommonPrefixes");
-            element("Prefix", coded.apply(new String(prefix, StandardCharsets.UTF_8)));
+            element("Prefix", encode.apply(new String(prefix, StandardCharsets.UTF_8)));
             close();
         }
     }
@@ -140,7 +146,7 @@ public final class XmlWriter {
 
     /** Writes text. A carriage return is escaped, because parsers would convert it to a line feed. */
     void characters(String value) {
-        try {
+        write(() -> {
             StringBuilder safe = new StringBuilder(value.length());
             for (int i = 0; i < value.length(); ) {
                 int c = value.codePointAt(i);
@@ -154,9 +160,7 @@ public final class XmlWriter {
                 }
             }
             xml.writeCharacters(safe.toString());
-        } catch (XMLStreamException e) {
-            throw writeFailed(e);
-        }
+        });
     }
 
     /** Returns true if <a href="https://www.w3.org/TR/xml/#charsets">XML 1.0</a> allows the character. */
