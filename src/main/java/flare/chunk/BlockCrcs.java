@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * The CRC32C of each 64 KiB block of a chunk, in order; the last block may be shorter. Folding it gives the CRC32C of the
- * whole chunk without its bytes (I9).
+ * The CRC32C of each 64 KiB block of a chunk, in order. The last block may be shorter. Combining the values gives the
+ * CRC32C of the whole chunk without reading its data (I9).
  */
 public final class BlockCrcs {
 
@@ -18,7 +18,7 @@ public final class BlockCrcs {
         this.crcs = crcs.clone();
     }
 
-    /** Blocks in a chunk of {@code length} bytes. */
+    /** Returns the number of blocks in a chunk of {@code length} bytes. */
     public static int blocks(long length) {
         return Math.toIntExact((length + BLOCK_BYTES - 1) / BLOCK_BYTES);
     }
@@ -31,13 +31,11 @@ public final class BlockCrcs {
         return crcs[block];
     }
 
-    /**
-     * The CRC32C of the {@code length} bytes the blocks make up. Throws {@link IllegalArgumentException} unless the table
-     * has the number of blocks that length needs.
-     */
+    /** Returns the CRC32C of the whole chunk. Throws if the number of blocks does not match {@code length}. */
     public int fold(long length) {
         if (blocks(length) != crcs.length) {
-            throw new IllegalArgumentException(crcs.length + " block checksums for " + length + " bytes");
+            throw new IllegalArgumentException(
+                    "A chunk of " + length + " bytes cannot have " + crcs.length + " block checksums");
         }
         int folded = 0;
         for (int i = 0; i < crcs.length; i++) {
@@ -47,18 +45,19 @@ public final class BlockCrcs {
         return folded;
     }
 
-    /** Big-endian ints in base64, for a header. */
+    /** Encodes the checksums for an HTTP header, as big-endian ints in base64. */
     public String toBase64() {
         ByteBuffer bytes = ByteBuffer.allocate(crcs.length * Integer.BYTES);
         bytes.asIntBuffer().put(crcs);
         return Base64.getEncoder().encodeToString(bytes.array());
     }
 
-    /** Throws {@link IllegalArgumentException} for what {@link #toBase64} does not give. */
+    /** Decodes the output of {@link #toBase64}. Throws {@link IllegalArgumentException} for any other input. */
     public static BlockCrcs fromBase64(String text) {
         byte[] bytes = Base64.getDecoder().decode(text);
         if (bytes.length % Integer.BYTES != 0) {
-            throw new IllegalArgumentException("block checksum table of " + bytes.length + " bytes");
+            throw new IllegalArgumentException(
+                    "Invalid length of the block checksum table: " + bytes.length + " bytes");
         }
         int[] crcs = new int[bytes.length / Integer.BYTES];
         ByteBuffer.wrap(bytes).asIntBuffer().get(crcs);

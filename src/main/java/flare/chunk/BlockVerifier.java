@@ -12,12 +12,12 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Lets bytes of a copy through only after the whole block they are in has been checked against the copy's table, which
- * itself has been checked against the record (I9). Takes whole blocks in any cut and gives the bytes wanted of them.
- * Fails with {@link CorruptBlockException} for a wrong block and for an end before the last byte wanted.
+ * Emits the requested range of a copy, and emits each byte only after its whole block has matched the block checksums.
+ * The checksums themselves are verified against the chunk's record (I9). The input is whole blocks, split into buffers
+ * of any size. Fails with {@link CorruptBlockException} if a block is corrupt or the input ends early.
  *
- * <p>A stage because blocks don't end where arriving pieces do: each arriving piece gives at most one piece, all its
- * finished blocks together, without a copy.
+ * <p>This is a custom stage because block and buffer boundaries differ. For each input buffer it emits at most one
+ * buffer, with all completed blocks and without copying.
  */
 public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteString>> {
 
@@ -35,35 +35,35 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
     }
 
     /**
-     * Throws {@link CorruptBlockException} unless the table folds to the chunk's recorded checksum.
+     * Creates a verifier. Throws {@link CorruptBlockException} if the table does not match the recorded checksum.
      *
-     * @param chunkLength bytes of the whole chunk, as recorded
-     * @param crc32c of the whole chunk, as recorded
-     * @param wanted bytes of the chunk to give; the arriving bytes begin with {@link #firstBlock} of it
+     * @param chunkLength the recorded length of the whole chunk
+     * @param crc32c the recorded checksum of the whole chunk
+     * @param wanted the range to emit; the input must start at its {@link #firstBlock}
      */
     public static BlockVerifier of(BlockCrcs table, long chunkLength, int crc32c, ByteRange wanted) {
         if (wanted.end() > chunkLength) {
-            throw new IllegalArgumentException(wanted + " of a chunk of " + chunkLength + " bytes");
+            throw new IllegalArgumentException("Range " + wanted + " exceeds a chunk of " + chunkLength + " bytes");
         }
         if (table.size() != BlockCrcs.blocks(chunkLength) || table.fold(chunkLength) != crc32c) {
-            throw new CorruptBlockException("the table of " + table.size()
-                    + " block checksums is not that of the recorded " + chunkLength + " bytes with CRC32C "
-                    + Integer.toHexString(crc32c));
+            throw new CorruptBlockException(
+                    "the table of " + table.size() + " block checksums does not match the recorded " + chunkLength
+                            + " bytes with CRC32C " + Integer.toHexString(crc32c));
         }
         return new BlockVerifier(table, chunkLength, wanted);
     }
 
-    /** The block that the first byte wanted is in. */
+    /** Returns the index of the block that contains the first byte of the range. */
     public static int firstBlock(ByteRange wanted) {
         return Math.toIntExact(wanted.offset() / BlockCrcs.BLOCK_BYTES);
     }
 
-    /** How many blocks the bytes wanted touch. */
+    /** Returns the number of blocks that the range overlaps. */
     public static int blockCount(ByteRange wanted) {
         return BlockCrcs.blocks(wanted.end()) - firstBlock(wanted);
     }
 
-    /** The bytes wanted of blocks that are all here. Throws {@link CorruptBlockException} as the stream would fail. */
+    /** Verifies blocks that are all in memory and returns the requested range, or throws like the stream. */
     public ByteString verified(ByteString blocks) {
         Blocks checking = new Blocks();
         ByteString good = checking.next(blocks);
@@ -81,19 +81,19 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
         return new Logic();
     }
 
-    /** How far the checking is. */
+    /** The verification state of one read. */
     private final class Blocks {
 
         private final RunningCrc crc = new RunningCrc();
         private final long endOfBlocks =
                 Math.min(chunkLength, (long) BlockCrcs.blocks(wanted.end()) * BlockCrcs.BLOCK_BYTES);
         private int block = firstBlock(wanted);
-        /** Offset in the chunk of the first byte not released; the bytes from here on are in {@code unchecked}. */
+        /** Chunk offset of the first byte that has not been emitted. {@code unchecked} starts at this offset. */
         private long released = (long) block * BlockCrcs.BLOCK_BYTES;
 
         private ByteString unchecked = ByteString.emptyByteString();
 
-        /** What is wanted of the blocks that end in {@code bytes}, and of those before that were not given yet. */
+        /** Consumes a buffer and returns the requested part of the blocks that it completes. */
         ByteString next(ByteString bytes) {
             int checked = checkedUpTo(bytes);
             if (checked == 0) {
@@ -108,7 +108,7 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
             return wantedPart;
         }
 
-        /** Checks the blocks that end in {@code bytes}; how many of its bytes they reach to. */
+        /** Verifies the blocks that end in {@code bytes}, and returns the position at which the last one ends. */
         private int checkedUpTo(ByteString bytes) {
             int checked = 0;
             int at = 0;
@@ -133,7 +133,7 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
             return (long) block * BlockCrcs.BLOCK_BYTES;
         }
 
-        /** The part of bytes at {@code released} that is wanted. */
+        /** Trims bytes that start at offset {@code released} to the requested range. */
         private ByteString trimmed(ByteString bytes) {
             long from = Math.max(wanted.offset() - released, 0);
             long until = Math.min(wanted.end() - released, bytes.size());
@@ -147,7 +147,7 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
         void requireWhole() {
             if (!isWhole()) {
                 throw new CorruptBlockException("the copy ended at byte " + (released + unchecked.size()) + " of "
-                        + chunkLength + ", wanted up to " + wanted.end());
+                        + chunkLength + ", but the requested range ends at " + wanted.end());
             }
         }
     }
@@ -183,7 +183,7 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
 
             @Override
             public void onUpstreamFinish() {
-                // All that was wanted completes the stage when it is released.
+                // The stage completes itself after the last requested byte, so the input has ended early.
                 blocks.requireWhole();
             }
         }

@@ -6,12 +6,11 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A chunk on its way to the data nodes.
+ * A chunk that the {@link Chunker} has cut from a body.
  *
- * @param ordinal counted from 0
- * @param whole the bytes, when they were all there before the chunk was handed on: short bodies, short last chunks
- * @param endsBody the body is known to end with this chunk; never of one that still streams
- * @param bytes the same bytes as a stream; to be run once. A chunk's failure cancels the body, a broken body fails the
- *     chunk
+ * @param ordinal the position in the body, starting at 0
+ * @param whole the bytes, if they were all buffered when the chunk was emitted, as for short bodies and last chunks
+ * @param endsBody true if this is known to be the last chunk; always false while the chunk is still streaming
+ * @param bytes the bytes as a stream that must be run once; its failure cancels the body, and vice versa
  */
 public record Chunk(int ordinal, Optional<ByteString> whole, boolean endsBody, Source<ByteString, NotUsed> bytes) {}

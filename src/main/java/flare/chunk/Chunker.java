@@ -17,25 +17,22 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a body into chunks of one size, the last one shorter; an empty body has none. A chunk is itself a source, so that
- * bytes flow on to the data nodes as they arrive and the memory of an upload depends neither on its length nor on the
- * chunk's.
+ * Splits a body into chunks of a fixed size. The last chunk may be shorter, and an empty body has no chunks. Each chunk
+ * is itself a source, which the upload connects to the chunk's data nodes. Bytes are therefore forwarded as they
+ * arrive, and memory use depends on neither the body's size nor the chunk size.
  *
  * <pre>
- *                    ┌──────────┐   Chunk 0, Chunk 1, …
- *  body ──ByteString─►  Chunker  ├──────────────────────►
- *                    └────┬─────┘
- *                         └─ bytes of the open chunk, in pieces of PIECE_BYTES ─►
+ *  body ──ByteString──► Chunker ──► Chunk 0, Chunk 1, …
+ *                          └──────► bytes of the open chunk, in pieces of PIECE_BYTES
  * </pre>
  *
- * <p>A stage of its own because {@code splitAfter} hands over each arriving 8 KiB and takes a new substream's first
- * element by a slow path; here bytes cross to the chunk's stream in pieces of 128 KiB, the next one being gathered
- * while the last one is written; a body so slow that a piece would take long to gather is passed on now and then, so that
- * nobody behind takes the chunk's stream for dead. A chunk that is all there when its turn comes needs no substream at all.
+ * <p>This is a custom stage because {@code splitAfter} forwards every 8 KiB buffer separately and is slow to start a
+ * substream. This stage collects the next piece while the previous one is written. It flushes a slow body periodically,
+ * so that data nodes do not time out. A chunk that is already completely buffered needs no substream.
  */
 public final class Chunker extends GraphStage<FlowShape<ByteString, Chunk>> {
 
-    /** Bytes gathered before they cross into the chunk's own stream. */
+    /** Bytes that are collected before they are pushed into the chunk's stream. */
     public static final int PIECE_BYTES = 128 * 1024;
 
     private static final Duration FLUSH_EVERY = Duration.ofSeconds(5);
@@ -48,9 +45,11 @@ public final class Chunker extends GraphStage<FlowShape<ByteString, Chunk>> {
     private final Duration flushEvery;
 
     /**
-     * @param chunkBytes of every chunk but the last
-     * @param holdBytes the first chunk is not handed on before more than this has come or the body has ended, so that
-     *     the caller can tell a body of at most this length
+     * Creates a chunker.
+     *
+     * @param chunkBytes the size of every chunk except the last
+     * @param holdBytes the first chunk is held back until the body exceeds this size or ends, so that the caller can
+     *     recognize a body that fits inline
      */
     public Chunker(int chunkBytes, int holdBytes) {
         this(chunkBytes, holdBytes, FLUSH_EVERY);
@@ -58,7 +57,7 @@ public final class Chunker extends GraphStage<FlowShape<ByteString, Chunk>> {
 
     Chunker(int chunkBytes, int holdBytes, Duration flushEvery) {
         if (chunkBytes < 1 || holdBytes < 0) {
-            throw new IllegalArgumentException("chunks of " + chunkBytes + " bytes, first " + holdBytes + " held");
+            throw new IllegalArgumentException("Invalid chunk size " + chunkBytes + " or hold size " + holdBytes);
         }
         this.chunkBytes = chunkBytes;
         this.holdBytes = holdBytes;
@@ -116,7 +115,7 @@ public final class Chunker extends GraphStage<FlowShape<ByteString, Chunk>> {
             fedSinceTick = false;
         }
 
-        /** Does what the bytes at hand and the demand allow, then asks for more bytes if those are what is missing. */
+        /** Emits as much as the buffered bytes and the demand allow, and pulls the body if more bytes are needed. */
         private void advance() {
             boolean moved = true;
             while (moved) {
@@ -124,7 +123,7 @@ public final class Chunker extends GraphStage<FlowShape<ByteString, Chunk>> {
             }
         }
 
-        /** Hands on the next chunk. False when it has to wait or there is none. */
+        /** Emits the next chunk. Returns false if it must wait or the body has ended. */
         private boolean startChunk() {
             if (bodyEnded && buffer.size() == 0) {
                 completeStage();
@@ -166,7 +165,8 @@ public final class Chunker extends GraphStage<FlowShape<ByteString, Chunk>> {
 
                 @Override
                 public void onDownstreamFinish(Throwable cause) {
-                    // The rest of the body has no use without this chunk; its reader's reason goes both ways.
+                    // The rest of the body is useless without this chunk, so propagate the cause upstream and
+                    // downstream.
                     failStage(failureOf(cause));
                 }
             });
@@ -175,7 +175,7 @@ public final class Chunker extends GraphStage<FlowShape<ByteString, Chunk>> {
             push(out, new Chunk(ordinal++, Optional.empty(), false, Source.fromGraph(outlet.source())));
         }
 
-        /** Gives the open chunk its next piece, or its end. False when it has to wait. */
+        /** Pushes the next piece into the open chunk, or completes the chunk. Returns false if it must wait. */
         private boolean feed(SubSourceOutlet<ByteString> chunk) {
             if (openLeftBytes == 0 || (bodyEnded && buffer.size() == 0)) {
                 chunk.complete();
@@ -215,7 +215,7 @@ public final class Chunker extends GraphStage<FlowShape<ByteString, Chunk>> {
 
         private Throwable failureOf(Throwable cause) {
             return cause instanceof SubscriptionWithCancelException.NonFailureCancellation
-                    ? new IllegalStateException("chunk " + (ordinal - 1) + " was given up before its end")
+                    ? new IllegalStateException("Chunk " + (ordinal - 1) + " was canceled before its end")
                     : cause;
         }
 

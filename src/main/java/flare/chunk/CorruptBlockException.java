@@ -1,6 +1,6 @@
 package flare.chunk;
 
-/** Bytes of a copy, or its checksum table, are not what was recorded. */
+/** Thrown if the data or the block checksums of a copy do not match the chunk's record. */
 public final class CorruptBlockException extends RuntimeException {
 
     public CorruptBlockException(String message) {

@@ -21,12 +21,10 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes a body through unchanged and says at its end what it was: its length and, where wanted, its MD5. A body of
- * another length than announced fails here with INCOMPLETE_BODY, one past the limit with ENTITY_TOO_LARGE; so does one
- * that breaks off, whatever broke it.
+ * Passes a body through unchanged, and materializes its length and optionally its MD5. Fails with INCOMPLETE_BODY if
+ * the body is interrupted or differs from its declared length, and with ENTITY_TOO_LARGE if it exceeds the limit.
  *
- * <p>Stands before the {@link Chunker} in the body's own stream: the chunks run in streams of theirs, so hashing the next
- * piece and writing the last one happen at once.
+ * <p>The stage runs before the {@link Chunker}. Chunks have their own streams, so hashing overlaps with writing.
  */
 public final class Digests
         extends AbstractGraphStageWithMaterializedValue<
@@ -39,20 +37,15 @@ public final class Digests
     private final Optional<Long> announcedBytes;
     private final long maxBytes;
 
-    /**
-     * @param announcedBytes the length the body must have, if it is known
-     * @param maxBytes the longest body allowed
-     */
     public Digests(boolean wantsMd5, Optional<Long> announcedBytes, long maxBytes) {
         this.wantsMd5 = wantsMd5;
         this.announcedBytes = announcedBytes;
         this.maxBytes = maxBytes;
     }
 
-    /** @param md5 16 bytes, if it was wanted */
+    /** The length of a body and, if requested, its 16-byte MD5. */
     public record Summary(long length, Optional<byte[]> md5) {}
 
-    /** A new MD5, which every Java platform has. */
     public static MessageDigest newMd5() {
         try {
             return MessageDigest.getInstance("MD5");
@@ -92,7 +85,7 @@ public final class Digests
 
         @Override
         public void postStop() {
-            summary.completeExceptionally(new IllegalStateException("the body was not read to its end"));
+            summary.completeExceptionally(new IllegalStateException("The request body was not read completely"));
         }
 
         private void refuse(Fault fault, String message) {
@@ -119,9 +112,11 @@ public final class Digests
                 if (length > announcedBytes.orElse(Long.MAX_VALUE)) {
                     refuse(
                             Fault.INCOMPLETE_BODY,
-                            "the body goes on past the announced " + announcedBytes.get() + " bytes");
+                            "The request body is longer than the declared " + announcedBytes.get() + " bytes");
                 } else if (length > maxBytes) {
-                    refuse(Fault.ENTITY_TOO_LARGE, "the body is longer than the " + maxBytes + " bytes allowed");
+                    refuse(
+                            Fault.ENTITY_TOO_LARGE,
+                            "The request body exceeds the maximum allowed size of " + maxBytes + " bytes");
                 } else {
                     if (md5 != null) {
                         hash(bytes, md5);
@@ -135,7 +130,8 @@ public final class Digests
                 if (length != announcedBytes.orElse(length)) {
                     refuse(
                             Fault.INCOMPLETE_BODY,
-                            "the body ended after " + length + " of the announced " + announcedBytes.get() + " bytes");
+                            "The request body ended after " + length + " of the declared " + announcedBytes.get()
+                                    + " bytes");
                 } else {
                     summary.complete(
                             new Summary(length, Optional.ofNullable(md5).map(MessageDigest::digest)));
@@ -148,7 +144,9 @@ public final class Digests
                 Throwable named = failure instanceof FlareException
                         ? failure
                         : new FlareException(
-                                Fault.INCOMPLETE_BODY, "the body broke off after " + length + " bytes", failure);
+                                Fault.INCOMPLETE_BODY,
+                                "The request body was interrupted after " + length + " bytes",
+                                failure);
                 summary.completeExceptionally(named);
                 failStage(named);
             }

@@ -3,8 +3,8 @@ package flare.chunk;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Gathers arriving bytes into larger pieces. Large arrivals are chained without a copy; small ones are copied together,
- * so that a body sent byte by byte costs its bytes and not an object for each.
+ * Collects incoming bytes into larger buffers. Large inputs are chained without copying. Small inputs are copied
+ * together, so that a body that arrives byte by byte does not cost one object per byte.
  */
 final class PieceBuffer {
 
@@ -28,7 +28,7 @@ final class PieceBuffer {
         }
     }
 
-    /** Takes the first {@code count} bytes out. */
+    /** Removes and returns the first {@code count} bytes. */
     ByteString take(int count) {
         chainGathered();
         ByteString taken = chained.take(count);

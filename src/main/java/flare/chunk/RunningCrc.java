@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.apache.pekko.util.ByteString;
 
-/** CRC32C and length of bytes as they pass, without copying them where they lie in one array. */
+/** An incremental CRC32C and byte count over {@link ByteString}s, computed without copying them. */
 public final class RunningCrc {
 
     private final CRC32C crc = new CRC32C();
@@ -14,7 +14,6 @@ public final class RunningCrc {
         update(bytes, 0, bytes.size());
     }
 
-    /** Takes in {@code count} bytes from {@code from} on. */
     public void update(ByteString bytes, int from, int count) {
         if (bytes.isCompact()) {
             crc.update(bytes.toArrayUnsafe(), from, count);

@@ -1,4 +1,4 @@
-/** Streams over bytes: the chunker, digests, block checksums. */
+/** Stream stages and checksums for object data: the chunker, digests and block verification. */
 @NullMarked
 package flare.chunk;
 

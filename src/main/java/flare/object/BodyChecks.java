@@ -18,29 +18,30 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Checksums of a body, computed in the pass that stores it.
+ * The checksums to compute and verify while a body is stored.
  *
- * @param compute those that may be expected or kept
- * @param kept what is recorded with the object or part
- * @param expected asked after the body's last byte, since a trailer may tell it: each must be that of the bytes, or the
- *     upload fails with BAD_DIGEST and nothing is committed; INVALID_REQUEST for one that is not computed
+ * @param compute the algorithms to compute
+ * @param kept the algorithm whose checksum is stored with the object or part
+ * @param expected supplies the client's checksums after the last byte, because they may arrive in a trailer. A mismatch
+ *     fails the upload with BAD_DIGEST, and an algorithm that was not computed with INVALID_REQUEST.
  */
 public record BodyChecks(
         Set<ChecksumAlgorithm> compute, Optional<ChecksumAlgorithm> kept, Supplier<List<Expected>> expected) {
 
     public static final BodyChecks NONE = new BodyChecks(Set.of(), Optional.empty(), List::of);
 
-    /** @param value base64 */
+    /** A checksum that the client sent, in base64. */
     public record Expected(ChecksumAlgorithm algorithm, String value) {}
 
     public BodyChecks {
         compute = Set.copyOf(compute);
         if (kept.isPresent() && !compute.contains(kept.get())) {
-            throw new IllegalArgumentException(kept.get() + " is kept but not computed");
+            throw new IllegalArgumentException(
+                    "The stored checksum " + kept.get() + " must be among the computed ones");
         }
     }
 
-    /** With a checksum to be kept in any case. */
+    /** Returns checks that store a checksum with this algorithm, unless another one is already stored. */
     public BodyChecks orKeeping(ChecksumAlgorithm algorithm) {
         if (kept.isPresent()) {
             return this;
@@ -50,7 +51,7 @@ public record BodyChecks(
         return new BodyChecks(more, Optional.of(algorithm), expected);
     }
 
-    /** Of bytes that are all here: fails as an upload would, and answers what is to be kept. */
+    /** Verifies a buffered body as an upload would, and returns the checksum to store. */
     public Optional<Checksum> verified(ByteString whole) {
         Run run = start();
         run.update(whole);
@@ -62,7 +63,7 @@ public record BodyChecks(
         return new Run(this);
     }
 
-    /** The checksums of one body; for one stream and what comes after it. */
+    /** The checksum computation for one body. Not thread-safe. */
     public static final class Run {
 
         private final BodyChecks checks;
@@ -94,13 +95,14 @@ public record BodyChecks(
                 String value = found.get(expected.algorithm());
                 if (value == null) {
                     throw new FlareException(
-                            Fault.INVALID_REQUEST, expected.algorithm() + " was not announced before the body");
+                            Fault.INVALID_REQUEST,
+                            "The " + expected.algorithm() + " checksum was not declared in the request headers");
                 }
                 if (!MessageDigest.isEqual(ascii(value), ascii(expected.value()))) {
                     throw new FlareException(
                             Fault.BAD_DIGEST,
-                            "the body's " + expected.algorithm() + " is " + value + ", announced was "
-                                    + expected.value());
+                            "The " + expected.algorithm() + " you specified (" + expected.value()
+                                    + ") does not match the calculated checksum (" + value + ")");
                 }
             }
         }

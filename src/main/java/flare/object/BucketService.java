@@ -15,30 +15,28 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Buckets and their configuration. What changes a bucket names it by the id that was authorised (I5). Stages fail with
- * {@link flare.model.FlareException}.
+ * Manages buckets and their configuration. Changes identify a bucket by the id that was authorized (I5). Stages fail
+ * with {@link flare.model.FlareException}.
  */
 public interface BucketService {
 
-    /** The bucket with its documents as of now; empty if there is none. */
+    /** Returns the current state of a bucket, including its documents. */
     CompletionStage<Optional<BucketInfo>> find(BucketName name);
 
     /**
-     * Buckets in the order of their names, without their documents.
+     * Lists buckets by name, without their documents.
      *
-     * @param owners whose; "" stands for those that are nobody's in particular; no owners: everybody's
-     * @param prefix may be empty
-     * @param after exclusive; may be empty
+     * @param owners the owners to include, where "" matches buckets without an owner; an empty set includes all
+     * @param after the name to start after, or empty to start at the beginning
      * @param limit at least 1
      */
     CompletionStage<BucketPage> list(Set<String> owners, String prefix, String after, int limit);
 
     /**
-     * BUCKET_ALREADY_OWNED if the owner has one of that name, BUCKET_ALREADY_EXISTS if another has. INVALID_ARGUMENT past a
-     * document's most bytes.
+     * Creates a bucket together with its initial documents. Fails with BUCKET_ALREADY_OWNED or BUCKET_ALREADY_EXISTS if
+     * the same or another owner has the name, and with INVALID_ARGUMENT if a document is too large.
      *
-     * @param documents which it has from the first moment on
-     * @param objectLock whether it keeps versions that can be locked
+     * @param objectLock true to enable versioning and object lock
      */
     CompletionStage<BucketId> create(
             BucketName name, String owner, Map<DocumentKind, Document> documents, boolean objectLock);
@@ -47,31 +45,26 @@ public interface BucketService {
         return create(name, owner, documents, false);
     }
 
-    /** BUCKET_NOT_EMPTY while it has a version or a delete marker. Its open uploads are given up. */
+    /** Deletes a bucket and aborts its uploads. Fails with BUCKET_NOT_EMPTY if it has a version or a delete marker. */
     CompletionStage<Void> delete(BucketId bucket);
 
-    /** Lets versions be locked, for good. INVALID_BUCKET_STATE where the bucket keeps none. */
+    /** Enables object lock permanently. Fails with INVALID_BUCKET_STATE unless versioning is enabled. */
     CompletionStage<Void> setObjectLock(BucketId bucket, BucketLock lock);
 
-    /** Enables versioning, or suspends it. INVALID_BUCKET_STATE for suspending it where versions can be locked. */
+    /** Enables or suspends versioning. Suspending fails with INVALID_BUCKET_STATE if object lock is enabled. */
     CompletionStage<Void> setVersioning(BucketId bucket, boolean enabled);
 
-    /** Empty where there are none. */
     CompletionStage<Optional<LifecycleRules>> lifecycle(BucketId bucket);
 
-    /**
-     * The same for whoever has been told their number; mostly without asking.
-     *
-     * @param number as {@link flare.model.VersionMark#rulesRevision} has it
-     */
+    /** Returns the rules of a known revision ({@link flare.model.VersionMark#rulesRevision}), usually from a cache. */
     CompletionStage<Optional<LifecycleRules>> lifecycle(BucketRef bucket, long number);
 
-    /** Puts rules in the place of those that there are, or removes them. NOT_IMPLEMENTED while older processes don't know them. */
+    /** Replaces or removes the rules. Fails with NOT_IMPLEMENTED if the cluster's feature level is too low. */
     CompletionStage<Void> setLifecycle(BucketId bucket, Optional<LifecycleRules> rules);
 
-    /** Puts a document, or removes it. INVALID_ARGUMENT past the kind's most bytes. */
+    /** Stores or removes a document. Fails with INVALID_ARGUMENT if it exceeds the size limit of its kind. */
     CompletionStage<Void> setDocument(BucketId bucket, DocumentKind kind, Optional<byte[]> document);
 
-    /** @param next what to pass as {@code after} for the next page; empty on the last page */
+    /** One page of buckets. {@code next} is the {@code after} value for the next page, or empty on the last page. */
     record BucketPage(List<BucketInfo> buckets, Optional<String> next) {}
 }

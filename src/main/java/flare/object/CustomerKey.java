@@ -9,7 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Optional;
 
-/** A key that a client sends with each request that touches its bytes (SSE-C). It is used and forgotten, and never shown. */
+/** An SSE-C key, which the client sends with every request for the object's data. It is never stored or logged. */
 public final class CustomerKey {
 
     public static final int BYTES = SecretKey256.BYTES;
@@ -22,31 +22,29 @@ public final class CustomerKey {
         this.md5 = md5;
     }
 
-    /** Throws {@link IllegalArgumentException} for another length than {@link #BYTES}. */
+    /** Creates a key. Throws {@link IllegalArgumentException} unless the secret has {@link #BYTES} bytes. */
     public static CustomerKey of(byte[] secret) {
         try {
             byte[] md5 = MessageDigest.getInstance("MD5").digest(secret);
             return new CustomerKey(SecretKey256.of(secret), Base64.getEncoder().encodeToString(md5));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has MD5", e);
+            throw new IllegalStateException("MD5 is not available", e);
         }
     }
 
-    /** Base64: by it a client sees which key it was. */
+    /** Returns the key's MD5 in base64, which responses use to identify the key. */
     public String md5() {
         return md5;
     }
 
-    /** For the packages below. */
+    /** Returns the secret. Only for the subpackages of this package. */
     public SecretKey256 secret() {
         return secret;
     }
 
     /**
-     * Throws {@link FlareException} unless the key that was given, or none, is what the bytes want: INVALID_REQUEST for a missing or
-     * needless one, ACCESS_DENIED for a wrong one.
-     *
-     * @param encryption of a version or an upload
+     * Checks the supplied key against the encryption of a version or upload. Throws INVALID_REQUEST if the key is
+     * missing or not applicable, and ACCESS_DENIED if it is wrong.
      */
     public static void require(Optional<WrappedKey> encryption, Optional<CustomerKey> given) {
         boolean wanted =
@@ -56,32 +54,36 @@ public final class CustomerKey {
         }
         if (!wanted) {
             throw new FlareException(
-                    Fault.INVALID_REQUEST, "this is not encrypted with a key of the client's: leave the key out");
+                    Fault.INVALID_REQUEST,
+                    "The encryption parameters are not applicable: the object is not encrypted with"
+                            + " a customer-provided key (SSE-C)");
         }
         open(encryption.orElseThrow(), given);
     }
 
-    /** The same for a part of an upload, where S3 calls a wrong key an invalid request, too. */
+    /** Like {@link #require}, but for a part, where S3 also reports a wrong key as INVALID_REQUEST. */
     public static void requireForPart(Optional<WrappedKey> encryption, Optional<CustomerKey> given) {
         try {
             require(encryption, given);
         } catch (FlareException refusal) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
-                    "each part is sent with the key that the upload was begun with: " + refusal.getMessage(),
+                    "Each part must use the encryption key that the multipart upload was created with. "
+                            + refusal.getMessage(),
                     refusal);
         }
     }
 
-    /** Refuses as {@link #require}. */
+    /** Unwraps a data key with the supplied key. Throws like {@link #require}. */
     public static SecretKey256 open(WrappedKey key, Optional<CustomerKey> given) {
-        return given.orElseThrow(
-                        () -> new FlareException(
-                                Fault.INVALID_REQUEST,
-                                "this is encrypted with a key of the client's (SSE-C): the same key must be sent with the request"))
+        return given.orElseThrow(() -> new FlareException(
+                        Fault.INVALID_REQUEST,
+                        "The object is encrypted with a customer-provided key (SSE-C). The request "
+                                + "must include that key."))
                 .secret
                 .unwrap(key.wrapped())
                 .orElseThrow(() -> new FlareException(
-                        Fault.ACCESS_DENIED, "the key that was sent is not the one that this is encrypted with"));
+                        Fault.ACCESS_DENIED,
+                        "The provided encryption key does not match the key that the object was " + "encrypted with"));
     }
 }

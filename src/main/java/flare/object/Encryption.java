@@ -4,11 +4,7 @@ import flare.model.WrappedKey;
 import flare.object.crypto.CipherWarmUp;
 import java.util.Optional;
 
-/**
- * How bytes are to be encrypted.
- *
- * @param key the client's; empty: one of the cluster's, without the client's doing
- */
+/** The requested encryption: SSE-C with the client's key, or SSE-S3 if {@code key} is empty. */
 public record Encryption(Optional<CustomerKey> key) {
 
     public static final Encryption BY_CLUSTER = new Encryption(Optional.empty());
@@ -17,7 +13,7 @@ public record Encryption(Optional<CustomerKey> key) {
         return key.isPresent() ? WrappedKey.Mode.SSE_C : WrappedKey.Mode.SSE_S3;
     }
 
-    /** Has the JVM compile the cipher, which HTTPS uses too, before it is first needed. Returns at once. */
+    /** Starts JIT-compiling the cipher, which HTTPS also uses, in the background. */
     public static void warmUp() {
         CipherWarmUp.begin();
     }

@@ -6,16 +6,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The cluster's keys for encrypted objects, as an operator sees them. Stages fail with {@link flare.model.FlareException}. */
+/** Administration of the cluster's encryption keys. Stages fail with {@link flare.model.FlareException}. */
 public interface EncryptionKeys {
 
     /**
-     * @param keys the last one is for new objects
-     * @param missing fingerprints of keys that should be in this process's file and are not
-     * @param memoryOnly the missing keys that this process still has in memory: it reads their objects until it restarts
-     * @param file where this process has its file
+     * The state of the keys in this process.
+     *
+     * @param keys the master keys; the last one encrypts new objects
+     * @param missing fingerprints of keys that are required but absent from this process's key file
+     * @param memoryOnly the missing keys that are still in memory, and therefore usable until a restart
+     * @param file the path of the key file
      * @param fileProblem the reason why the file cannot be read
-     * @param besideChunks whether that is on a disk with chunks
+     * @param besideChunks true if the file is on the same disk as chunks
      */
     record State(
             List<MasterKey> keys,
@@ -31,37 +33,37 @@ public interface EncryptionKeys {
         }
     }
 
-    /** As far as this process knows by now, without asking anybody. */
+    /** Returns the cached state, without reading the file or contacting other processes. */
     State known();
 
-    /** Reads the key file, and asks other processes for the keys that this process lacks. */
+    /** Reads the key file, asks other processes for missing keys, and returns the resulting state. */
     CompletionStage<State> state();
 
-    /** Reads the key file if it is in use. SSE-S3 writes are refused while it lacks their key. Blocks; call it periodically. */
+    /** Rereads the key file if it is in use. Blocks; call it periodically. SSE-S3 writes fail if it lacks their key. */
     void checkFile();
 
-    /** Writes the keys that are only in memory back to the key file. Throws {@link flare.model.FlareException} if that fails. */
+    /** Writes the keys that are only in memory back to the key file, or throws {@link flare.model.FlareException}. */
     State restoreFile();
 
     /**
-     * From now on new objects are encrypted under another master key. Those that are there stay as they are, and readable.
+     * Creates a new master key for new objects. Existing objects are unchanged and stay readable.
      *
-     * @param newFileKey whether a new key in the files is to open all master keys: somebody may have read the old one, or it is lost
+     * @param newFileKey true to also rewrap all master keys with a new file key, if the old one was leaked or lost
      */
     CompletionStage<State> rotate(boolean newFileKey);
 
-    /** A key out of this process's file, for another process of the cluster that lacks it. */
+    /** Returns a key from this process's key file, for another process of the cluster that lacks it. */
     Optional<byte[]> fileKey(String fingerprint);
 
-    /** The other processes of the cluster. Stages never fail for want of an answer. */
+    /** The other processes of the cluster. Stages do not fail if a process is unreachable. */
     interface Others {
 
         Others NONE = fingerprint -> CompletableFuture.completedStage(Optional.empty());
 
-        /** A key that this process's file lacks; empty where nobody has it, or answers. */
+        /** Fetches a key that this process lacks. Returns empty if no reachable process has it. */
         CompletionStage<Optional<byte[]>> ask(String fingerprint);
 
-        /** That there is a key they lack; completes once those that answer have it. */
+        /** Notifies the other processes of a new key. Completes when all reachable ones have fetched it. */
         default CompletionStage<Void> tell() {
             return CompletableFuture.completedStage(null);
         }

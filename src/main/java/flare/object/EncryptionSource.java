@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where this process has the key that opens all others.
+ * The locations from which this process gets the key that unwraps the master keys.
  *
- * @param marker records that the key file has existed; empty if the key file is in the data directory
- * @param chunks directories of data nodes in this process
- * @param others who may have it if this process's file lacks it
+ * @param marker a file that records that the key file has existed; empty if the key file is in the data directory
+ * @param chunks the directories of the data nodes in this process
+ * @param others the processes to ask if the key file lacks a key
  */
 public record EncryptionSource(Path keyFile, Optional<Path> marker, List<Path> chunks, EncryptionKeys.Others others) {
     public EncryptionSource {

@@ -22,43 +22,46 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Uploads in parts. Buckets are named by the id that was authorised (I5). Stages fail with {@link
- * flare.model.FlareException}, NO_SUCH_UPLOAD where there is none that is open.
+ * Multipart uploads. Buckets are identified by the id that was authorized (I5). Stages fail with
+ * {@link flare.model.FlareException}, with NO_SUCH_UPLOAD if the upload is not in progress.
  */
 public interface MultipartService {
 
     CompletionStage<UploadId> create(CreateRequest request);
 
-    /** The upload while it is open. */
+    /** Returns an upload that is in progress. */
     CompletionStage<UploadInfo> find(UploadRef upload);
 
-    /** Stores one part, in place of one of the same number. The body is consumed or cancelled on every path. */
+    /** Stores a part, replacing any part with the same number. The body is always consumed or canceled. */
     CompletionStage<PartInfo> putPart(PartRequest request, Source<ByteString, ?> body);
 
-    /** A part that shares bytes of an object; they move only to be encrypted. Refuses as {@link ObjectService#get} for the source. */
+    /** Creates a part that shares an object's data, unless it must be encrypted. Fails like a read of the source. */
     CompletionStage<CopiedPart> copyPart(CopyPartRequest request);
 
     /**
-     * Makes the parts the object. INVALID_PART_ORDER, INVALID_PART for one that is not there or has another ETag or
-     * checksum, ENTITY_TOO_SMALL for a small one that is not the last, BAD_DIGEST where the object's checksum is another than
-     * expected, INVALID_REQUEST where its size is, PRECONDITION_FAILED. Said again with the same parts it answers as
-     * the first time, for a day; with others, NO_SUCH_UPLOAD.
+     * Assembles the parts into the object. Fails with INVALID_PART_ORDER; INVALID_PART if a part is missing or has a
+     * different ETag or checksum; ENTITY_TOO_SMALL if a part other than the last is too small; BAD_DIGEST or
+     * INVALID_REQUEST if the object's checksum or size is not the expected one; or PRECONDITION_FAILED.
+     *
+     * <p>For one day, a retry with the same parts returns the same result. With other parts it fails with
+     * NO_SUCH_UPLOAD.
      */
     CompletionStage<ObjectInfo> complete(CompleteRequest request);
 
-    /** Gives up the upload and its parts. */
+    /** Aborts the upload and deletes its parts. */
     CompletionStage<Void> abort(UploadRef upload);
 
-    /** Parts behind a number, in order. */
+    /** Lists the parts after the given part number, in order. */
     CompletionStage<PartsPage> parts(UploadRef upload, int after, int limit);
 
     CompletionStage<UploadsPage> uploads(UploadsRequest request);
 
     /**
-     * @param algorithm of the object's checksum, if there is to be one
-     * @param condition must hold now, which spares the parts of what would be refused; what must hold in the end, {@link
-     *     CompleteRequest} says
-     * @param encryption of all parts; empty: they are kept as they are
+     * A request to create a multipart upload.
+     *
+     * @param algorithm the algorithm of the object's checksum, if any
+     * @param encryption the encryption of all parts, or empty for none
+     * @param condition checked now to avoid uploading parts in vain; {@link CompleteRequest} has the final condition
      */
     record CreateRequest(
             BucketId bucket,
@@ -81,11 +84,7 @@ public interface MultipartService {
         }
     }
 
-    /**
-     * As {@link ObjectService.PutRequest}.
-     *
-     * @param customerKey that the upload was begun with, if it was begun with one
-     */
+    /** A request to upload a part, like {@link ObjectService.PutRequest}. An SSE-C upload needs its original key. */
     record PartRequest(
             UploadRef upload,
             int number,
@@ -101,8 +100,10 @@ public interface MultipartService {
     }
 
     /**
-     * @param range asked once the source is known, after its check: the bytes to share, empty for all of them
-     * @param customerKey that the upload was begun with, if it was begun with one
+     * A request to copy a part.
+     *
+     * @param range called after the source's check; returns the range to copy, or empty for the whole object
+     * @param customerKey the SSE-C key that the upload was created with, if any
      */
     record CopyPartRequest(
             UploadRef upload,
@@ -120,20 +121,20 @@ public interface MultipartService {
         }
     }
 
-    /**
-     * @param source as it was when it was copied
-     * @param encryption of the upload
-     */
+    /** A copied part, the source as it was when it was copied, and the upload's encryption mode. */
     record CopiedPart(PartInfo part, ObjectInfo source, Optional<WrappedKey.Mode> encryption) {}
 
-    /** @param checksum base64, where the client says it */
+    /** A part that the client lists in its completion request, with an optional base64 checksum. */
     record CompletedPart(int number, String etag, Optional<String> checksum) {}
 
     /**
-     * @param checksum what the object's checksum must be, base64; of a composite one with or without its {@code -N}
-     * @param type of what kind the client takes the checksum to be
-     * @param size what its size must be
-     * @param customerKey that the upload was begun with; needed where the upload has a checksum, which tells of the bytes
+     * A request to complete a multipart upload.
+     *
+     * @param checksum the object's expected checksum in base64; the {@code -N} suffix of a composite one is optional
+     * @param type the expected checksum type
+     * @param size the object's expected size
+     * @param customerKey the upload's SSE-C key; required if it has a checksum, which reveals information about the
+     *     data
      */
     record CompleteRequest(
             UploadRef upload,
@@ -154,14 +155,14 @@ public interface MultipartService {
         }
     }
 
-    /** @param more whether there are parts behind these */
+    /** One page of parts. {@code more} is true if further parts follow. */
     record PartsPage(UploadInfo upload, List<PartInfo> parts, boolean more) {}
 
     /**
-     * @param prefix UTF-8, may be empty
-     * @param delimiter UTF-8, may be empty
-     * @param keyMarker key or common prefix to go on behind; empty: from the start
-     * @param uploadMarker of the marker's key, to go on behind; empty: behind all of them
+     * A request to list uploads. The byte arrays are UTF-8 and may be empty.
+     *
+     * @param keyMarker the key or common prefix to continue after, or empty to start at the beginning
+     * @param uploadMarker the upload of that key to continue after, or empty to skip all its uploads
      * @param limit at least 1
      */
     record UploadsRequest(
@@ -172,9 +173,9 @@ public interface MultipartService {
             Optional<UploadId> uploadMarker,
             int limit) {}
 
-    /** @param next where the next page goes on; empty on the last page */
+    /** One page of uploads. {@code next} is empty on the last page. */
     record UploadsPage(List<UploadInfo> uploads, List<byte[]> commonPrefixes, Optional<NextUpload> next) {}
 
-    /** @param uploadMarker empty behind a common prefix */
+    /** The markers for the next page. {@code uploadMarker} is empty after a common prefix. */
     record NextUpload(byte[] keyMarker, Optional<UploadId> uploadMarker) {}
 }

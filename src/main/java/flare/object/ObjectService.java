@@ -28,35 +28,30 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/**
- * Objects as their users know them: the write path and the read path behind every API. Stages fail with {@link
- * flare.model.FlareException}.
- */
+/** Operations on objects, which all APIs use. Stages fail with {@link flare.model.FlareException}. */
 public interface ObjectService {
 
-    /**
-     * Stores an object and completes once it is durable and committed. The body is consumed or cancelled on every path,
-     * also when refused.
-     */
+    /** Stores an object and completes once it is durable and committed. The body is always consumed or canceled. */
     CompletionStage<ObjectInfo> put(PutRequest request, Source<ByteString, ?> body);
 
-    /** The same for a body that is in memory already: small ones then cost no stream. */
+    /** Stores an object whose body is already in memory. A small body then needs no stream. */
     default CompletionStage<ObjectInfo> put(PutRequest request, ByteString body) {
         return put(request, body.isEmpty() ? Source.empty() : Source.single(body));
     }
 
-    /** Whether so many uploads are under way that slow ones are in the way of others. */
+    /** Returns true if uploads are near their limits, so that slow uploads hold up others. */
     default boolean isCrowded() {
         return false;
     }
 
     /**
-     * Opens an object for reading. {@code range} is asked once the object is known: it gives the bytes wanted, empty for
-     * all of them, or throws {@link flare.model.FlareException} (RANGE_NOT_SATISFIABLE, PRECONDITION_FAILED,
-     * NOT_MODIFIED). The bytes of the answer must be run or cancelled: they hold a pin.
+     * Opens an object for reading. The caller must run or cancel the returned stream, because it holds a pin.
      *
-     * <p>NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION, METHOD_NOT_ALLOWED for a delete marker named by its id; where a
-     * marker is what stands there the exception names it ({@link flare.model.FlareException#deleteMarker}).
+     * <p>Fails with NO_SUCH_BUCKET, NO_SUCH_KEY or NO_SUCH_VERSION, or with METHOD_NOT_ALLOWED if the version id refers
+     * to a delete marker. {@link flare.model.FlareException#deleteMarker} identifies a marker that caused the failure.
+     *
+     * @param range called once the object is found; returns the range to read or empty for the whole object, or throws
+     *     RANGE_NOT_SATISFIABLE, PRECONDITION_FAILED or NOT_MODIFIED
      */
     CompletionStage<ObjectRead> get(VersionRef object, Function<ObjectInfo, Optional<ByteRange>> range);
 
@@ -66,64 +61,58 @@ public interface ObjectService {
     }
 
     /**
-     * The same for one part of it: its bytes are the range of the answer. Of an object put whole part 1 is all of it.
-     * NO_SUCH_PART where there is none of that number.
+     * Opens one part of an object, like {@link #get}. An object that was not uploaded in parts has the single part 1.
+     * Fails with NO_SUCH_PART if the part does not exist.
      *
-     * @param check asked once the object is known, as {@code range} is; throws to refuse
+     * @param check called once the object is found; throws to reject the request
      */
     CompletionStage<ObjectRead> getPart(VersionRef object, int part, Consumer<ObjectInfo> check);
 
-    /** Refuses as {@link #get}. */
+    /** Returns an object's metadata. Fails like {@link #get}. */
     CompletionStage<ObjectInfo> head(VersionRef object);
 
     default CompletionStage<ObjectInfo> head(BucketName bucket, ObjectKey key) {
         return head(new VersionRef(BucketRef.named(bucket), key, Optional.empty()));
     }
 
-    /** What it was made of: parts behind a number, in order. Refuses as {@link #get}. */
+    /** Lists an object's parts after the given part number, in order. Fails like {@link #get}. */
     CompletionStage<PartsPage> parts(VersionRef object, int after, int limit);
 
     /**
-     * Without a version: removes the key, or hides it by a delete marker where the bucket has versions. With one: removes
-     * exactly that version or marker. What is not there is no failure.
+     * Deletes an object. Without a version id, removes the key, or adds a delete marker in a versioned bucket. With a
+     * version id, removes exactly that version or marker. Deleting a missing object succeeds.
      */
     default CompletionStage<Deletion> delete(VersionRef object, WriteCondition condition) {
         return delete(object, condition, false);
     }
 
-    /**
-     * The same, said by who may lift a retention in governance mode, and does. ACCESS_DENIED for a version that is locked all the
-     * same.
-     */
+    /** Deletes an object, optionally bypassing governance retention. Fails with ACCESS_DENIED if it stays locked. */
     CompletionStage<Deletion> delete(VersionRef object, WriteCondition condition, boolean bypass);
 
-    /** Deletes the key; completes with whether there was anything. */
+    /** Deletes a key, and completes with true if it existed. */
     default CompletionStage<Boolean> delete(BucketName bucket, ObjectKey key, WriteCondition condition) {
         return delete(new VersionRef(BucketRef.named(bucket), key, Optional.empty()), condition)
                 .thenApply(Deletion::removed);
     }
 
-    /**
-     * Makes a key name the bytes of another version, without moving them unless they are to be encrypted and were not. Refuses
-     * as {@link #get} for the source.
-     */
+    /** Copies a version by sharing its data, unless the data must be encrypted. Fails like a read of the source. */
     CompletionStage<Copied> copy(CopyRequest request);
 
-    /** Puts all tags of a version in place of those it has; none: removes them. Refuses as {@link #get}. */
+    /** Replaces all tags of a version. An empty map removes them. Fails like {@link #get}. */
     CompletionStage<ObjectInfo> setTags(VersionRef object, Map<String, String> tags);
 
-    /** Records another canned ACL. Refuses as {@link #get}. */
+    /** Sets the canned ACL of a version. Fails like {@link #get}. */
     CompletionStage<ObjectInfo> setAcl(VersionRef object, String acl);
 
     /**
-     * Retains a version until a time, or no more. Refuses as {@link #get}; INVALID_REQUEST where the bucket has no object lock,
-     * ACCESS_DENIED for giving up what still holds.
+     * Sets or removes a version's retention. Fails like {@link #get}, with INVALID_REQUEST if the bucket has no object
+     * lock, and with ACCESS_DENIED if the change would weaken an active retention.
      *
-     * @param bypass whether who asks may lift a retention in governance mode, and does
+     * @param bypass true if the caller requests, and is permitted, to bypass governance retention
      */
     CompletionStage<ObjectInfo> setRetention(VersionRef object, Optional<Retention> retention, boolean bypass);
 
-    /** Refuses as {@link #setRetention}. */
+    /** Sets or removes a legal hold. Fails like {@link #setRetention}. */
     CompletionStage<ObjectInfo> setLegalHold(VersionRef object, boolean on);
 
     CompletionStage<VersionListing> listVersions(VersionsRequest request);
@@ -131,8 +120,10 @@ public interface ObjectService {
     CompletionStage<Listing> list(ListRequest request);
 
     /**
-     * @param version empty: the key's newest
-     * @param customerKey what opens its bytes, where they are encrypted with a key of the client's
+     * Identifies an object version.
+     *
+     * @param version the version id, or empty for the latest version
+     * @param customerKey the key that decrypts the data of an SSE-C object
      */
     record VersionRef(BucketRef bucket, ObjectKey key, Optional<VersionId> version, Optional<CustomerKey> customerKey) {
 
@@ -144,18 +135,20 @@ public interface ObjectService {
             return key.isEmpty() ? this : new VersionRef(bucket, this.key, version, key);
         }
 
-        /** The same in this very bucket. */
+        /** Returns this reference bound to the bucket that was authorized. */
         public VersionRef in(BucketInfo authorised) {
             return new VersionRef(BucketRef.of(authorised), key, version, customerKey);
         }
     }
 
     /**
-     * @param length announced bytes, empty when only the stream's end tells; a body of another length is INCOMPLETE_BODY
-     * @param contentMd5 what the client says the MD5 is, 16 bytes: BAD_DIGEST if it is not
+     * A request to store an object.
+     *
+     * @param length the declared length, or empty if it is unknown; a different length fails with INCOMPLETE_BODY
+     * @param contentMd5 the client's 16-byte MD5; a mismatch fails with BAD_DIGEST
      * @param extras tags, owner and ACL
-     * @param checks what is computed of the bytes beside, expected of them and kept with them
-     * @param encryption empty: the bytes are kept as they are
+     * @param checks the checksums to compute, verify and store
+     * @param encryption the requested encryption, or empty for the bucket's default
      */
     record PutRequest(
             BucketRef bucket,
@@ -190,7 +183,7 @@ public interface ObjectService {
             this(bucket, key, length, contentMd5, attributes, ObjectExtras.NONE, BodyChecks.NONE, condition);
         }
 
-        /** The same, saying which key its bytes are encrypted with. */
+        /** Returns this request with the wrapped data key to store in the object's metadata. */
         public PutRequest with(WrappedKey wrapped) {
             return new PutRequest(
                     bucket,
@@ -206,9 +199,9 @@ public interface ObjectService {
     }
 
     /**
-     * @param version empty: the key's newest
-     * @param check asked once the source is known; throws {@link flare.model.FlareException} to refuse
-     * @param customerKey as in {@link VersionRef}
+     * The source of a copy, with the same fields as {@link VersionRef}.
+     *
+     * @param check called once the source is found; throws {@link flare.model.FlareException} to reject the copy
      */
     record CopySource(
             BucketId bucket,
@@ -223,11 +216,15 @@ public interface ObjectService {
     }
 
     /**
-     * @param attributes the copy's, from the source's
-     * @param tags empty: the source's
-     * @param checksum the copy's is to be of this kind, for which the bytes may have to be read; empty: the source's
-     * @param encryption empty: as the cluster encrypts where the source is encrypted, and not at all where it is not
-     * @param condition on what the copy would replace
+     * A request to copy an object.
+     *
+     * @param attributes derives the new object's attributes from the source's
+     * @param tags the new tags, or empty to keep the source's
+     * @param checksum the checksum algorithm, which may require reading the data, or empty to keep the source's
+     *     checksum
+     * @param encryption the requested encryption; if empty, an encrypted source gets SSE-S3 and any other stays
+     *     unencrypted
+     * @param condition the precondition on the destination
      */
     record CopyRequest(
             CopySource source,
@@ -257,16 +254,18 @@ public interface ObjectService {
         }
     }
 
-    /** @param source as it was when it was copied */
+    /** The new object, and the source as it was when it was copied. */
     record Copied(ObjectInfo copy, ObjectInfo source) {}
 
-    /** @param more whether there are parts behind these */
+    /** One page of parts. {@code more} is true if further parts follow. */
     record PartsPage(ObjectInfo info, List<ObjectPart> parts, boolean more) {}
 
     /**
-     * @param range the bytes that follow; empty when they are the whole object
-     * @param atHand the same bytes where they are in memory already: {@code bytes} then holds nothing and need not be run
-     * @param part that was asked for by its number
+     * An object that has been opened for reading.
+     *
+     * @param range the range that is returned, or empty for the whole object
+     * @param atHand the same bytes if they are in memory; {@code bytes} then holds no resources and need not be run
+     * @param part the part, if it was requested by number
      */
     record ObjectRead(
             ObjectInfo info,
@@ -293,21 +292,21 @@ public interface ObjectService {
     }
 
     /**
-     * @param prefix UTF-8, may be empty
-     * @param delimiter UTF-8, may be empty
-     * @param after key or common prefix to go on behind; empty: from the start
+     * A request to list objects. The byte arrays are UTF-8 and may be empty.
+     *
+     * @param after the key or common prefix to continue after, or empty to start at the beginning
      * @param limit at least 0
      */
     record ListRequest(BucketRef bucket, byte[] prefix, byte[] delimiter, byte[] after, int limit) {}
 
-    /** @param next what to pass as {@code after} for the next page; empty on the last page */
+    /** One page of objects. {@code next} is the {@code after} value for the next page, or empty on the last page. */
     record Listing(List<ObjectInfo> objects, List<byte[]> commonPrefixes, Optional<byte[]> next) {}
 
     /**
-     * @param prefix UTF-8, may be empty
-     * @param delimiter UTF-8, may be empty
-     * @param keyMarker key or common prefix to go on behind; empty: from the start
-     * @param versionMarker of the marker's key, to go on behind; empty: behind all of them
+     * A request to list versions. The byte arrays are UTF-8 and may be empty.
+     *
+     * @param keyMarker the key or common prefix to continue after, or empty to start at the beginning
+     * @param versionMarker the version of that key to continue after, or empty to skip all its versions
      * @param limit at least 0
      */
     record VersionsRequest(
@@ -318,13 +317,9 @@ public interface ObjectService {
             Optional<VersionId> versionMarker,
             int limit) {}
 
-    /**
-     * Versions and delete markers in the order of their keys, the newest first.
-     *
-     * @param next where the next page goes on; empty on the last page
-     */
+    /** One page of versions and delete markers, by key and newest first. {@code next} is empty on the last page. */
     record VersionListing(List<ObjectInfo> versions, List<byte[]> commonPrefixes, Optional<NextVersion> next) {}
 
-    /** @param versionMarker empty behind a common prefix */
+    /** The markers for the next page. {@code versionMarker} is empty after a common prefix. */
     record NextVersion(byte[] keyMarker, Optional<VersionId> versionMarker) {}
 }

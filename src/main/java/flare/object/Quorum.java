@@ -1,15 +1,11 @@
 package flare.object;
 
-/** How many copies make a write durable. */
+/** Computes the number of copies that make a write durable. */
 public final class Quorum {
 
     private Quorum() {}
 
-    /**
-     * A majority of the wanted copies, so two of two and two of three; the setting can only raise it.
-     *
-     * @param atLeast the setting {@code write-quorum}, 0 for none
-     */
+    /** Returns a majority of the wanted copies, or the {@code write-quorum} setting {@code atLeast} if it is higher. */
     public static int of(int wantedCopies, int atLeast) {
         return Math.max(wantedCopies / 2 + 1, Math.min(atLeast, wantedCopies));
     }

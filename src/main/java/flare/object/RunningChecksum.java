@@ -14,12 +14,12 @@ import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
-/** One computation of a checksum; for one thread. */
+/** An incremental checksum computation. Not thread-safe. */
 public interface RunningChecksum {
 
     void update(ByteBuffer bytes);
 
-    /** The value, most significant byte first. Called once. */
+    /** Returns the checksum in big-endian order. Call it only once. */
     byte[] finish();
 
     static RunningChecksum of(ChecksumAlgorithm algorithm) {
@@ -63,7 +63,7 @@ public interface RunningChecksum {
         };
     }
 
-    /** Takes bytes of an array. */
+    /** Consumes a range of an array. */
     @FunctionalInterface
     interface Taker {
         Object take(byte[] array, int offset, int length);
@@ -80,7 +80,7 @@ public interface RunningChecksum {
         }
     }
 
-    /** Takes a buffer's bytes. */
+    /** Consumes the remaining bytes of a buffer. */
     @FunctionalInterface
     interface Update {
         void take(ByteBuffer buffer);
@@ -108,7 +108,7 @@ public interface RunningChecksum {
         try {
             digest = MessageDigest.getInstance(name);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has " + name, e);
+            throw new IllegalStateException(name + " is not available", e);
         }
         return new RunningChecksum() {
             @Override

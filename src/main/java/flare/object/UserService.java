@@ -14,56 +14,52 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Users, their keys and policies. What is read is as of now: a key that was removed counts no more once its removal was
- * answered. Stages fail with {@link flare.model.FlareException}: NO_SUCH_USER where one is changed that is not there.
+ * Manages users and their access keys and policies. Reads are linearizable, so a key stops working as soon as its
+ * removal has been acknowledged. Stages fail with {@link flare.model.FlareException}, with NO_SUCH_USER if the user to
+ * change does not exist.
  */
 public interface UserService {
 
-    /** Whose key it is, enabled or not; empty if it is nobody's. */
+    /** Returns the owner of an access key, even if the key is disabled. */
     CompletionStage<Optional<KeyHolder>> findAccessKey(String accessKey);
 
     CompletionStage<Optional<UserInfo>> find(CanonicalId id);
 
     CompletionStage<Optional<UserInfo>> find(UserName name);
 
-    /** What others see of these users; those that are not there are left out. */
+    /** Returns the display names of these users. Users that do not exist are omitted. */
     CompletionStage<Map<CanonicalId, String>> names(Set<CanonicalId> ids);
 
-    /** Which of these names are users'. */
+    /** Returns the subset of these names that belong to existing users. */
     CompletionStage<Set<UserName>> known(Set<UserName> names);
 
-    /**
-     * Users in the order of their names.
-     *
-     * @param after exclusive; may be empty
-     * @param limit at least 1
-     */
+    /** Lists users by name, starting after {@code after}, which may be empty. The limit must be at least 1. */
     CompletionStage<UserPage> list(String after, int limit);
 
-    /** USER_ALREADY_EXISTS for the id and the name, ACCESS_KEY_ALREADY_EXISTS; LIMIT_EXCEEDED. */
+    /** Fails with USER_ALREADY_EXISTS if the id or name is taken, ACCESS_KEY_ALREADY_EXISTS or LIMIT_EXCEEDED. */
     CompletionStage<Void> create(UserProfile profile, Optional<AccessCredentials> key);
 
-    /** With keys and policies; what is the user's stays and goes on carrying the id. */
+    /** Removes a user with all keys and policies. The user's buckets and objects remain and keep their owner id. */
     CompletionStage<Void> remove(CanonicalId user);
 
-    /** None of a disabled user's keys counts. */
+    /** Enables or disables a user. All keys of a disabled user are rejected. */
     CompletionStage<Void> enable(CanonicalId user, boolean enabled);
 
-    /** ACCESS_KEY_ALREADY_EXISTS, LIMIT_EXCEEDED. */
+    /** Adds an access key. Fails with ACCESS_KEY_ALREADY_EXISTS or LIMIT_EXCEEDED. */
     CompletionStage<Void> addKey(CanonicalId user, AccessCredentials key);
 
-    /** NO_SUCH_ACCESS_KEY. */
+    /** Removes an access key. Fails with NO_SUCH_ACCESS_KEY. */
     CompletionStage<Void> removeKey(CanonicalId user, String accessKey);
 
-    /** NO_SUCH_ACCESS_KEY. */
+    /** Enables or disables an access key. Fails with NO_SUCH_ACCESS_KEY. */
     CompletionStage<Void> enableKey(CanonicalId user, String accessKey, boolean enabled);
 
-    /** Puts a policy in place of one of that name, or removes it: NO_SUCH_USER_POLICY. LIMIT_EXCEEDED. */
+    /** Creates, replaces or removes a policy. Fails with LIMIT_EXCEEDED, or with NO_SUCH_USER_POLICY on removal. */
     CompletionStage<Void> setPolicy(CanonicalId user, PolicyName name, Optional<byte[]> document);
 
-    /** @param key the one that was asked for */
+    /** An access key and the user who owns it. */
     record KeyHolder(UserInfo user, UserKey key) {}
 
-    /** @param next what to pass as {@code after} for the next page; empty on the last page */
+    /** One page of users. {@code next} is the {@code after} value for the next page, or empty on the last page. */
     record UserPage(List<UserInfo> users, Optional<String> next) {}
 }

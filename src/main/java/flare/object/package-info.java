@@ -1,4 +1,4 @@
-/** The contract of the object service: objects, multipart uploads, buckets and users, as the ports use them. */
+/** The service interfaces for objects, multipart uploads, buckets and users, which the S3 and admin APIs call. */
 @NullMarked
 package flare.object;
 

@@ -13,15 +13,15 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
-/** The door to the placement actor: one ask a chunk, a few microseconds against the milliseconds of its transfer. */
+/** Implements {@link Placement} by asking the {@link PlacementActor}. One ask per chunk costs a few microseconds. */
 public final class ActorPlacement implements Placement {
 
-    /** The actor does no I/O: past this it is dead, not slow. */
+    /** The actor does no I/O, so a timeout means that it has stopped. */
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
 
     private final ActorRef<PlacementActor.Command> actor;
     private final Scheduler scheduler;
-    /** Of the actor: left to Pekko, each answer would wake a thread of the JVM's common pool. */
+    /** The actor's dispatcher. By default, each reply would wake a thread of the JVM's common pool. */
     private final Executor dispatcher;
 
     public ActorPlacement(ActorRef<PlacementActor.Command> actor, ActorSystem<?> system) {
@@ -41,7 +41,9 @@ public final class ActorPlacement implements Placement {
                         (placed, failure) -> {
                             if (placed == null) {
                                 throw new FlareException(
-                                        Fault.UNAVAILABLE, "no placement for chunk " + chunk + " was given", failure);
+                                        Fault.UNAVAILABLE,
+                                        "The placement actor did not respond for chunk " + chunk,
+                                        failure);
                             }
                             return placed.nodes();
                         },

@@ -4,10 +4,10 @@ import flare.model.NodeId;
 import java.util.Set;
 
 /**
- * Nodes that get none of a chunk's new copies.
+ * Nodes that must not receive a new copy of a chunk.
  *
- * @param holders have a copy that stays, or is under way: new ones keep away from their zones where they can
- * @param avoided are not to be used, whatever the reason, and mean nothing for their zones; may name holders too
+ * @param holders nodes that keep or are receiving a copy; new copies also avoid their zones if possible
+ * @param avoided nodes that are excluded without affecting their zones; may overlap with the holders
  */
 public record ExcludedNodes(Set<NodeId> holders, Set<NodeId> avoided) {
 

@@ -10,14 +10,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the nodes that were chosen least often so far for their weights, ties by node id. Turns would fall into step with what is barred when
- * a lost node's copies are made again, and give one node twice its share; in zones of several nodes they would mostly take the
+ * Chooses the nodes that have been chosen least often relative to their weights. Ties go to the lower node id.
+ *
+ * <p>This replaces {@link RoundRobin} where rotation would be uneven. While a lost node's copies are healed, rotation
+ * aligns with the excluded nodes and gives one node twice its share. In a zone with several nodes, it mostly picks the
  * first.
  */
 final class LeastChosen {
 
     private final PlacementMap map;
-    /** How often, divided by the weight. */
+    /** How many times each node was chosen, divided by its weight. */
     private final Map<NodeId, Double> chosen = new HashMap<>();
 
     LeastChosen(PlacementMap map) {
@@ -25,8 +27,9 @@ final class LeastChosen {
     }
 
     /**
-     * What was chosen so far counts on: else the first nodes would get most where others come and go all the time. Not where nodes have
-     * another zone or weight, which are other shares.
+     * Returns a strategy for a changed map. It keeps the counts, because otherwise the first nodes would get most
+     * copies while other nodes come and go. It resets them if a node's zone or weight changed, because that changes the
+     * shares.
      */
     LeastChosen on(PlacementMap changed) {
         LeastChosen next = new LeastChosen(changed);
@@ -39,7 +42,7 @@ final class LeastChosen {
         known.forEach(node -> next.chosen.put(node, chosen.getOrDefault(node, 0.0)));
         for (Candidate coming : changed.usable()) {
             if (!known.contains(coming.node())) {
-                // It has its turn next, and no more than the others then.
+                // A new node is chosen next, and then gets the same share as the others.
                 double least = changed.usable().stream()
                         .filter(other ->
                                 known.contains(other.node()) && other.zone().equals(coming.zone()))
@@ -72,8 +75,9 @@ final class LeastChosen {
     }
 
     /**
-     * Else one that was passed over for a while would get all copies of its zone afterwards, and be late again. Where its
-     * zone has no other to go by, that whose nodes got most does: the fewer nodes a zone has, the more each gets.
+     * Raises the count of each slow node to the lowest count in its zone. Otherwise a node that was skipped for a while
+     * would then get all copies of its zone and become slow again. If the zone has no other node, the highest such
+     * count of any zone is used, because nodes in small zones get the most copies.
      */
     private void keepLevel(Set<NodeId> late) {
         Map<Integer, Double> leastOfZone = new HashMap<>();

@@ -5,12 +5,12 @@ import flare.model.NodeId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Which nodes a chunk's copies go to: the door to the placement actor. */
+/** Chooses the data nodes for the copies of a chunk. */
 public interface Placement {
 
     /**
-     * Up to {@code copies} distinct usable nodes, distinct zones first, none of {@code barred}; fewer, even none, when
-     * the cluster has no more. Never fails for want of nodes: the caller knows its quorum.
+     * Returns up to {@code copies} distinct usable nodes that are not excluded, in distinct zones where possible. If
+     * the cluster has too few nodes, the list is shorter or empty, and the caller checks it against its quorum.
      */
     CompletionStage<List<NodeId>> place(ChunkId chunk, int copies, ExcludedNodes barred);
 }

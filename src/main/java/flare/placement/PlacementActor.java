@@ -12,8 +12,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * Answers which nodes a chunk's copies go to. Owns the turn of round-robin and this process's latest candidates; the
- * decision itself is made by the pure strategies. Before the first candidates are known it answers with no nodes.
+ * Chooses the data nodes for each chunk. An upload asks once per chunk through {@link ActorPlacement}, and then streams
+ * the bytes directly to those nodes. The actor owns the current candidates and the round-robin position, and delegates
+ * the choice to {@link RoundRobin}, {@link LeastChosen} or {@link Rendezvous}. It replies with no nodes until it has
+ * received the first candidates.
  */
 public final class PlacementActor extends AbstractBehavior<PlacementActor.Command> {
 
@@ -22,17 +24,17 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
     /** Asks for up to {@code copies} nodes; see {@link Placement#place}. */
     public record Place(ChunkId chunk, int copies, ExcludedNodes barred, ActorRef<Placed> replyTo) implements Command {}
 
-    /** The nodes and their health as now known; replaces all earlier ones. */
+    /** Replaces the set of nodes and their health. */
     public record CandidatesChanged(List<Candidate> candidates) implements Command {
         public CandidatesChanged {
             candidates = List.copyOf(candidates);
         }
     }
 
-    /** The cluster's replicated choice. */
+    /** Sets the strategy from the cluster's replicated settings. */
     public record StrategyChanged(Strategy strategy) implements Command {}
 
-    /** The answer to {@link Place}. */
+    /** The reply to {@link Place}. */
     public record Placed(List<NodeId> nodes) {}
 
     private final SlowNodeTracker pace;
@@ -48,8 +50,10 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
     }
 
     /**
-     * @param strategy used until {@link StrategyChanged} says otherwise
-     * @param pace of writes: nodes that lag get copies only where a zone, or the number of copies, needs them
+     * Creates the actor.
+     *
+     * @param strategy the strategy to use until the first {@link StrategyChanged}
+     * @param pace tracks slow writes; a lagging node gets a copy only if its zone or the number of copies requires it
      */
     public static Behavior<Command> create(Strategy strategy, SlowNodeTracker pace) {
         return Behaviors.setup(context -> new PlacementActor(context, strategy, pace));
@@ -77,7 +81,7 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
         return this;
     }
 
-    /** Not while a node lags: those after it would take its turns, beside their own. */
+    /** Returns false while a node lags, because its successors in the rotation would get its copies too. */
     private boolean turnsAreEven() {
         return map.turnsAreEven() && map.usable().stream().map(Candidate::node).noneMatch(pace::lags);
     }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The candidates, prepared once for the many chunks placed on them: usable ones in id order, zones as small numbers.
- * Unusable nodes keep their zone here, since a copy that stands on one still counts for the spread.
+ * An index of the candidates that is built once and used for many chunks: usable nodes in id order, and zones as
+ * integers. It also knows the zones of unusable nodes, because their copies still count for the spread over zones.
  */
 final class PlacementMap {
 
@@ -41,8 +41,8 @@ final class PlacementMap {
     }
 
     /**
-     * Whether nodes taken in turn get as many copies as they should: all equally many. Where some share a zone and others don't, the first of each
-     * zone is the next one for all turns that began in another.
+     * Returns true if plain rotation gives each node its share. That needs equal weights, and either one zone or one
+     * zone per node. Otherwise the first node of a zone is picked for every rotation that starts in another zone.
      */
     boolean turnsAreEven() {
         return turnsAreEven;
@@ -56,7 +56,7 @@ final class PlacementMap {
         return usableZones[position];
     }
 
-    /** Copies per zone that {@code nodes} already stand for. */
+    /** Counts the given nodes per zone. */
     int[] zoneCounts(Iterable<NodeId> nodes) {
         int[] counts = new int[zones];
         for (NodeId node : nodes) {

@@ -4,9 +4,9 @@ import flare.model.NodeId;
 import java.util.function.Predicate;
 
 /**
- * What a chunk is to be given.
+ * The input to a placement strategy.
  *
- * @param lastOfZone nodes that get one only if no other of their zone can
+ * @param lastOfZone tests whether a node may be chosen only if no other node in its zone is available
  */
 record PlacementRequest(int copies, ExcludedNodes barred, Predicate<NodeId> lastOfZone) {
 

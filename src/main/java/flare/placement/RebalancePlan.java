@@ -14,28 +14,25 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Which copies stand on the wrong node. With {@code consistent-hash} a chunk belongs where the map says; with
- * {@code round-robin} fuller nodes give to emptier ones, measured by their shares, which are in proportion to their weights.
- * Copies that share a zone are parted too, as far as the fill stays level. At most one move a chunk: where more are
- * needed, the chunk is looked at again.
+ * Decides which copies to move in a rebalance. With {@code consistent-hash}, each chunk belongs on the nodes that the
+ * hash selects. With {@code round-robin}, copies move from fuller to emptier nodes, relative to each node's weighted
+ * share. Copies that share a zone are also separated if usage stays balanced. The plan proposes at most one move per
+ * chunk, and a later pass makes further moves.
  *
- * <p>Does no I/O. It keeps the fill as moves are taken, so a walk needs one plan for each look at the nodes. Every move of
- * {@code round-robin} betters a chunk's spread over zones, or keeps it and brings two nodes nearer to each other, so that
- * the walks come to an end.
+ * <p>The plan does no I/O. It updates node usage with each move, so each snapshot of the nodes needs a new plan. Passes
+ * terminate because every {@code round-robin} move either improves a chunk's spread over zones, or keeps the spread and
+ * reduces the difference between two nodes.
  */
 public final class RebalancePlan {
 
-    /** Of a share. Two nodes that differ by more are levelled: half of what a node may be off its share in the end. */
+    /**
+     * Allowed usage difference between two nodes, as a fraction of a share: half of a node's allowed final deviation.
+     */
     private static final double TOLERANCE = 0.05;
 
-    /**
-     * One node that copies may stand on.
-     *
-     * @param bytes of its copies
-     */
+    /** A node and the total size of its copies. */
     public record Fill(Candidate candidate, long bytes) {}
 
-    /** One copy's way. */
     public record Move(ChunkRecord chunk, NodeId from, NodeId to) {}
 
     private final Strategy strategy;
@@ -44,10 +41,12 @@ public final class RebalancePlan {
     private final Map<NodeId, Long> bytes = new HashMap<>();
     private final double bytesPerWeight;
 
-    /** @param fills of all ACTIVE nodes; one that is not usable just now keeps its share, and takes nothing */
+    /**
+     * Creates a plan from all ACTIVE nodes. A node that is currently unusable keeps its share but receives no copies.
+     */
     public RebalancePlan(Strategy strategy, List<Fill> fills) {
         this.strategy = strategy;
-        // Where a chunk belongs does not depend on who is well at the moment.
+        // A chunk's target nodes must not depend on which nodes are currently healthy.
         this.home = new PlacementMap(fills.stream()
                 .map(Fill::candidate)
                 .map(node -> new Candidate(node.node(), node.zone(), node.weight(), true))
@@ -61,12 +60,12 @@ public final class RebalancePlan {
         }
     }
 
-    /** Bytes that the node should have. */
+    /** Returns the number of bytes that the node should hold. */
     public long shareBytes(NodeId node) {
         return (long) share(fill(node).candidate());
     }
 
-    /** About how many copies have to be moved: those that stand above their nodes' shares. */
+    /** Estimates how many of the copies must move, from the bytes that nodes hold above their shares. */
     public long surplusCopies(long copies) {
         double surplus = nodes.values().stream()
                 .map(Fill::candidate)
@@ -80,19 +79,19 @@ public final class RebalancePlan {
     }
 
     /**
-     * Why a walk that found no move may not have been the last; empty if all nodes can take copies.
+     * Returns the reason why a pass without moves may not be final, or empty if all nodes accept copies.
      *
-     * @param awaited nodes whose return begins another walk by itself
+     * @param awaited tests whether a node's return will trigger another pass anyway
      */
     public Optional<String> obstacle(Predicate<NodeId> awaited) {
         return home.usable().stream()
                 .map(Candidate::node)
                 .filter(node -> !isUsable(node) && !awaited.test(node))
                 .findFirst()
-                .map(node -> "node " + node + " takes no copies now");
+                .map(node -> "node " + node + " is not accepting copies");
     }
 
-    /** Empty if the chunk stands well, or stands on a node that is none of the plan's: others take care of that. */
+    /** Returns the next move for a chunk. Empty if it is well placed, or has a copy on a node outside the plan. */
     public Optional<Move> move(ChunkRecord chunk) {
         if (!nodes.keySet().containsAll(chunk.nodes())) {
             return Optional.empty();
@@ -109,11 +108,12 @@ public final class RebalancePlan {
     }
 
     /**
-     * Which copy goes where one is too many: with {@code consistent-hash} one that is away from home; with {@code round-robin}
-     * of the zone that has the most of them the one on the fullest node. The youngest where all else is equal.
+     * Chooses the copy to remove from an over-replicated chunk. With {@code consistent-hash}, that is a copy outside
+     * the target nodes. With {@code round-robin}, it is the copy on the fullest node of the zone with the most copies.
+     * Ties go to the newest copy.
      *
-     * @param copies of the chunk, on the plan's nodes, oldest first
-     * @param wanted how many are to stay in the end
+     * @param copies the chunk's copies on nodes of this plan, oldest first
+     * @param wanted the number of copies to keep
      */
     public NodeId spare(ChunkRecord chunk, List<NodeId> copies, int wanted) {
         Comparator<NodeId> mostSpare = switch (strategy) {
@@ -144,7 +144,7 @@ public final class RebalancePlan {
                 missing.add(node);
             }
         }
-        // Within a zone first: then the zones' spread is never worse on the way than it was.
+        // Prefer moves within a zone, so that the spread over zones never gets worse in between.
         return missing.stream()
                 .flatMap(to -> away.stream().map(from -> new Move(chunk, from, to)))
                 .min(Comparator.<Move, Boolean>comparing(move -> !inOneZone(move))
@@ -165,12 +165,12 @@ public final class RebalancePlan {
                         .thenComparing(Move::from, Comparator.reverseOrder()));
     }
 
-    /** What betters the spread need not level the fill, but may not take from a node to one that is fuller already. */
+    /** Accepts a move that balances usage, or that improves the zone spread without targeting a fuller node. */
     private boolean isDue(Move move, int relief) {
         return relief > 0 ? slope(move) >= -TOLERANCE : relief == 0 && levels(move);
     }
 
-    /** Copies that the one zone had more than the other will have: above 0 the spread gets better, below it worse. */
+    /** Returns how a move changes the spread over zones: positive is better, and negative is worse. */
     private int relief(Move move, Map<String, Integer> zones) {
         return inOneZone(move)
                 ? 0
@@ -178,20 +178,20 @@ public final class RebalancePlan {
     }
 
     /**
-     * Whether the one is fuller than the other by more than the tolerance, and is not emptier than it afterwards. They are
-     * compared with each other and not with their shares, which zones may put out of reach.
+     * Returns true if the source is fuller than the target by more than the tolerance, and is not emptier after the
+     * move. Nodes are compared with each other, because zone constraints may make their shares unreachable.
      */
     private boolean levels(Move move) {
         long length = move.chunk().length();
         return slope(move) > TOLERANCE && fullness(move.from(), -length) >= fullness(move.to(), length);
     }
 
-    /** By how much the one is fuller than the other. */
+    /** Returns how much fuller the source is than the target. */
     private double slope(Move move) {
         return fullness(move.from(), 0) - fullness(move.to(), 0);
     }
 
-    /** Bytes, and some more, as a part of the node's share. */
+    /** Returns the node's bytes plus an adjustment, as a fraction of its share. */
     private double fullness(NodeId node, long more) {
         return (bytes.getOrDefault(node, 0L) + more) / share(fill(node).candidate());
     }
@@ -215,7 +215,7 @@ public final class RebalancePlan {
     private Fill fill(NodeId node) {
         Fill fill = nodes.get(node);
         if (fill == null) {
-            throw new IllegalArgumentException("node " + node + " is none of the plan's");
+            throw new IllegalArgumentException("Node " + node + " is not part of the rebalance plan");
         }
         return fill;
     }

@@ -5,9 +5,9 @@ import flare.model.NodeId;
 import java.util.List;
 
 /**
- * Weighted rendezvous hashing: every node draws a number from (chunk, node), and the highest draws win. Pure and the same
- * on every machine. A node that comes takes its share and leaves all else in place; one that goes gives up only what it
- * had; a node's share is in proportion to its weight.
+ * Weighted rendezvous hashing: each node gets a score from a hash of chunk and node, and the highest scores win. The
+ * result is the same on every machine. Adding or removing a node moves only that node's share of the copies, which is
+ * proportional to its weight.
  */
 final class Rendezvous {
 
@@ -24,18 +24,20 @@ final class Rendezvous {
         return ZoneSpread.choose(map, preference, wanted);
     }
 
-    /** Of draws -weight / ln(u), with u uniform in (0, 1), the highest falls to each node in proportion to its weight. */
+    /**
+     * Returns -weight / ln(u) for a uniform u in (0, 1), so that a node's chance to win is proportional to its weight.
+     */
     static double score(ChunkId chunk, Candidate candidate) {
         long hash = mix(chunk.blob().session());
         hash = mix(hash ^ chunk.blob().counter());
         hash = mix(hash ^ chunk.ordinal());
         hash = mix(hash ^ candidate.node().value());
         double uniform = ((hash >>> 11) + 0.5) * UNIT;
-        // StrictMath: the same bits on every machine, or two API nodes would disagree about a chunk's home.
+        // StrictMath gives identical results on every machine, so that all API nodes agree on a chunk's nodes.
         return -candidate.weight() / StrictMath.log(uniform);
     }
 
-    /** SplitMix64's finaliser, with its increment so that 0 does not map to 0. */
+    /** The SplitMix64 finalizer, including its increment so that 0 does not map to 0. */
     private static long mix(long value) {
         long z = value + 0x9E3779B97F4A7C15L;
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;

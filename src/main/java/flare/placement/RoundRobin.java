@@ -4,8 +4,8 @@ import flare.model.NodeId;
 import java.util.List;
 
 /**
- * Takes the usable nodes in turn, by node id: the {@code turn}-th chunk begins at the {@code turn}-th node and its other
- * copies go to the next ones. Pure. For maps in which {@link PlacementMap#turnsAreEven}.
+ * Rotates through the usable nodes in id order: chunk n starts at node n, and its other copies go to the following
+ * nodes. Use it only if {@link PlacementMap#turnsAreEven} is true.
  */
 final class RoundRobin {
 

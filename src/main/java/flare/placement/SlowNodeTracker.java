@@ -9,17 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which data nodes keep up with their siblings, as this process's own transfers show it: each says of its node whether it
- * was late. A node that was late in half of its last ones lags, and is passed over wherever others can do the work, but for
- * a trial now and then, which become rarer while they fail. Thread-safe.
+ * Detects slow data nodes from this process's own transfers. A node lags if half of its recent transfers were slow. A
+ * lagging node is skipped if others can do the work, except for trial transfers with exponential backoff. Thread-safe.
  *
- * <p>Health says whether a node answers at all; a node behind a bad line answers each probe, and holds up every client.
+ * <p>Health checks cannot detect this: a node behind a bad link responds to every probe, but delays every client.
  */
 public final class SlowNodeTracker {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlowNodeTracker.class);
 
-    /** As many as an {@code int} remembers in one of its bytes. */
+    /** Number of recent transfers that are remembered, one bit each. */
     private static final int WINDOW = 8;
 
     private static final int LATE_ONES = WINDOW / 2;
@@ -31,8 +30,10 @@ public final class SlowNodeTracker {
     private final Map<NodeId, Track> tracks = new ConcurrentHashMap<>();
 
     /**
-     * @param transfers what they are, for people: "reads"
-     * @param nanos a monotonic clock, as {@link System#nanoTime}
+     * Creates a tracker.
+     *
+     * @param transfers the kind of transfer for log messages, such as "reads"
+     * @param nanos a monotonic clock, such as {@link System#nanoTime}
      */
     public SlowNodeTracker(String transfers, LongSupplier nanos) {
         this.transfers = transfers;
@@ -45,7 +46,7 @@ public final class SlowNodeTracker {
 
     private final class Track {
         private final NodeId node;
-        /** The last transfers, the latest in the lowest bit; set for those that were late. */
+        /** One bit per recent transfer, set if it was slow. The lowest bit is the most recent. */
         private volatile int late;
 
         private volatile boolean lags;
@@ -62,8 +63,8 @@ public final class SlowNodeTracker {
             if (lagsNow != lags) {
                 LOG.info(
                         lagsNow
-                                ? "Node {} lags in {}: it is passed over where other nodes can serve"
-                                : "Node {} keeps up in {} again",
+                                ? "Node {} is slow for {} and is skipped while other nodes are available"
+                                : "Node {} is no longer slow for {}",
                         node,
                         transfers);
             }
@@ -88,7 +89,7 @@ public final class SlowNodeTracker {
         }
     }
 
-    /** A transfer with the node ended, or was found to be late before it did. */
+    /** Records a transfer that has ended, or that was found to be slow before it ended. */
     public void transferred(NodeId node, boolean late) {
         Track track = tracks.get(node);
         if (track == null) {
@@ -107,16 +108,13 @@ public final class SlowNodeTracker {
         return track != null && track.lags;
     }
 
-    /**
-     * Whether a transfer should rather go elsewhere. No for a node that lags while a trial is due; to ask does not use it up,
-     * for who asks may choose another node.
-     */
+    /** Returns true if the node lags and no trial is due. Does not use up the trial, unlike {@link #beginsTrial}. */
     public boolean passesOver(NodeId node) {
         Track track = tracks.get(node);
         return track != null && track.lags && !track.isTrialDue();
     }
 
-    /** A transfer with the node begins. Whether that is the trial of one that lags: the next is due after a pause. */
+    /** Records the start of a transfer. Returns true if it is a lagging node's trial, and schedules the next trial. */
     public boolean beginsTrial(NodeId node) {
         Track track = tracks.get(node);
         return track != null && track.lags && track.takeTrial();

@@ -5,15 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Picks distinct nodes by preference, spread over zones: each next copy goes to a zone with the fewest copies so far.
- * Copies that are there already count for their zones, so that one made by repair avoids these. Does no I/O;
- * O(copies x nodes), no sort.
+ * Picks distinct nodes by preference and spreads them over zones: each copy goes to a zone with the fewest copies so
+ * far. Existing copies count too, so that healing avoids their zones. Runs in O(copies x nodes).
  */
 final class ZoneSpread {
 
     private ZoneSpread() {}
 
-    /** @param preference of each of {@code map.usable()}, higher first */
+    /** Chooses the nodes. {@code preference} has a value for each of {@code map.usable()}, and higher is better. */
     static List<NodeId> choose(PlacementMap map, double[] preference, PlacementRequest wanted) {
         List<Candidate> usable = map.usable();
         int[] zoneCounts = map.zoneCounts(wanted.barred().holders());

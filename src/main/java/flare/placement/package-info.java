@@ -1,4 +1,4 @@
-/** Which nodes a chunk goes to: the placement actor and its pure strategies. */
+/** Chooses the data nodes for chunks: the placement actor, its strategies, and rebalance planning. */
 @NullMarked
 package flare.placement;
 

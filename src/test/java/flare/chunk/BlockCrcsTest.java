@@ -34,7 +34,7 @@ class BlockCrcsTest {
     }
 
     @Test
-    void combinesTheChecksumsOfPartsIntoThatOfTheWhole() {
+    void combinesChecksumsOfParts() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 2_000; i++) {
@@ -49,7 +49,7 @@ class BlockCrcsTest {
 
     @Test
     void combinesLengthsPastFourGibibytes() {
-        // Zero bytes fed in pieces: combining is associative, so the long way and the short way must meet.
+        // Combining is associative, so doubling and appending 1 MiB at a time must give the same result.
         int million = crc(new byte[1 << 20], 0, 1 << 20);
         int gibibytes = million;
         long length = 1 << 20;
@@ -77,14 +77,14 @@ class BlockCrcsTest {
     }
 
     @Test
-    void refusesToFoldATableOfAnotherLength() {
+    void rejectsTableOfWrongLength() {
         BlockCrcs table = new BlockCrcs(new int[] {1, 2});
         assertThatThrownBy(() -> table.fold(65_536)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> table.fold(131_073)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void survivesItsHeader() {
+    void roundTripsThroughBase64() {
         BlockCrcs table = new BlockCrcs(new int[] {0, -1, Integer.MIN_VALUE, 0x01020304});
         assertThat(BlockCrcs.fromBase64(table.toBase64())).isEqualTo(table).hasSameHashCodeAs(table);
         assertThat(new BlockCrcs(new int[] {0x01020304}).toBase64()).isEqualTo("AQIDBA==");
@@ -93,7 +93,7 @@ class BlockCrcsTest {
     }
 
     @Test
-    void runningChecksumIsThatOfTheBytesHoweverTheyLie() {
+    void runningChecksumDoesNotDependOnBufferLayout() {
         byte[] bytes = randomBytes(new Random(7), 100_000);
         ByteString rope = ByteString.fromArray(bytes, 0, 100)
                 .concat(ByteString.fromArray(bytes, 100, 60_000))

@@ -35,7 +35,7 @@ class BlockVerifierTest {
 
     private record Run(byte[] released, boolean failed) {}
 
-    /** Sends the blocks that the range touches of {@code sent}, checked against the table of {@code recorded}. */
+    /** Verifies the blocks of {@code sent} that the range overlaps against the checksums of {@code recorded}. */
     private static Run verify(byte[] recorded, byte[] sent, ByteRange wanted, List<Integer> cuts) throws Exception {
         BlockVerifier verifier = BlockVerifier.of(
                 BlockCrcsTest.table(recorded),
@@ -76,7 +76,7 @@ class BlockVerifierTest {
     }
 
     @Test
-    void givesAnyRangeOutOfAnyCut() throws Exception {
+    void emitsAnyRangeForAnyBufferBoundaries() throws Exception {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 300; i++) {
@@ -91,7 +91,7 @@ class BlockVerifierTest {
     }
 
     @Test
-    void releasesNoByteOfAWrongBlock() throws Exception {
+    void emitsNoByteOfCorruptBlock() throws Exception {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 300; i++) {
@@ -122,7 +122,7 @@ class BlockVerifierTest {
     }
 
     @Test
-    void refusesATableThatIsNotTheRecordsBeforeAnyByte() {
+    void rejectsTableThatDiffersFromRecordBeforeAnyByte() {
         byte[] chunk = BlockCrcsTest.randomBytes(new Random(4), 200_000);
         int crc = BlockCrcsTest.crc(chunk, 0, chunk.length);
         BlockCrcs table = BlockCrcsTest.table(chunk);

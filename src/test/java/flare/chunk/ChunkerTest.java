@@ -73,7 +73,7 @@ class ChunkerTest {
     }
 
     @Test
-    void anyCutOfTheBodyGivesTheSameChunks() {
+    void chunksDoNotDependOnBufferBoundaries() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int i = 0; i < 150; i++) {
@@ -101,10 +101,10 @@ class ChunkerTest {
     }
 
     @Test
-    void aBodyWithinTheHeldBytesIsKnownToEndWithItsOnlyChunk() {
+    void bodyWithinHoldSizeIsEmittedAsFinalChunk() {
         for (int length : new int[] {1, 99, 100, 101}) {
             List<Chunk> chunks = get(Source.single(ByteString.fromArray(new byte[length]))
-                    // The end comes later than the bytes.
+                    // Delay the end of the stream.
                     .concat(Source.completionStage(CompletableFuture.supplyAsync(
                             ByteString::emptyByteString, CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS))))
                     .via(new Chunker(100, 100))
@@ -196,7 +196,7 @@ class ChunkerTest {
     }
 
     @Test
-    void takesNoMoreFromTheBodyThanAPieceOrTwoWhileTheChunkWaits() {
+    void buffersAtMostTwoPiecesUnderBackpressure() {
         for (int pieceBytes : new int[] {1_000, 8_192, 262_144}) {
             AtomicLong taken = new AtomicLong();
             CompletableFuture<Done> hold = new CompletableFuture<>();
@@ -219,7 +219,7 @@ class ChunkerTest {
     }
 
     @Test
-    void bytesSentOneByOneAreGathered() {
+    void coalescesSingleBytes() {
         PieceBuffer buffer = new PieceBuffer();
         for (int i = 0; i < 100_000; i++) {
             buffer.add(ByteString.fromArray(new byte[] {(byte) i}));
@@ -236,7 +236,7 @@ class ChunkerTest {
     }
 
     @Test
-    void passesASlowBodyOnBeforeAPieceIsFull() {
+    void flushesSlowBodyBeforePieceIsFull() {
         Source<ByteString, ?> slow = Source.single(ByteString.fromArray(new byte[Chunker.PIECE_BYTES]))
                 .concat(Source.single(ByteString.fromString("slow")))
                 .concat(Source.never());

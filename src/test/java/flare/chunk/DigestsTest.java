@@ -51,7 +51,7 @@ class DigestsTest {
     }
 
     @Test
-    void tellsLengthAndMd5OfWhatPassed() throws Exception {
+    void reportsLengthAndMd5() throws Exception {
         byte[] bytes = BlockCrcsTest.randomBytes(new Random(1), 300_001);
         ByteString body = ByteString.fromArray(bytes);
         Source<ByteString, ?> pieces = Source.from(java.util.List.of(
@@ -65,13 +65,13 @@ class DigestsTest {
     }
 
     @Test
-    void makesNoMd5UnlessWanted() throws Exception {
+    void computesMd5OnlyOnRequest() throws Exception {
         var running = run(Source.empty(), new Digests(false, Optional.empty(), 10));
         assertThat(((Digests.Summary) outcome(running.first())).md5()).isEmpty();
     }
 
     @Test
-    void refusesABodyOfAnotherLengthThanAnnounced() throws Exception {
+    void rejectsBodyThatDiffersFromDeclaredLength() throws Exception {
         for (int length : new int[] {0, 9, 11}) {
             Source<ByteString, ?> body =
                     Source.repeat(ByteString.fromString("x")).take(length);
@@ -82,7 +82,7 @@ class DigestsTest {
     }
 
     @Test
-    void refusesABodyPastTheLimit() throws Exception {
+    void rejectsBodyAboveLimit() throws Exception {
         Source<ByteString, ?> body = Source.repeat(ByteString.fromString("x"));
         var running = run(body, new Digests(false, Optional.empty(), 10));
         assertThat(outcome(running.first())).isEqualTo(Fault.ENTITY_TOO_LARGE);
@@ -90,7 +90,7 @@ class DigestsTest {
     }
 
     @Test
-    void aBodyThatBreaksOffIsIncompleteUnlessItSaysOtherwise() throws Exception {
+    void interruptedBodyIsIncompleteUnlessItHasItsOwnFault() throws Exception {
         var broken = run(Source.failed(new IllegalStateException("reset")), new Digests(false, Optional.empty(), 10));
         assertThat(outcome(broken.first())).isEqualTo(Fault.INCOMPLETE_BODY);
         assertThat(outcome(broken.second())).isEqualTo(Fault.INCOMPLETE_BODY);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What the session is told of a blob, on every way an upload can end (I7). */
+/** Tests whether a blob is settled or abandoned, for every way in which an upload can end (I7). */
 class BlobOutcomesTest {
 
     private static final byte[] BYTES = randomBytes(1, 2 * CHUNK_BYTES + 99_999);
@@ -54,7 +54,7 @@ class BlobOutcomesTest {
     }
 
     @Test
-    void abortedAtAnyFractionAnUploadLeavesNoObjectAndReportsItsCopies() {
+    void uploadAbortedAtAnyPointLeavesNoObjectAndReportsItsCopies() {
         byte[] bytes = randomBytes(3, 4 * CHUNK_BYTES);
         for (int copies : new int[] {1, 3}) {
             for (int percent = 0; percent < 100; percent += 9) {
@@ -70,7 +70,7 @@ class BlobOutcomesTest {
                         assertThat(fault(flare.service.put(request(known ? bytes.length : -1), part)))
                                 .isEqualTo(Fault.INCOMPLETE_BODY);
                         flare.assertAbandoned();
-                        // Their streams are told as the client is, and may hear of it later.
+                        // The copies' streams may be notified of the failure later than the client.
                         await().untilAsserted(() -> assertThat(flare.nodes)
                                 .allSatisfy(
                                         node -> assertThat(node.putsOpen.get()).isZero()));
@@ -81,7 +81,7 @@ class BlobOutcomesTest {
     }
 
     @Test
-    void aConditionLostInTheLogAbandonsTheBlob() {
+    void preconditionFailureAtCommitAbandonsBlob() {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             CompletableFuture<ByteString> lastPiece = new CompletableFuture<>();
             PutRequest request = new PutRequest(
@@ -102,7 +102,7 @@ class BlobOutcomesTest {
     }
 
     @Test
-    void anUnansweredCommitIsUnavailableAndTheBlobStaysInFlightUntilTheAnswer() {
+    void commitTimeoutKeepsBlobInFlightUntilResultArrives() {
         for (boolean accepted : new boolean[] {true, false}) {
             try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
                 flare.metadata.gate = new CompletableFuture<>();
@@ -125,7 +125,7 @@ class BlobOutcomesTest {
     }
 
     @Test
-    void theBlobIsNeverCalledAbandonedWhenTheSessionEndedBeforeTheAnswer() {
+    void doesNotAbandonBlobIfSessionEndsBeforeCommitResult() {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             flare.metadata.gate =
                     CompletableFuture.failedFuture(new FlareException(Fault.UNAVAILABLE, "session ended"));
@@ -135,7 +135,7 @@ class BlobOutcomesTest {
     }
 
     @Test
-    void theBlobIsAbandonedWhenTheCommandCanNotEvenBeSubmitted() {
+    void abandonsBlobIfCommandCannotBeSubmitted() {
         for (RuntimeException thrown : List.of(
                 new NullPointerException("a bug"), new FlareException(Fault.SLOW_DOWN, "no room for another"))) {
             for (boolean bucketKnown : new boolean[] {true, false}) {
@@ -154,7 +154,7 @@ class BlobOutcomesTest {
     }
 
     @Test
-    void theBlobIsAbandonedWhenItsBucketCanNotBeLookedUp() {
+    void abandonsBlobIfBucketLookupFails() {
         for (RuntimeException failure :
                 List.of(new IllegalStateException("a bug"), new FlareException(Fault.UNAVAILABLE, "no leader"))) {
             try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
@@ -180,7 +180,7 @@ class BlobOutcomesTest {
     }
 
     @Test
-    void copiesThatACommittedUploadWentWithoutAreReportedOnceTheyAreKnown() {
+    void reportsUnusedCopiesOnceTheirNodesRespond() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             CompletableFuture<Void> late = new CompletableFuture<>();
             flare.node(2).durable = late;
@@ -208,7 +208,7 @@ class BlobOutcomesTest {
     }
 
     @Test
-    void copiesWhoseOutcomeIsNeverHeardAreReportedAfterTheLimit() {
+    void reportsCopiesWithoutResponseAfterTimeout() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             flare.node(1).neverAcknowledges = true;
             flare.put(randomBytes(4, CHUNK_BYTES / 2));
@@ -219,7 +219,7 @@ class BlobOutcomesTest {
     }
 
     @Test
-    void aCommittedUploadWithAllItsCopiesReportsNothing() {
+    void reportsNothingIfAllCopiesAreCommitted() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             flare.put(BYTES);
             assertThat(flare.metadata.settled).hasSize(1);

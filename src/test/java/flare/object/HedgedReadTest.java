@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Reads past a copy that is slow: long before it counts as stalled (400 ms here), and not more often than is granted. */
+/** Tests that hedged reads bypass a slow copy well before the stall timeout (400 ms here), within the rate limit. */
 class HedgedReadTest extends ReadFixture {
 
     private static final byte[] CHUNK = randomBytes(1, CHUNK_BYTES);
@@ -28,7 +28,7 @@ class HedgedReadTest extends ReadFixture {
     }
 
     @Test
-    void aCopyThatIsSlowToOpenIsPassedAndItsNodeIsAskedLastFromThenOn() {
+    void bypassesCopyThatIsSlowToOpenAndTriesItsNodeLast() {
         ObjectFixture flare = stored(3, 3, CHUNK);
         flare.node(1).neverOpens = true;
         assertReads(flare, 60, CHUNK);
@@ -38,7 +38,7 @@ class HedgedReadTest extends ReadFixture {
     }
 
     @Test
-    void aCopyThatStopsInTheMiddleIsGivenUpForOneThatOpensBesideIt() {
+    void switchesToHedgedCopyWhenCopyStallsMidway() {
         ObjectFixture flare = stored(2, 2, CHUNK);
         flare.node(1).stallReadAt = 100_000;
         assertReads(flare, 8, CHUNK);
@@ -47,7 +47,7 @@ class HedgedReadTest extends ReadFixture {
     }
 
     @Test
-    void aCopyOpenedBesideOneThatGoesOnIsGivenBack() {
+    void releasesHedgedCopyIfOriginalContinues() {
         ObjectFixture flare = stored(2, 2, CHUNK);
         flare.node(1).openPause = Duration.ofMillis(120);
         flare.node(2).openPause = Duration.ofMillis(120);
@@ -56,7 +56,7 @@ class HedgedReadTest extends ReadFixture {
     }
 
     @Test
-    void noMoreAreAskedThanAreGranted() {
+    void limitsTheRateOfHedgedRequests() {
         ObjectFixture flare = stored(2, 2, CHUNK);
         flare.node(1).openPause = Duration.ofMillis(70);
         flare.node(2).openPause = Duration.ofMillis(70);
@@ -65,7 +65,7 @@ class HedgedReadTest extends ReadFixture {
     }
 
     @Test
-    void whereTheOneAskedInItsPlaceFailsTheThirdIsAskedAtOnce() {
+    void triesThirdCopyImmediatelyIfHedgedCopyFails() {
         ObjectFixture flare = stored(3, 3, CHUNK);
         flare.node(1).neverOpens = true;
         flare.node(2).copies.clear();
@@ -75,7 +75,7 @@ class HedgedReadTest extends ReadFixture {
     }
 
     @Test
-    void damageInTheFasterCopyIsPassedToo() {
+    void failsOverIfFasterCopyIsCorrupt() {
         ObjectFixture flare = stored(3, 3, CHUNK);
         flare.node(1).stallReadAt = 100_000;
         flare.node(2).copies.keySet().forEach(chunk -> flare.node(2).flip(chunk, 5));
@@ -83,7 +83,7 @@ class HedgedReadTest extends ReadFixture {
     }
 
     @Test
-    void aNodeThatAcknowledgesLongAfterItsSiblingsLagsInWrites() {
+    void marksNodeWithLateAcknowledgmentsAsSlowForWrites() {
         ObjectFixture flare = empty(3, 3, ObjectFixture.settings(Etag.MD5));
         for (int i = 0; i < 4; i++) {
             CompletableFuture<Void> durable = new CompletableFuture<>();
@@ -97,7 +97,7 @@ class HedgedReadTest extends ReadFixture {
     }
 
     @Test
-    void aWriteToANodeThatLagsIsItsTrial() {
+    void writeToSlowNodeCountsAsItsTrial() {
         ObjectFixture flare = empty(3, 3, ObjectFixture.settings(Etag.MD5));
         NodeId late = new NodeId(2);
         for (int i = 0; i < 8; i++) {

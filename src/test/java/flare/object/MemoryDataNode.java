@@ -28,7 +28,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** A data node in memory whose faults are set by the test. Offsets of -1 mean: never. */
+/** An in-memory data node with injectable faults. An offset of -1 disables a fault. */
 public final class MemoryDataNode implements DataNode {
 
     private static final int READ_PIECE_BYTES = 48 * 1024 + 5;
@@ -48,7 +48,7 @@ public final class MemoryDataNode implements DataNode {
     /** A copy is acknowledged when this completes. */
     volatile CompletableFuture<Void> durable = CompletableFuture.completedFuture(null);
 
-    /** Computes the receipt and keeps nothing. */
+    /** If true, the node computes the receipt but discards the data. */
     volatile boolean forgets;
 
     final AtomicLong forgottenBytes = new AtomicLong();
@@ -62,10 +62,10 @@ public final class MemoryDataNode implements DataNode {
     volatile long endReadAt = -1;
     volatile long flipOnTheWireAt = -1;
     public volatile boolean neverOpens;
-    /** Reads that are refused as BUSY before the next is not. */
+    /** Number of upcoming reads to reject as BUSY. */
     final AtomicInteger busyReads = new AtomicInteger();
 
-    /** As packs do, and nodes over HTTP whose answer comes in one piece. */
+    /** If true, reads return buffered content, as packs and single-buffer HTTP responses do. */
     volatile boolean givesAtHand;
 
     volatile Duration openPause = Duration.ZERO;
@@ -121,7 +121,7 @@ public final class MemoryDataNode implements DataNode {
         return arriving.toMat(
                         Sink.fold(ByteString.emptyByteString(), (before, bytes) -> {
                             ByteString all = before.concat(bytes);
-                            // As over HTTP: the copy is whole with its last byte, before its sender says so.
+                            // As over HTTP, the copy is complete at its last byte, before the stream ends.
                             if (all.size() == length) {
                                 whole.complete(all);
                             }
@@ -271,7 +271,7 @@ public final class MemoryDataNode implements DataNode {
         return (int) crc.getValue();
     }
 
-    /** What the node computed when it stored the copy; {@link #flip} after that makes it a lie, as on a disk. */
+    /** Returns the block checksums from the time of the write. They do not reflect a later {@link #flip}. */
     private BlockCrcs table(byte[] copy) {
         int[] crcs = new int[BlockCrcs.blocks(copy.length)];
         for (int block = 0; block < crcs.length; block++) {

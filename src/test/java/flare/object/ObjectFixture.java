@@ -58,7 +58,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
 
-/** The object service over nodes in memory and metadata in memory. */
+/** An object service with in-memory data nodes and in-memory metadata. */
 public final class ObjectFixture implements AutoCloseable {
 
     public static final int CHUNK_BYTES = 256 * 1024;
@@ -70,11 +70,11 @@ public final class ObjectFixture implements AutoCloseable {
     final ActorSystem system;
     public final List<MemoryDataNode> nodes = new ArrayList<>();
     final Set<NodeId> unusable = java.util.concurrent.ConcurrentHashMap.newKeySet();
-    /** Those that were taken out of the cluster. */
+    /** Nodes that were removed from the cluster. */
     private final Set<NodeId> removed = java.util.concurrent.ConcurrentHashMap.newKeySet();
-    /** Those that probes find not to answer. */
+    /** Nodes that health probes report as unresponsive. */
     final Set<NodeId> silent = java.util.concurrent.ConcurrentHashMap.newKeySet();
-    /** Those that count as being in this process. */
+    /** Nodes that count as running in this process. */
     final Set<NodeId> local = java.util.concurrent.ConcurrentHashMap.newKeySet();
 
     final SlowNodeTracker readPace = new SlowNodeTracker("reads", System::nanoTime);
@@ -83,7 +83,7 @@ public final class ObjectFixture implements AutoCloseable {
     final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     public final ObjectService service;
     public final ObjectEnvironment environment;
-    /** All usable nodes in turn, whatever their zones. */
+    /** By default, rotates through all usable nodes and ignores zones. */
     volatile Placement placement = this::placeInTurn;
 
     private final AtomicInteger turn = new AtomicInteger();
@@ -177,7 +177,7 @@ public final class ObjectFixture implements AutoCloseable {
 
     public record Dropped(ChunkId chunk, NodeId node) {}
 
-    /** What was said to be damaged. */
+    /** Returns the copies that were dropped as damaged. */
     public List<Dropped> dropped() {
         return metadata.commands(Command.DropCopy.class).stream()
                 .map(drop -> new Dropped(drop.chunk(), drop.node()))
@@ -207,12 +207,12 @@ public final class ObjectFixture implements AutoCloseable {
         }
     }
 
-    /** Nothing is read from it or written to it any more. */
+    /** Marks a node as lost, so that it is no longer read or written. */
     void lose(NodeId node) {
         removed.add(node);
     }
 
-    /** Refused where it has copies that count. */
+    /** Removes a node. Fails if it still has live copies. */
     void remove(NodeId node) {
         await(metadata.submit(new Command.SetNodeState(node, NodeState.REMOVED)));
         removed.add(node);
@@ -222,7 +222,6 @@ public final class ObjectFixture implements AutoCloseable {
         return nodes.get(number - 1);
     }
 
-    /** The nodes that hold a copy of the chunk. */
     List<MemoryDataNode> holders(ChunkId chunk) {
         return nodes.stream().filter(node -> node.copies.containsKey(chunk)).toList();
     }
@@ -233,7 +232,7 @@ public final class ObjectFixture implements AutoCloseable {
         return bytes;
     }
 
-    /** In pieces of a size that fits nothing. */
+    /** Returns a body whose buffers align with neither blocks nor chunks. */
     public static Source<ByteString, ?> body(byte[] bytes) {
         return body(bytes, 10_007);
     }
@@ -274,7 +273,7 @@ public final class ObjectFixture implements AutoCloseable {
         return open.bytes().runWith(Sink.fold(ByteString.emptyByteString(), ByteString::concat), system);
     }
 
-    /** The result; a failure as itself, without the wrapping. */
+    /** Waits for the result, and rethrows a failure unwrapped. */
     public static <T> T await(CompletionStage<T> stage) {
         try {
             return stage.toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
@@ -296,7 +295,7 @@ public final class ObjectFixture implements AutoCloseable {
         return fault(service.put(request(bytes.length), body(bytes)));
     }
 
-    /** No command was submitted, and the blob is reported with every copy that was begun, after the last has ended. */
+    /** Asserts that nothing was committed, and that the blob was abandoned with all started copies after they ended. */
     void assertAbandoned() {
         Awaitility.await().untilAsserted(() -> assertThat(metadata.inFlight()).isEmpty());
         assertThat(metadata.commands(Command.PutObject.class)).isEmpty();

@@ -37,11 +37,11 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
-/** What a read holds until it ends, how far ahead it opens chunks, and of which copies. */
+/** Tests the resources that a read holds, its read-ahead, and its choice of copies. */
 class OpenReadsTest extends ReadFixture {
 
     @Test
-    void downloadsWithoutRoomAreAskedToSlowDownButSmallAndLaterOnesAreNot() {
+    void rejectsLargeDownloadsWithoutMemoryButAdmitsSmallAndLaterOnes() {
         ObjectFixture flare = stored(1, 1);
         BucketId id = await(flare.metadata.read(new Query.FindBucket(BUCKET))).orElseThrow();
         BucketInfo bucket = new BucketInfo(id, BUCKET, "", Instant.EPOCH, BucketInfo.Versioning.UNVERSIONED, Map.of());
@@ -53,7 +53,7 @@ class OpenReadsTest extends ReadFixture {
             assertThat(running).hasSizeLessThan(ObjectFixture.DOWNLOAD_MEBIBYTES);
             refusal = catchThrowableOfType(
                     FlareException.class,
-                    // As for each request whose bucket was looked up to authorise it.
+                    // Like a request whose bucket was already looked up for authorization.
                     () -> running.add(await(flare.service.get(object, info -> Optional.empty()))
                             .bytes()
                             .mapAsync(1, piece -> wanted.thenApply(begin -> begin + piece.size()))
@@ -67,7 +67,7 @@ class OpenReadsTest extends ReadFixture {
     }
 
     @Test
-    void refusalsOfTheRangeFunctionPassAndHoldNothing() {
+    void errorFromRangeFunctionPropagatesAndReleasesResources() {
         ObjectFixture flare = stored(1, 1);
         assertThat(fault(flare.service.get(BUCKET, KEY, info -> {
                     throw new FlareException(Fault.NOT_MODIFIED, "same");
@@ -78,7 +78,7 @@ class OpenReadsTest extends ReadFixture {
     }
 
     @Test
-    void aCancelledOrForgottenReadGivesUpItsPinAndWhatItOpenedAhead() {
+    void canceledOrUnstartedReadReleasesPinAndReadAhead() {
         ObjectFixture flare = stored(2, 1);
         await(flare.open(Optional.empty()).bytes().runWith(Sink.head(), flare.system));
         assertNothingHeld(flare);
@@ -91,7 +91,7 @@ class OpenReadsTest extends ReadFixture {
     }
 
     @Test
-    void aReadSeesOneVersionWhateverIsWrittenMeanwhile() {
+    void readSeesOneVersionDespiteConcurrentWrites() {
         ObjectFixture flare = stored(1, 1);
         ObjectRead read = flare.open(Optional.empty());
         flare.put(randomBytes(9, BYTES.length));
@@ -99,7 +99,7 @@ class OpenReadsTest extends ReadFixture {
     }
 
     @Test
-    void opensAheadNoMoreThanTheSettingSays() {
+    void limitsReadAheadToTheSetting() {
         ObjectFixture flare = stored(1, 1, randomBytes(2, 8 * CHUNK_BYTES));
         UniqueKillSwitch stuck = takeOnePiece(flare);
         await().until(() -> flare.node(1).readsBegun.get() >= 2);
@@ -109,7 +109,7 @@ class OpenReadsTest extends ReadFixture {
     }
 
     @Test
-    void withNoReadAheadNoChunkIsOpenedBeforeItIsRead() {
+    void opensChunksOnDemandWithoutReadAhead() {
         byte[] bytes = randomBytes(2, 5 * CHUNK_BYTES + 1);
         ObjectFixture flare = empty(1, 1, ObjectFixture.withReadAhead(0));
         flare.put(bytes);
@@ -123,7 +123,7 @@ class OpenReadsTest extends ReadFixture {
         stuck.shutdown();
     }
 
-    /** A client that never wants a second one. */
+    /** Starts a client that reads one buffer and then stalls. */
     private static UniqueKillSwitch takeOnePiece(ObjectFixture flare) {
         return flare.open(Optional.empty())
                 .bytes()
@@ -134,7 +134,7 @@ class OpenReadsTest extends ReadFixture {
     }
 
     @Test
-    void readsInTheOrderOfWritingAreSpreadOverTheNodes() {
+    void spreadsReadsInWriteOrderOverTheNodes() {
         byte[] bytes = randomBytes(2, 24 * CHUNK_BYTES);
         ObjectFixture flare = stored(3, 3, bytes);
         assertThat(flare.get()).isEqualTo(bytes);
@@ -143,7 +143,7 @@ class OpenReadsTest extends ReadFixture {
     }
 
     @Test
-    void theCopyInThisProcessIsReadAndTheOthersOnlyWhenItFails() {
+    void prefersLocalCopyUnlessItFails() {
         ObjectFixture flare = stored(3, 3);
         flare.local.add(new NodeId(2));
         assertReads(flare, 4, BYTES);

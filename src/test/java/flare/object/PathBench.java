@@ -21,9 +21,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * CPU seconds a GiB of the streams alone, without disk and network: bodies in pieces of 64 KiB from memory, through the
- * chunker, with every chunk's checksum computed and the bytes thrown away. Streamed chunks against chunks gathered whole
- * first (strict), in interleaved rounds; medians. Not a test: run its main.
+ * Measures the CPU seconds per GiB of the streams alone, without disk or network. Bodies come from memory in 64 KiB
+ * buffers, pass through the chunker, and are checksummed and discarded. It compares streamed chunks with fully buffered
+ * (strict) ones in interleaved rounds, and prints medians. This is not a test; run its main method.
  */
 final class PathBench {
 

@@ -31,7 +31,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
-/** Copies that are damaged, gone, moved or not to be had: what a reader sees, and which are reported. */
+/** Tests what a reader sees, and which copies are reported, when copies are corrupt, missing, moved or unreachable. */
 class ReadFaultsTest extends ReadFixture {
 
     private static List<ChunkRecord> chunks(ObjectFixture flare) {
@@ -39,12 +39,12 @@ class ReadFaultsTest extends ReadFixture {
         return ((Command.NewContent.Blob) put.content()).chunks();
     }
 
-    /** How many copies that a read found damaged came to such an end. */
+    /** Returns how many reported copies had this outcome. */
     private static double damagedCopies(ObjectFixture flare, String outcome) {
         return flare.meters.counter("flare.damaged.copies", "outcome", outcome).count();
     }
 
-    /** What a client sees: the bytes it got, and whether the end was clean. */
+    /** The bytes that a client received, and the fault if the stream failed. */
     private record Seen(ByteString bytes, Optional<Fault> fault) {}
 
     private static Seen see(ObjectFixture flare) {
@@ -59,7 +59,7 @@ class ReadFaultsTest extends ReadFixture {
     }
 
     @Test
-    void aDownloadGoesOnWhereCopiesHaveMovedSinceItBegan() {
+    void downloadFollowsCopiesThatMovedAfterItStarted() {
         ObjectFixture flare = stored(2, 1);
         ObjectRead begun = flare.open(Optional.empty());
         ChunkRecord last = chunks(flare).get(3);
@@ -77,18 +77,18 @@ class ReadFaultsTest extends ReadFixture {
     }
 
     @Test
-    void aChunkMayBeSoundElsewhereAsLongAsNobodySaysWhereItIs() {
+    void failsAsUnavailableIfOtherCopiesCannotBeLookedUp() {
         ObjectFixture flare = stored(1, 1);
         ObjectRead begun = flare.open(Optional.empty());
         flare.node(1).copies.remove(chunks(flare).get(3).id());
         flare.metadata.failsLookUps = new FlareException(Fault.UNAVAILABLE, "no leader");
         FlareException failure = catchThrowableOfType(FlareException.class, () -> await(flare.read(begun)));
         assertThat(failure.fault()).isEqualTo(Fault.UNAVAILABLE);
-        assertThat(failure).hasMessageContaining("where else there are copies is not known: no leader");
+        assertThat(failure).hasMessageContaining("cannot look up other copies: no leader");
     }
 
     @Test
-    void aDownloadWaitsForABusyNodeWhichANewOneDoesNot() {
+    void runningDownloadWaitsForBusyNodeButNewOneFails() {
         ObjectFixture flare = stored(1, 1);
         ObjectRead begun = flare.open(Optional.empty());
         flare.node(1).busyReads.set(5);
@@ -98,7 +98,7 @@ class ReadFaultsTest extends ReadFixture {
     }
 
     @Test
-    void damageToFewerThanAllCopiesGivesEveryByteRightAndIsReported() {
+    void readsCorrectlyAndReportsDamageIfOneCopyIsGood() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int round = 0; round < 12; round++) {
@@ -111,7 +111,7 @@ class ReadFaultsTest extends ReadFixture {
                     expected.add(new ObjectFixture.Dropped(chunk.id(), node));
                 }
             }
-            // Reading by turns meets every copy.
+            // Reads rotate through the copies, so they reach every one.
             for (int i = 0; i < 6; i++) {
                 assertThat(flare.get()).as("seed %s", seed).isEqualTo(BYTES);
             }
@@ -121,7 +121,7 @@ class ReadFaultsTest extends ReadFixture {
     }
 
     @Test
-    void aMissingCopyIsDroppedThoughTheChunkIsGivenAnotherMeanwhile() {
+    void dropsMissingCopyEvenIfChunkGainsAnotherConcurrently() {
         ObjectFixture flare = stored(3, 2, Arrays.copyOf(BYTES, CHUNK_BYTES));
         ChunkRecord chunk = chunks(flare).get(0);
         NodeId missing = chunk.nodes().get(0);
@@ -143,7 +143,7 @@ class ReadFaultsTest extends ReadFixture {
     }
 
     @Test
-    void aMissingCopyIsReportedAndAnUnreachableOneIsNot() {
+    void reportsMissingCopyButNotUnreachableOne() {
         ObjectFixture flare = stored(3, 3);
         flare.node(1).copies.clear();
         flare.node(2).down = true;
@@ -154,7 +154,7 @@ class ReadFaultsTest extends ReadFixture {
     }
 
     @Test
-    void bytesThatWentWrongOnTheWayDropNoSoundCopy() {
+    void corruptionInTransitDoesNotDropGoodCopy() {
         ObjectFixture flare = stored(2, 2);
         flare.node(1).flipOnTheWireAt = 70_000;
         assertReads(flare, 3, BYTES);
@@ -163,7 +163,7 @@ class ReadFaultsTest extends ReadFixture {
     }
 
     @Test
-    void whereverACopyFailsStallsOrEndsTheReadGoesOnAtTheSameOffset() {
+    void resumesAtSameOffsetWhenCopyFailsStallsOrEnds() {
         List<Consumer<MemoryDataNode>> faults = List.of(
                 node -> node.failReadAt = 0,
                 node -> node.failReadAt = 100_000,
@@ -187,7 +187,7 @@ class ReadFaultsTest extends ReadFixture {
     }
 
     @Test
-    void oneCopyThatBreaksOffNowAndThenIsGoneBackTo() {
+    void retriesOnlyCopyAfterRepeatedInterruptions() {
         ObjectFixture flare = stored(1, 1);
         flare.node(1).failReadAt = 200_000;
         Seen seen = see(flare);
@@ -198,7 +198,7 @@ class ReadFaultsTest extends ReadFixture {
     }
 
     @Test
-    void withEveryCopyDamagedTheEndIsNeverCleanAndNoWrongByteIsSeen() {
+    void failsWithoutReturningWrongBytesIfAllCopiesAreCorrupt() {
         long seed = Seed.VALUE;
         Random random = new Random(seed);
         for (int ordinal = 0; ordinal < 4; ordinal++) {
@@ -216,7 +216,7 @@ class ReadFaultsTest extends ReadFixture {
     }
 
     @Test
-    void damageToTheFirstChunkIsKnownBeforeTheAnswer() {
+    void detectsDamageInFirstChunkBeforeResponding() {
         ObjectFixture flare = stored(2, 2);
         ChunkId first = chunks(flare).get(0).id();
         flare.nodes.forEach(node -> node.flip(first, 5));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 
-/** Clusters with an object for tests to read: when a test has ended, no read of it may hold anything. */
+/** Base class for read tests. After each test it checks that no read still holds a resource. */
 abstract class ReadFixture {
 
     static final byte[] BYTES = randomBytes(1, 3 * CHUNK_BYTES + 99_999);
@@ -41,7 +41,7 @@ abstract class ReadFixture {
         }
     }
 
-    /** A cluster that has {@link #BYTES} in so many copies. */
+    /** Returns a cluster that stores {@link #BYTES} with the given number of copies. */
     ObjectFixture stored(int nodes, int copies) {
         return stored(nodes, copies, BYTES);
     }
@@ -58,7 +58,7 @@ abstract class ReadFixture {
         return flare;
     }
 
-    /** Several reads, since they take the copies by turns. */
+    /** Reads several times, because reads rotate through the copies. */
     static void assertReads(ObjectFixture flare, int times, byte[] bytes) {
         for (int i = 0; i < times; i++) {
             assertThat(flare.get()).isEqualTo(bytes);

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers what was asked of the metadata, and can withhold the answers to commands. */
+/** Records calls to the metadata, and can delay commands. */
 public final class RecordingMetadata implements Metadata, Session {
 
     final InMemoryMetadata twin;
@@ -32,14 +32,14 @@ public final class RecordingMetadata implements Metadata, Session {
     final Map<BlobId, List<ChunkRecord>> abandoned = new ConcurrentHashMap<>();
     final Map<BlobId, List<ChunkRecord>> leftOver = new ConcurrentHashMap<>();
     public final AtomicInteger openPins = new AtomicInteger();
-    /** Completed: commands are submitted at once. Else when it completes. */
+    /** Commands are submitted only after this future has completed. */
     volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
 
-    /** Thrown by {@link #submit} itself, before anything is on its way. */
+    /** If set, {@link #submit} throws this before it submits anything. */
     volatile @Nullable RuntimeException refusesToSubmit;
-    /** Run before a command or query takes its turn: what others do meanwhile. */
+    /** Runs before each command or query, to simulate concurrent activity. */
     public volatile Consumer<Object> meanwhile = asked -> {};
-    /** What queries of buckets, and of where chunks are, fail with. */
+    /** If set, lookups of buckets and chunk locations fail with this. */
     volatile @Nullable RuntimeException failsLookUps;
 
     RecordingMetadata(InMemoryMetadata twin) {
@@ -72,7 +72,7 @@ public final class RecordingMetadata implements Metadata, Session {
         return commands.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    /** Blobs neither settled nor abandoned. */
+    /** Returns the blobs that are neither settled nor abandoned. */
     Set<BlobId> inFlight() {
         Set<BlobId> open = new java.util.HashSet<>(leased);
         open.removeAll(settled);

@@ -57,7 +57,7 @@ class RoundTripTest {
                 2 * CHUNK_BYTES,
                 7 * CHUNK_BYTES / 2
             })
-    void givesBackWhatWasPutWhetherTheLengthIsKnownOrNot(int length) throws Exception {
+    void readsBackObjectsOfKnownAndUnknownLength(int length) throws Exception {
         byte[] bytes = randomBytes(length, length);
         for (long announced : new long[] {length, -1}) {
             try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
@@ -82,7 +82,7 @@ class RoundTripTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 4096, 4097, CHUNK_BYTES + 1})
-    void storesABodyAtHandAsItStoresAStreamedOne(int length) {
+    void storesBufferedBodyLikeStreamedBody(int length) {
         byte[] bytes = randomBytes(length, length);
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             ObjectInfo info = await(flare.service.put(request(length), ByteString.fromArray(bytes)));
@@ -95,7 +95,7 @@ class RoundTripTest {
     }
 
     @Test
-    void givesEveryRange() {
+    void readsEveryRange() {
         byte[] bytes = randomBytes(5, 3 * CHUNK_BYTES + 777);
         long seed = Seed.VALUE;
         Random random = new Random(seed);
@@ -127,7 +127,7 @@ class RoundTripTest {
     }
 
     @Test
-    void fastEtagsAreNoMd5AndDifferForDifferentContent() {
+    void fastEtagsAreNotMd5AndDifferForDifferentContent() {
         try (ObjectFixture flare = new ObjectFixture(system, 1, 1, ObjectFixture.settings(Etag.FAST))) {
             String small = flare.put(randomBytes(1, 10)).etag();
             String sameSmall = flare.put(randomBytes(1, 10)).etag();
@@ -142,7 +142,7 @@ class RoundTripTest {
     }
 
     @Test
-    void oneCommandAnUploadAndItComesLast() {
+    void uploadSubmitsOneCommandAsItsLastStep() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 2)) {
             flare.put(randomBytes(3, 4 * CHUNK_BYTES));
             assertThat(flare.metadata.commands(Command.PutObject.class)).hasSize(1);

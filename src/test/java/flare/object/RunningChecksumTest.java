@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The values are those of other programs: zlib's, Python's hashlib and xxhash. */
+/** The expected values come from zlib and from Python's hashlib and xxhash. */
 class RunningChecksumTest {
 
     @ParameterizedTest
@@ -24,17 +24,17 @@ class RunningChecksumTest {
         "XXHASH3, 2d06800538d394c2, 72dcb18b67a17dff",
         "XXHASH128, 99aa06d3014798d86001c324468d497f, 33119477ede5dcd5e9716427681d5860"
     })
-    void isWhatOthersCompute(ChecksumAlgorithm algorithm, String ofNothing, String ofDigits) {
+    void matchesReferenceValues(ChecksumAlgorithm algorithm, String ofNothing, String ofDigits) {
         assertThat(hex(algorithm, new byte[0], 1)).isEqualTo(ofNothing);
         assertThat(hex(algorithm, "123456789".getBytes(StandardCharsets.US_ASCII), 9))
                 .isEqualTo(ofDigits);
     }
 
-    /** Long ones go through other code of XXH3 than short ones. */
+    /** XXH3 uses different code for long inputs. */
     @ParameterizedTest
     @CsvSource({"XXHASH64, f58c52a3c9c8f26d", "XXHASH3, 6abe8be5abcb2760", "XXHASH128, a4ba2a60fb07e0166abe8be5abcb2760"
     })
-    void isWhatOthersComputeOfManyBytes(ChecksumAlgorithm algorithm, String value) {
+    void matchesReferenceValuesForLongInput(ChecksumAlgorithm algorithm, String value) {
         byte[] bytes = new byte[5000];
         for (int i = 0; i < bytes.length; i++) {
             bytes[i] = (byte) (i * 7);
@@ -44,7 +44,7 @@ class RunningChecksumTest {
 
     @ParameterizedTest
     @EnumSource
-    void doesNotDependOnPieces(ChecksumAlgorithm algorithm) {
+    void doesNotDependOnBufferBoundaries(ChecksumAlgorithm algorithm) {
         byte[] bytes = new byte[3000];
         new Random(1).nextBytes(bytes);
         String whole = hex(algorithm, bytes, bytes.length);

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
-/** Objects that are stored and read without streams between the layers: nothing else about them may differ. */
+/** Tests that small objects, which are stored and read without streams, behave like all others. */
 class SmallObjectsTest extends ReadFixture {
 
     private static final byte[] SMALL = randomBytes(3, 100_001);
@@ -45,7 +45,7 @@ class SmallObjectsTest extends ReadFixture {
     }
 
     @Test
-    void everyLengthReadsBackWhetherItComesAtOnceOrInPieces() {
+    void readsBackEveryLengthWhetherBufferedOrStreamed() {
         ObjectFixture flare = cluster(3, 3);
         for (boolean atHand : List.of(true, false)) {
             flare.nodes.forEach(node -> node.givesAtHand = atHand);
@@ -66,7 +66,7 @@ class SmallObjectsTest extends ReadFixture {
     }
 
     @Test
-    void aBodyOfAnotherLengthThanAnnouncedIsRefused() {
+    void rejectsBodyThatDiffersFromDeclaredLength() {
         ObjectFixture flare = cluster(1, 1);
         assertThat(fault(flare.service.put(request(SMALL.length + 1), body(SMALL))))
                 .isEqualTo(Fault.INCOMPLETE_BODY);
@@ -78,7 +78,7 @@ class SmallObjectsTest extends ReadFixture {
     }
 
     @Test
-    void aNodeThatFailsOrLiesIsReplacedByAnother() {
+    void replacesNodeThatFailsOrReturnsWrongReceipt() {
         List<Consumer<MemoryDataNode>> faults = List.of(
                 node -> node.down = true,
                 node -> node.failPutAt = 100,
@@ -95,7 +95,7 @@ class SmallObjectsTest extends ReadFixture {
     }
 
     @Test
-    void withFewerCopiesThanTheQuorumNothingIsStored() {
+    void storesNothingWithoutQuorum() {
         ObjectFixture flare = cluster(3, 3);
         flare.nodes.subList(0, 2).forEach(node -> node.failPutAt = 100);
         assertThat(fault(storeAtOnce(flare, SMALL))).isEqualTo(Fault.UNAVAILABLE);
@@ -106,7 +106,7 @@ class SmallObjectsTest extends ReadFixture {
     }
 
     @Test
-    void aCopyThatNeverAnswersIsNotWaitedForOnceAQuorumHas() {
+    void doesNotWaitForUnresponsiveCopyAfterQuorum() {
         ObjectFixture flare = cluster(3, 3);
         flare.node(1).neverAcknowledges = true;
         await(storeAtOnce(flare, SMALL));
@@ -114,7 +114,7 @@ class SmallObjectsTest extends ReadFixture {
     }
 
     @Test
-    void whereNoOtherCopyIsLeftToWaitForASilentNodeIsReplaced() {
+    void replacesUnresponsiveNodeIfQuorumNeedsIt() {
         ObjectFixture flare = cluster(2, 1);
         flare.node(1).neverAcknowledges = true;
         flare.node(2).neverAcknowledges = true;
@@ -140,7 +140,7 @@ class SmallObjectsTest extends ReadFixture {
     }
 
     @Test
-    void aDamagedCopyIsPassedOverAndReported() {
+    void skipsAndReportsCorruptCopy() {
         ObjectFixture flare = cluster(2, 2);
         flare.nodes.forEach(node -> node.givesAtHand = true);
         await(storeAtOnce(flare, SMALL));
@@ -153,7 +153,7 @@ class SmallObjectsTest extends ReadFixture {
     }
 
     @Test
-    void whereEveryCopyIsDamagedNoByteIsGiven() {
+    void returnsNoBytesIfAllCopiesAreCorrupt() {
         ObjectFixture flare = cluster(2, 2);
         flare.nodes.forEach(node -> node.givesAtHand = true);
         await(storeAtOnce(flare, SMALL));

@@ -9,17 +9,17 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
-/** What an upload holds of its body is bounded by settings, not by the size of its chunks or of the object. */
+/** Tests that an upload's memory is bounded by settings, not by the chunk size or the object size. */
 class UploadMemoryTest {
 
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
     private static final int PIECE_BYTES = 16 * KIB;
-    /** Well below the larger chunks and objects, so that holding one of them whole is seen. */
+    /** Well below the larger chunk and object sizes, so that buffering a whole one fails the test. */
     private static final long HELD_LIMIT_BYTES = 768 * KIB;
 
     @Test
-    void bytesOnTheirWayFromClientToNodeAreAsFewForLargeChunksAndObjectsAsForSmallOnes() {
+    void bufferedBytesDoNotGrowWithChunkOrObjectSize() {
         ActorSystem system = ActorSystem.create("upload-memory");
         try {
             for (int chunkBytes : new int[] {64 * KIB, MIB, 16 * MIB}) {
@@ -34,7 +34,7 @@ class UploadMemoryTest {
         }
     }
 
-    /** The most that had been taken from the client and not yet by the node at any one time. */
+    /** Returns the peak number of bytes that were read from the client but not yet consumed by the node. */
     private static long mostHeld(ActorSystem system, int chunkBytes, int objectBytes) {
         try (ObjectFixture flare = new ObjectFixture(system, 1, 1, ObjectFixture.settings(Etag.FAST), chunkBytes)) {
             MemoryDataNode node = flare.node(1);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What is refused, when, and that nothing of it is left. */
+/** Tests which uploads are rejected, at which point, and that they leave nothing behind. */
 class UploadRefusalsTest {
 
     private static final byte[] BYTES = randomBytes(1, 2 * CHUNK_BYTES + 99_999);
@@ -46,7 +46,7 @@ class UploadRefusalsTest {
     }
 
     @Test
-    void refusesABodyAtHandThatIsNotTheAnnouncedOne() {
+    void rejectsBufferedBodyThatDiffersFromItsDeclaration() {
         ByteString bytes = ByteString.fromArray(new byte[100]);
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             PutRequest longer = request(101);
@@ -65,7 +65,7 @@ class UploadRefusalsTest {
     }
 
     @Test
-    void aBodyShorterOrLongerThanAnnouncedIsRefused() {
+    void rejectsBodyShorterOrLongerThanDeclared() {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             assertThat(fault(flare.service.put(request(BYTES.length + 1), body(BYTES))))
                     .isEqualTo(Fault.INCOMPLETE_BODY);
@@ -77,7 +77,7 @@ class UploadRefusalsTest {
     }
 
     @Test
-    void whatIsRefusedBeforehandCancelsTheBodyUnread() {
+    void earlyRejectionCancelsBodyUnread() {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             flare.put(BYTES);
             long max = flare.environment.settings().maxObjectSize().bytes();
@@ -120,7 +120,7 @@ class UploadRefusalsTest {
     }
 
     @Test
-    void aWrongContentMd5IsRefusedAfterTheBytesAndBeforeTheCommit() {
+    void rejectsWrongContentMd5BeforeCommit() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 2)) {
             for (byte[] bytes : List.of(BYTES, new byte[5])) {
                 PutRequest request = new PutRequest(
@@ -137,7 +137,7 @@ class UploadRefusalsTest {
     }
 
     @Test
-    void uploadsPastTheLimitAreAskedToSlowDownAndLaterOnesAreNot() {
+    void rejectsUploadsAboveLimitAndAdmitsLaterOnes() {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             CompletableFuture<ByteString> rest = new CompletableFuture<>();
             List<CompletionStage<ObjectInfo>> running = new java.util.ArrayList<>();

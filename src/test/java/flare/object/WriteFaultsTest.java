@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Copies that fail, differ or lag, and when the write goes on without them. */
+/** Tests writes with copies that fail, are corrupt or lag. */
 class WriteFaultsTest {
 
     private static final byte[] BYTES = randomBytes(1, 2 * CHUNK_BYTES + 99_999);
@@ -56,14 +56,14 @@ class WriteFaultsTest {
     }
 
     @Test
-    void quorumIsAMajorityAndBothOfTwo() {
+    void quorumIsAMajority() {
         assertThat(List.of(Quorum.of(1, 0), Quorum.of(2, 0), Quorum.of(3, 0), Quorum.of(4, 0), Quorum.of(5, 0)))
                 .containsExactly(1, 2, 2, 3, 3);
         assertThat(List.of(Quorum.of(3, 3), Quorum.of(3, 1), Quorum.of(1, 3))).containsExactly(3, 2, 1);
     }
 
     @Test
-    void aWriteSucceedsWithItsQuorumWhereverACopyFailsAndFailsWithFewer() {
+    void writeSucceedsWithQuorumAndFailsWithout() {
         List<Integer> positions = List.of(0, 1, CHUNK_BYTES / 2, CHUNK_BYTES - 1, CHUNK_BYTES);
         for (int copies = 1; copies <= 3; copies++) {
             for (int failing = 0; failing <= copies; failing++) {
@@ -96,9 +96,9 @@ class WriteFaultsTest {
         }
     }
 
-    /** As where the last bytes and the trailer after them come in two packets. */
+    /** This happens if the last bytes and the trailer arrive in separate packets. */
     @Test
-    void aBodyWhoseEndIsSeenOnlyAfterItsCopiesAreDurableIsStored() {
+    void storesBodyThatEndsAfterItsCopiesAreDurable() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             byte[] bytes = randomBytes(2, CHUNK_BYTES + Chunker.PIECE_BYTES);
             CompletableFuture<List<ByteString>> end = new CompletableFuture<>();
@@ -116,7 +116,7 @@ class WriteFaultsTest {
     }
 
     @Test
-    void aNodeThatIsRemovedWhileABodyComesTakesOnlyItsCopiesWithIt() {
+    void removingNodeDuringUploadLosesOnlyItsCopies() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             byte[] bytes = randomBytes(3, 2 * CHUNK_BYTES);
             CompletableFuture<List<ByteString>> end = new CompletableFuture<>();
@@ -135,9 +135,9 @@ class WriteFaultsTest {
         }
     }
 
-    /** Nothing heals what is not committed: it would be acknowledged with one copy, or none. */
+    /** Uncommitted chunks are not healed, so the upload would be acknowledged with one copy or none. */
     @Test
-    void anUploadThatOutlivesItsNodesIsRefused() {
+    void rejectsUploadWhoseNodesAreLostBeforeCommit() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             byte[] bytes = randomBytes(3, 2 * CHUNK_BYTES);
             CompletableFuture<List<ByteString>> end = new CompletableFuture<>();
@@ -156,7 +156,7 @@ class WriteFaultsTest {
     }
 
     @Test
-    void aCopyThatStoresOtherBytesOrSaysSoHasFailed() {
+    void copyWithWrongDataOrReceiptCountsAsFailed() {
         List<Consumer<MemoryDataNode>> lies =
                 List.of(node -> node.damagesWhatItStores = true, node -> node.claimsOtherChecksum = true);
         for (Consumer<MemoryDataNode> lie : lies) {
@@ -175,7 +175,7 @@ class WriteFaultsTest {
     }
 
     @Test
-    void aNodeThatIsDownIsReplacedByAnotherThatIsNot() {
+    void replacesNodeThatIsDown() {
         try (ObjectFixture flare = ObjectFixture.of(system, 4, 1)) {
             flare.node(1).down = true;
             flare.node(2).failPutAt = 100;
@@ -188,7 +188,7 @@ class WriteFaultsTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatANodeThatFailsWasToHaveGoesToAnotherOfItsZone(Strategy strategy) {
+    void replacesFailedNodeWithinItsZone(Strategy strategy) {
         for (int failing = 1; failing <= 2; failing++) {
             try (ObjectFixture flare = ObjectFixture.of(system, 6, 3)) {
                 flare.placement = overThreeZones(flare, strategy);
@@ -205,7 +205,7 @@ class WriteFaultsTest {
         }
     }
 
-    /** As it is where all nodes count as healthy: nodes 1 and 4, 2 and 5, 3 and 6 are of one zone. */
+    /** Returns a placement in which all nodes are healthy, with the zones {1, 4}, {2, 5} and {3, 6}. */
     private static Placement overThreeZones(ObjectFixture flare, Strategy strategy) {
         ActorRef<PlacementActor.Command> actor =
                 Adapter.spawnAnonymous(system, PlacementActor.create(strategy, flare.writePace));
@@ -222,7 +222,7 @@ class WriteFaultsTest {
     }
 
     @Test
-    void fullAndBusyNodesAreNamedAsTheReason() {
+    void reportsFullAndBusyNodesAsTheCause() {
         try (ObjectFixture flare = ObjectFixture.of(system, 2, 2)) {
             flare.node(1).failPutAt = 0;
             flare.node(1).putFailure = Kind.FULL;
@@ -241,7 +241,7 @@ class WriteFaultsTest {
     }
 
     @Test
-    void aLaggingCopyIsDroppedAndItsNodeLeftOutOfTheRest() {
+    void dropsLaggingCopyAndAvoidsItsNodeForLaterChunks() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             flare.node(3).stallPutAt = 1;
             byte[] bytes = randomBytes(2, 8 * CHUNK_BYTES);
@@ -255,7 +255,7 @@ class WriteFaultsTest {
     }
 
     @Test
-    void aCopyThatNeverAcknowledgesIsNotWaitedForOnceAQuorumHas() {
+    void doesNotWaitForMissingAcknowledgmentAfterQuorum() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             flare.node(1).neverAcknowledges = true;
             flare.put(BYTES);
@@ -265,7 +265,7 @@ class WriteFaultsTest {
     }
 
     @Test
-    void aCopyOnANodeThatBecomesSilentIsWrittenAnewToAnother() {
+    void restartsCopyElsewhereIfNodeBecomesUnresponsive() {
         for (int copies = 1; copies <= 2; copies++) {
             try (ObjectFixture flare = ObjectFixture.of(system, copies + 1, copies)) {
                 byte[] bytes = randomBytes(7, CHUNK_BYTES / 2);
@@ -283,7 +283,7 @@ class WriteFaultsTest {
     }
 
     @Test
-    void withoutAnotherNodeAWriteToASilentOneIsRefused() {
+    void failsWriteToUnresponsiveNodeWithoutReplacement() {
         try (ObjectFixture flare = ObjectFixture.of(system, 2, 2)) {
             flare.node(1).neverAcknowledges = true;
             flare.silent.add(new NodeId(1));
@@ -295,7 +295,7 @@ class WriteFaultsTest {
     }
 
     @Test
-    void aCopyThatGoesOnIsNotGivenUpForMissedProbes() {
+    void keepsProgressingCopyDespiteMissedProbes() {
         try (ObjectFixture flare = ObjectFixture.of(system, 2, 2)) {
             flare.node(1).putPause = java.time.Duration.ofMillis(20);
             flare.silent.add(new NodeId(1));
@@ -322,7 +322,7 @@ class WriteFaultsTest {
     }
 
     @Test
-    void memoryOfAnUploadIsBoundedWhateverItsLengthWhileACopyLags() {
+    void uploadMemoryStaysBoundedWhileCopyLags() {
         try (ObjectFixture flare = ObjectFixture.of(system, 2, 2)) {
             CompletableFuture<Done> none = new CompletableFuture<>();
             flare.nodes.forEach(node -> node.stallPutAt = CHUNK_BYTES / 2);

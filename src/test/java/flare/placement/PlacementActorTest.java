@@ -40,12 +40,12 @@ class PlacementActorTest {
     }
 
     @Test
-    void answersWithNoNodesBeforeAnyAreKnown() {
+    void returnsNoNodesBeforeAnyAreKnown() {
         assertThat(place(chunk(0), 2)).isEmpty();
     }
 
     @Test
-    void takesHealthyNodesInTurn() {
+    void rotatesThroughHealthyNodes() {
         know(usable(1, "a"), usable(2, "b"), usable(3, "c"));
         assertThat(place(chunk(0), 1)).isEqualTo(ids(1));
         assertThat(place(chunk(1), 1)).isEqualTo(ids(2));
@@ -64,7 +64,7 @@ class PlacementActorTest {
     }
 
     @Test
-    void passesOverANodeThatLagsWhereAnotherOfItsZoneCanTakeTheCopy() {
+    void skipsSlowNodeIfItsZoneHasAnother() {
         know(usable(1, "a"), usable(2, "a"), usable(3, "b"));
         for (int i = 0; i < 8; i++) {
             pace.transferred(new NodeId(1), true);
@@ -76,7 +76,7 @@ class PlacementActorTest {
     }
 
     @Test
-    void aNodeThatKeepsUpAgainGetsNoMoreThanItsShare() {
+    void recoveredNodeGetsOnlyItsShare() {
         know(usable(1, "a"), usable(2, "a"), usable(3, "b"));
         for (int i = 0; i < 8; i++) {
             pace.transferred(new NodeId(1), true);
@@ -94,7 +94,7 @@ class PlacementActorTest {
     }
 
     @Test
-    void allOthersShareWhatANodeThatLagsDoesNotGet() {
+    void otherNodesShareTheCopiesOfSlowNode() {
         know(IntStream.rangeClosed(1, 6).mapToObj(i -> usable(i, "zone-" + i)).toArray(Candidate[]::new));
         for (int i = 0; i < 8; i++) {
             pace.transferred(new NodeId(3), true);
@@ -109,7 +109,7 @@ class PlacementActorTest {
     }
 
     @Test
-    void aNodeAloneInItsZoneThatKeepsUpAgainGetsNoMoreThanItsShare() {
+    void recoveredNodeAloneInItsZoneGetsOnlyItsShare() {
         know(usable(1, "a"), usable(2, "a"), usable(3, "a"), usable(4, "b"), usable(5, "c"));
         NodeId alone = new NodeId(5);
         for (int i = 0; i < 8; i++) {
@@ -129,7 +129,7 @@ class PlacementActorTest {
 
     @ParameterizedTest
     @EnumSource
-    void aNodeThatKeepsUpAgainIsFoundOutSoonHoweverManyOthersThereAre(Strategy strategy) {
+    void detectsRecoveryQuicklyRegardlessOfNodeCount(Strategy strategy) {
         know(IntStream.rangeClosed(1, 100).mapToObj(i -> usable(i, "a")).toArray(Candidate[]::new));
         actor.run(new PlacementActor.StrategyChanged(strategy));
         NodeId late = new NodeId(50);
@@ -139,7 +139,7 @@ class PlacementActorTest {
         int chunks = 0;
         while (pace.lags(late) && chunks < 10_000) {
             nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(10));
-            // Another copy, made by repair: nobody says whether it was late.
+            // Place a copy for healing, which reports no transfer result.
             place(chunk(chunks), 1, new NodeId(1));
             for (NodeId node : place(chunk(chunks++), 3)) {
                 pace.beginsTrial(node);
@@ -151,7 +151,7 @@ class PlacementActorTest {
 
     @ParameterizedTest
     @EnumSource
-    void aNodeGetsItsWeightsShare(Strategy strategy) {
+    void sharesFollowWeights(Strategy strategy) {
         know(
                 new Candidate(new NodeId(1), "a", 2, true),
                 new Candidate(new NodeId(2), "b", 1, true),
@@ -169,7 +169,7 @@ class PlacementActorTest {
     }
 
     @Test
-    void givesFewerWhenThereAreNoMore() {
+    void returnsFewerNodesIfTooFewExist() {
         know(usable(1, "a"));
         assertThat(place(chunk(0), 3)).isEqualTo(ids(1));
     }
@@ -183,7 +183,7 @@ class PlacementActorTest {
     }
 
     @Test
-    void putsNoSecondCopyOnANodeNorInItsZoneWhereAnotherHasNone() {
+    void avoidsNodesAndZonesThatAlreadyHaveACopy() {
         know(usable(1, "a"), usable(2, "a"), usable(3, "b"));
         assertThat(place(chunk(0), 1, new NodeId(1))).isEqualTo(ids(3));
         assertThat(place(chunk(0), 1, new NodeId(3), new NodeId(1))).isEqualTo(ids(2));
@@ -193,7 +193,7 @@ class PlacementActorTest {
 
     @ParameterizedTest
     @EnumSource
-    void aCopyThatTakesAnothersPlaceGoesToItsZone(Strategy strategy) {
+    void replacementCopyStaysInItsZone(Strategy strategy) {
         know(unusable(1, "a"), usable(2, "a"), usable(3, "b"), usable(4, "b"));
         actor.run(new PlacementActor.StrategyChanged(strategy));
         for (int i = 0; i < 1_000; i++) {
@@ -205,7 +205,7 @@ class PlacementActorTest {
 
     @ParameterizedTest
     @EnumSource
-    void copiesThatTakeTheirPlacesGoToTheZonesThatAreLeft(Strategy strategy) {
+    void replacementCopiesGoToTheRemainingZones(Strategy strategy) {
         know(usable(1, "a"), usable(2, "a"), usable(3, "b"), usable(4, "b"), usable(5, "c"), usable(6, "c"));
         actor.run(new PlacementActor.StrategyChanged(strategy));
         for (int i = 0; i < 1_000; i++) {
@@ -223,7 +223,7 @@ class PlacementActorTest {
         know(usable(1, "a"), usable(2, "b"), usable(3, "c"), usable(4, "d"));
         Map<NodeId, Integer> copies = new HashMap<>();
         for (int i = 0; i < 400; i++) {
-            // The lost node was the fifth: its neighbours have the chunks' other copies.
+            // Node 5 was lost, and its neighbors hold the other copies of its chunks.
             NodeId other = new NodeId(i % 2 == 0 ? 1 : 4);
             place(chunk(i), 1, other).forEach(node -> copies.merge(node, 1, Integer::sum));
         }
@@ -255,7 +255,7 @@ class PlacementActorTest {
                 .toArray(Candidate[]::new);
         Map<NodeId, Integer> copies = new HashMap<>();
         for (int i = 0; i < 300; i++) {
-            // The last one is full every other time.
+            // The last node alternates between usable and full.
             nodes[8] = i % 4 < 2 ? usable(9, "machine-2") : unusable(9, "machine-2");
             know(nodes);
             place(chunk(i), 3).forEach(node -> copies.merge(node, 1, Integer::sum));
@@ -278,7 +278,7 @@ class PlacementActorTest {
     }
 
     @Test
-    void theDoorAnswersWhatTheActorDecides() throws Exception {
+    void actorPlacementReturnsTheActorsDecision() throws Exception {
         ActorTestKit kit = ActorTestKit.create();
         try {
             var ref = kit.spawn(PlacementActor.create(Strategy.ROUND_ROBIN, pace));

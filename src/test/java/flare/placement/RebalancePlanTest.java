@@ -32,7 +32,7 @@ class RebalancePlanTest {
 
     @ParameterizedTest
     @EnumSource
-    void aNodeThatComesIsFilledWithLittleMoreThanItsShare(Strategy strategy) {
+    void fillsNewNodeWithLittleMoreThanItsShare(Strategy strategy) {
         List<Candidate> before = nodes(5, 5);
         List<ChunkRecord> chunks = place(strategy, before, 3);
         List<Candidate> after = nodes(6, 6);
@@ -46,7 +46,7 @@ class RebalancePlanTest {
 
     @ParameterizedTest
     @EnumSource
-    void aWeightThatChangesMovesTheDifference(Strategy strategy) {
+    void weightChangeMovesOnlyTheDifference(Strategy strategy) {
         List<Candidate> before = nodes(6, 6);
         List<ChunkRecord> chunks = place(strategy, before, 1);
         List<Candidate> after = new ArrayList<>(before);
@@ -61,14 +61,14 @@ class RebalancePlanTest {
 
     @ParameterizedTest
     @EnumSource
-    void nothingIsMovedWhereAllIsWell(Strategy strategy) {
+    void movesNothingInBalancedCluster(Strategy strategy) {
         List<Candidate> nodes = nodes(6, 3);
         assertThat(walk(strategy, nodes, place(strategy, nodes, 2)).moves).isZero();
     }
 
     @ParameterizedTest
     @EnumSource
-    void whateverTheStartItEndsWithoutAMoveThatMakesAnythingWorse(Strategy strategy) {
+    void terminatesFromAnyStateWithoutHarmfulMoves(Strategy strategy) {
         for (int round = 0; round < 200; round++) {
             int copies = 1 + random.nextInt(3);
             List<Candidate> nodes = new ArrayList<>();
@@ -108,7 +108,7 @@ class RebalancePlanTest {
     }
 
     @Test
-    void levellingKeepsCopiesInDistinctZones() {
+    void balancingKeepsCopiesInDistinctZones() {
         // One node alone in its zone has a copy of everything; the other zone's nodes share the rest.
         List<Candidate> nodes = List.of(
                 new Candidate(new NodeId(1), "a", 1, true),
@@ -126,8 +126,8 @@ class RebalancePlanTest {
     }
 
     @Test
-    void copiesThatShareAZoneArePartedAndTheNodesStayLevel() {
-        // Placed when there were no zones yet.
+    void separatesCopiesInOneZoneAndKeepsNodesBalanced() {
+        // The chunks were placed before zones were configured.
         List<ChunkRecord> chunks = place(Strategy.ROUND_ROBIN, nodes(4, 1), 2);
         List<Candidate> nodes = inZones("a", "a", "b", "b");
 
@@ -140,7 +140,7 @@ class RebalancePlanTest {
     }
 
     @Test
-    void copiesStayInOneZoneWhereTheOtherWouldGetMoreThanItsShare() {
+    void keepsCopiesInOneZoneIfOtherWouldExceedItsShare() {
         List<Candidate> nodes = inZones("a", "b", "b", "b");
         List<ChunkRecord> chunks = new ArrayList<>();
         for (int i = 0; i < 3_000; i++) {
@@ -154,7 +154,7 @@ class RebalancePlanTest {
 
     @ParameterizedTest
     @EnumSource
-    void fewerCopiesStayInDistinctZonesOnLevelNodes(Strategy strategy) {
+    void removingCopiesKeepsZonesDistinctAndNodesBalanced(Strategy strategy) {
         List<Candidate> nodes = inZones("a", "a", "b", "b");
         List<ChunkRecord> chunks = new ArrayList<>(place(strategy, nodes, 3));
         RebalancePlan plan = plan(strategy, nodes, chunks);
@@ -171,7 +171,7 @@ class RebalancePlanTest {
     }
 
     @Test
-    void takesNothingToANodeThatIsNotUsableNorFromOneThatLeaves() {
+    void movesNothingToUnusableNodeOrFromLeavingNode() {
         List<Candidate> nodes =
                 List.of(new Candidate(new NodeId(1), "a", 1, true), new Candidate(new NodeId(2), "b", 1, false));
         for (Strategy strategy : Strategy.values()) {
@@ -187,7 +187,7 @@ class RebalancePlanTest {
 
     private record Walked(List<ChunkRecord> chunks, int moves) {}
 
-    /** As the worker does: page by page, until a walk finds nothing. */
+    /** Runs passes page by page, like the worker, until a pass finds no move. */
     private static Walked walk(Strategy strategy, List<Candidate> nodes, List<ChunkRecord> start) {
         List<ChunkRecord> chunks = new ArrayList<>(start);
         int moves = 0;

@@ -21,7 +21,7 @@ class RendezvousTest {
     private static final long SEED = 20_240_817;
 
     @Test
-    void anUnchangedMapGivesTheSameNodesInWhateverOrderTheyAreListed() {
+    void resultDoesNotDependOnNodeOrder() {
         Random random = new Random(SEED);
         for (int round = 0; round < 1_000; round++) {
             List<Candidate> candidates = nodes(random, 1 + random.nextInt(12), 1 + random.nextInt(4));
@@ -33,7 +33,7 @@ class RendezvousTest {
     }
 
     @Test
-    void agreesWithANaiveTwinThatSortsAllScores() {
+    void matchesReferenceImplementation() {
         Random random = new Random(SEED);
         for (int round = 0; round < 5_000; round++) {
             List<Candidate> candidates = nodes(random, random.nextInt(12), 1 + random.nextInt(4));
@@ -47,7 +47,7 @@ class RendezvousTest {
     }
 
     @Test
-    void aNodeThatComesOrGoesMovesOnlyItsOwnCopies() {
+    void addingOrRemovingNodeMovesOnlyItsOwnCopies() {
         Random random = new Random(SEED);
         for (int round = 0; round < 2_000; round++) {
             List<Candidate> fewer = nodes(random, 3 + random.nextInt(8), 1);
@@ -83,7 +83,7 @@ class RendezvousTest {
     }
 
     @Test
-    void equalNodesShareTheMovedChunksOfANodeThatGoes() {
+    void spreadsChunksOfRemovedNodeEvenly() {
         List<Candidate> all = new ArrayList<>();
         for (int i = 1; i <= 5; i++) {
             all.add(new Candidate(new NodeId(i), "z", 1, true));
@@ -107,7 +107,7 @@ class RendezvousTest {
                 chunk, PlacementRequest.of(copies, ExcludedNodes.NONE), new PlacementMap(candidates));
     }
 
-    /** All usable nodes by falling score; per copy, the first one in a zone with the fewest copies. */
+    /** Reference implementation: sorts nodes by score, and picks the best one in a zone with the fewest copies. */
     private static List<NodeId> twin(ChunkId chunk, int copies, ExcludedNodes barred, List<Candidate> candidates) {
         Map<String, Integer> perZone = new HashMap<>();
         candidates.stream()

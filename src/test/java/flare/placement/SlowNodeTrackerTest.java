@@ -39,7 +39,7 @@ class SlowNodeTrackerTest {
     }
 
     @Test
-    void isTriedNowAndThenAndEverMoreRarelyWhileItIsLate() {
+    void trialsBackOffWhileNodeStaysSlow() {
         transfers(true, 8);
         assertThat(pace.passesOver(NODE)).isTrue();
         Duration pause = Duration.ofSeconds(1);
@@ -68,7 +68,7 @@ class SlowNodeTrackerTest {
     }
 
     @Test
-    void isTriedAgainAtOnceAfterATrialInTime() {
+    void nextTrialIsDueImmediatelyAfterSuccessfulTrial() {
         transfers(true, 8);
         pass(Duration.ofSeconds(1));
         for (int trial = 0; trial < 5; trial++) {

@@ -17,9 +17,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Bucket names to internal ids and what a write must know, remembered. A remembered id is only ever used in queries and commands, which refuse it
- * with NO_SUCH_BUCKET when the bucket is gone (I5); then the name is looked up again, once, and everything done with the
- * old id is done anew; so it is where the bucket's objects are to be encrypted by now. What can't be done anew, since a body is gone by then, begins with {@link #current}.
+ * Caches the id and default encryption of buckets by name. A cached id is used only in queries and commands, which
+ * reject it with NO_SUCH_BUCKET if the bucket is gone (I5). The name is then looked up again and the action is retried
+ * once. The same happens if the bucket now requires encryption. An action that cannot be retried, because it consumes a
+ * request body, must use {@link #current} instead.
  */
 public final class Buckets {
 
@@ -32,12 +33,12 @@ public final class Buckets {
         this.metadata = metadata;
     }
 
-    /** Runs {@code act} with the bucket's id; a second time if the id turns out to be an old one. */
+    /** Runs an action with the bucket's id, and retries it once if the cached id is stale. */
     public <R> CompletionStage<R> with(BucketRef bucket, Function<BucketId, CompletionStage<R>> act) {
         return with(bucket, false, target -> act.apply(target.id()));
     }
 
-    /** The same for a write. A bucket that encrypted is looked up again: no refusal would tell that it no longer does. */
+    /** Like {@link #with}, for writes. Skips the cache for an encrypting bucket, as no error signals a change there. */
     public <R> CompletionStage<R> withTarget(BucketRef bucket, Function<WriteTarget, CompletionStage<R>> act) {
         return with(bucket, true, act);
     }
@@ -65,7 +66,7 @@ public final class Buckets {
                 .thenCompose(Function.identity());
     }
 
-    /** The bucket that was authorised, or else the one that has the name now. */
+    /** Returns the bucket that was authorized, or else looks up the name without the cache. */
     public CompletionStage<WriteTarget> current(BucketRef bucket) {
         return bucket.authorized()
                 .<CompletionStage<WriteTarget>>map(authorised -> CompletableFuture.completedFuture(target(authorised)))
@@ -79,7 +80,7 @@ public final class Buckets {
     private CompletionStage<WriteTarget> lookUp(BucketName name) {
         return metadata.read(new Query.FindWriteTarget(name)).thenApply(found -> {
             WriteTarget target = found.orElseThrow(
-                    () -> new FlareException(Fault.NO_SUCH_BUCKET, "there is no bucket '" + name + "'")
+                    () -> new FlareException(Fault.NO_SUCH_BUCKET, "Bucket '" + name + "' does not exist")
                             .with("BucketName", name));
             if (known.size() >= MAX_REMEMBERED) {
                 known.clear();

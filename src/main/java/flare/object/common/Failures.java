@@ -5,7 +5,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import org.jspecify.annotations.Nullable;
 
-/** Failures as stages and streams deliver them, made into what callers are promised. */
+/** Converts failures of stages and streams into the {@link FlareException}s that the services promise. */
 public final class Failures {
 
     private Failures() {}

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys that decrypt master keys: loaded from this process's key file or from another process. Tracks which of them a restart
- * would lose. Thread-safe.
+ * The file keys, which unwrap the master keys. They are loaded from this process's key file or fetched from another
+ * process. This class also tracks which of them a restart would lose. Thread-safe.
  */
 final class FileKeys {
 
@@ -48,7 +48,7 @@ final class FileKeys {
         return file.find(fingerprint);
     }
 
-    /** Returns the key from memory, from the file, or from another process. A key from another process is added to the file. */
+    /** Returns a key from memory, the file, or another process. A fetched key is added to the file. */
     CompletionStage<Optional<SecretKey256>> obtain(String fingerprint) {
         Optional<SecretKey256> own = file.find(fingerprint);
         CompletionStage<Optional<SecretKey256>> found = own.isPresent()
@@ -103,13 +103,14 @@ final class FileKeys {
         }
     }
 
-    /** Refuses a write whose object could not be decrypted after a restart. */
+    /** Rejects a write whose object could not be decrypted after a restart. */
     void requireStored(MasterKey key) {
         if (!file.contents().stored().contains(key.fileKey())) {
             throw new FlareException(
                             Fault.UNAVAILABLE,
                             "Encrypted writes are suspended because the server's key file lacks the key "
-                                    + key.fileKey() + ". An administrator can run 'flare doctor' for the remedy.")
+                                    + key.fileKey()
+                                    + ". An administrator can run 'flare doctor' to see how to fix this.")
                     .shownToClients();
         }
     }

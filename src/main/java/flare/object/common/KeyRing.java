@@ -28,12 +28,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The master keys as this process can open them. They are in the metadata, wrapped by a key that is only in a file of each API process; a
- * process that lacks that key asks the others. Without any key of its own it serves what is not encrypted. Thread-safe.
+ * Wraps and unwraps the data keys of objects. Each data key is wrapped with a master key, or with the client's key for
+ * SSE-C. The master keys are stored in the metadata, wrapped with a file key that exists only in the key file of each
+ * API process. A process that lacks the file key fetches it from the others. Without it, the process still serves
+ * unencrypted objects. Thread-safe.
  */
 public final class KeyRing implements EncryptionKeys {
 
-    /** The feature level that brings encryption. */
+    /** The feature level that introduced encryption. */
     private static final int LEVEL = 4;
 
     private static final int MAX_REMEMBERED = 10_000;
@@ -48,13 +50,15 @@ public final class KeyRing implements EncryptionKeys {
 
     private volatile Ring ring = new Ring(new Query.MasterKeys(List.of(), 0), Map.of(), List.of(), 0);
     private volatile boolean levelReached;
-    /** Keys of objects that were read lately, none of a client's: to open one takes longer than to decrypt a small object. */
+    /** Recently unwrapped SSE-S3 data keys. Unwrapping a key takes longer than decrypting a small object. */
     private final Map<WrappedKey, SecretKey256> lately = new ConcurrentHashMap<>();
 
     /**
-     * @param open those that this process can use, by id
-     * @param missing fingerprints of the file keys that it has neither in its file nor in memory
-     * @param nanos when that was found out
+     * A snapshot of the master keys.
+     *
+     * @param open the unwrapped master keys, by id
+     * @param missing fingerprints of the file keys that are neither in the key file nor in memory
+     * @param nanos the time of the snapshot
      */
     private record Ring(Query.MasterKeys known, Map<String, SecretKey256> open, List<String> missing, long nanos) {
 
@@ -65,19 +69,19 @@ public final class KeyRing implements EncryptionKeys {
         }
     }
 
-    /** Gives keys of objects to whoever is to read them. */
+    /** Wraps data keys with the master key or the client's key. */
     @FunctionalInterface
     public interface Wrapping {
         WrappedKey wrap(SecretKey256 key);
     }
 
-    /** Refuses as {@link CustomerKey#open}. */
+    /** Unwraps data keys. Throws like {@link CustomerKey#open}. */
     @FunctionalInterface
     public interface Opening {
         SecretKey256 open(WrappedKey key);
     }
 
-    /** A key that was never used, and its form for the metadata. */
+    /** A newly generated data key, and its wrapped form for the metadata. */
     public record NewKey(SecretKey256 key, WrappedKey wrapped) {}
 
     public KeyRing(Metadata metadata, EncryptionSource source, Clock clock) {
@@ -87,7 +91,7 @@ public final class KeyRing implements EncryptionKeys {
         this.clock = clock;
     }
 
-    /** Fails with NOT_IMPLEMENTED below the feature level, with UNAVAILABLE if the key is not in this process's file. */
+    /** Generates a data key. Fails with NOT_IMPLEMENTED below the feature level, or UNAVAILABLE without a file key. */
     public CompletionStage<NewKey> newKey(Encryption how) {
         return wrapping(how).thenApply(wrapping -> {
             SecretKey256 key = SecretKey256.random(random);
@@ -95,7 +99,7 @@ public final class KeyRing implements EncryptionKeys {
         });
     }
 
-    /** Fails as {@link #newKey}. */
+    /** Returns a wrapper for the requested encryption. Fails like {@link #newKey}. */
     public CompletionStage<Wrapping> wrapping(Encryption how) {
         if (how.key().isPresent()) {
             SecretKey256 own = how.key().get().secret();
@@ -113,18 +117,14 @@ public final class KeyRing implements EncryptionKeys {
                 });
     }
 
-    /** Throws UNAVAILABLE if a restart would lose this key. For writes under an existing key, such as that of a multipart upload. */
+    /** Throws UNAVAILABLE if a restart would lose this key. Used for writes with an existing key, such as parts. */
     public void requireDurable(WrappedKey key) {
         ring.known().keys().stream()
                 .filter(master -> master.id().equals(key.masterKey()))
                 .forEach(fileKeys::requireStored);
     }
 
-    /**
-     * For all of these keys. Fails with UNAVAILABLE where this process lacks what opens one of them.
-     *
-     * @param customer the key that the client sent
-     */
+    /** Returns an unwrapper for these keys, which throws UNAVAILABLE if a required master key is not available. */
     public CompletionStage<Opening> opening(Collection<WrappedKey> keys, Optional<CustomerKey> customer) {
         Ring now = ring;
         return (keys.stream()
@@ -147,8 +147,7 @@ public final class KeyRing implements EncryptionKeys {
                 .unwrap(key.wrapped())
                 .orElseThrow(() -> new FlareException(
                         Fault.DATA_DAMAGED,
-                        "the key that this is encrypted with was changed: master key " + key.masterKey()
-                                + " does not open it"));
+                        "The object's data key is corrupt: master key " + key.masterKey() + " cannot unwrap it"));
         if (lately.size() >= MAX_REMEMBERED) {
             lately.clear();
         }
@@ -164,11 +163,12 @@ public final class KeyRing implements EncryptionKeys {
         return master;
     }
 
-    /** Clients read it, too: where the file is, the doctor says. */
+    /** Returns the message for a missing file key. Clients see it, so it does not contain the file's path. */
     private static String lacking(List<String> missing) {
-        return "this API process lacks the encryption key "
+        return "This API process lacks the encryption key "
                 + (missing.isEmpty() ? "" : "with the fingerprint " + String.join(", ", missing) + " ")
-                + "that encrypted objects need, and no other process gave it: 'flare doctor' says what to do";
+                + "that encrypted objects need, and no other process could provide it. Run 'flare doctor' to "
+                + "see how to fix this";
     }
 
     private CompletionStage<Boolean> atLevel() {
@@ -180,17 +180,17 @@ public final class KeyRing implements EncryptionKeys {
             if (level < LEVEL) {
                 throw new FlareException(
                         Fault.NOT_IMPLEMENTED,
-                        "encryption needs feature level " + LEVEL + " and the cluster is of level " + level
-                                + ", since an older version of Flare may still run in it. Once all API processes are"
-                                + " upgraded the level rises by itself, or at once by 'flare settings set feature-level="
-                                + LEVEL + "'");
+                        "Encryption requires feature level " + LEVEL + ", but the cluster is at level " + level
+                                + " because it may still run an older version of Flare. The level rises automatically"
+                                + " once all API processes are upgraded. To raise it now, run 'flare settings set "
+                                + "feature-level=" + LEVEL + "'.");
             }
             levelReached = true;
             return true;
         });
     }
 
-    /** The master keys as they are now; the first one is made if there is none. */
+    /** Loads the current master keys, and creates the first one if there is none. */
     private CompletionStage<Ring> loaded() {
         return looked().thenCompose(found -> found.known().keys().isEmpty()
                 ? atLevel().thenCompose(reached -> added(found.known(), true))
@@ -200,7 +200,7 @@ public final class KeyRing implements EncryptionKeys {
     private CompletionStage<Ring> looked() {
         Ring before = ring;
         if (!before.missing().isEmpty() && System.nanoTime() - before.nanos() < PAUSE_NANOS) {
-            // The others were asked just now.
+            // The other processes were asked very recently.
             return CompletableFuture.completedStage(before);
         }
         return lookedAgain();
@@ -225,18 +225,18 @@ public final class KeyRing implements EncryptionKeys {
         return new MasterKey(id, outer.fingerprint(), HexFormat.of().formatHex(outer.wrap(master)), created);
     }
 
-    /** @param orOthers whether those will do that another process set at the same moment */
+    /** Stores the master keys. If {@code orOthers} is true, a concurrent update by another process is accepted too. */
     private CompletionStage<Ring> set(List<MasterKey> keys, long seen, boolean orOthers) {
         return metadata.submit(new Command.SetMasterKeys(keys, seen))
                 .exceptionallyCompose(failure -> orOthers && Failures.is(Fault.CONFLICT, failure)
                         ? CompletableFuture.completedStage(new Command.Done())
                         : CompletableFuture.failedStage(failure))
                 .thenCompose(done -> lookedAgain())
-                // Before anything is encrypted under it: this process's disk may be the next to fail.
+                // Distribute the key before it encrypts anything, in case this process's disk fails.
                 .thenCompose(found -> others.tell().thenApply(told -> found));
     }
 
-    /** What this process could open before it still can, though its file may lack the key by now. */
+    /** Unwraps the master keys. Keys that were unwrapped before stay usable even if the file has lost its key. */
     private CompletionStage<Ring> opened(Query.MasterKeys known) {
         Map<String, SecretKey256> open = new HashMap<>(ring.open());
         CompletionStage<List<String>> missing = CompletableFuture.completedStage(new ArrayList<>());
@@ -311,8 +311,8 @@ public final class KeyRing implements EncryptionKeys {
                         throw new FlareException(
                                 Fault.UNAVAILABLE,
                                 lacking(found.missing())
-                                        + ". If there is no copy left, a new file key lets at least new"
-                                        + " objects be encrypted: 'flare encryption rotate-key --new-file-key'");
+                                        + ". If no copy of the key is left, run 'flare encryption rotate-key "
+                                        + "--new-file-key' so that new objects can be encrypted.");
                     }
                     return added(found.known(), false);
                 })
@@ -330,7 +330,7 @@ public final class KeyRing implements EncryptionKeys {
         }
     }
 
-    /** All master keys that can be opened get another wrapping; one that can't stays as it is, for the day its key is found. */
+    /** Rewraps all master keys with a new file key. A key that cannot be unwrapped is kept for later recovery. */
     private CompletionStage<Ring> rewrapped(Ring found) {
         SecretKey256 outer = SecretKey256.random(random);
         fileKeys.store(outer);

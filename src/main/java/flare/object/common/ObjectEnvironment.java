@@ -17,15 +17,15 @@ import java.util.function.Supplier;
 import org.apache.pekko.stream.Materializer;
 
 /**
- * All that the write path and the read path need from outside.
+ * The dependencies of the write path and the read path.
  *
- * @param readPace how the nodes keep up as copies are read
- * @param writePace how they keep up as copies are written
- * @param silent whether a data node has been found not to answer, by probes beside the transfers
- * @param heap what transfers share with the connections
- * @param cluster the replicated choices as of now; asked once an upload
- * @param encryption where the key for encrypted objects is kept
- * @param nanos a monotonic clock, as {@link System#nanoTime}
+ * @param silent tests whether health probes have found a data node unresponsive
+ * @param readPace tracks nodes that are slow for reads
+ * @param writePace tracks nodes that are slow for writes
+ * @param heap the memory budget that transfers share with connections
+ * @param cluster supplies the current cluster settings; called once per upload
+ * @param encryption the location of the key file
+ * @param nanos a monotonic clock, such as {@link System#nanoTime}
  */
 public record ObjectEnvironment(
         Metadata metadata,

@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What the write path and the read path count. No label holds a key or a bucket. */
+/** The metrics of the write path and the read path. No label contains a key or a bucket name. */
 public final class ObjectMetrics {
 
     public final AtomicInteger uploads = new AtomicInteger();
@@ -48,27 +48,27 @@ public final class ObjectMetrics {
         commits.record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** A copy of an upload failed or was dropped. */
+    /** Counts a copy that failed or was dropped during an upload. */
     public void copyFailed(String reason) {
         meters.counter("flare.copy.failures", "reason", reason).increment();
     }
 
-    /** A read went on, or began, on another copy. */
+    /** Counts a read that switched to another copy. */
     public void failedOver(String reason) {
         meters.counter("flare.read.failovers", "reason", reason).increment();
     }
 
-    /** A second copy was asked beside one that is slow, or too many others were. */
+    /** Counts a hedged request that was sent, or that was suppressed by the rate limit. */
     public void hedged(String outcome) {
         meters.counter("flare.read.hedges", "outcome", outcome).increment();
     }
 
-    /** A copy met by a read was found damaged and its location dropped, or not. */
+    /** Counts the outcome of checking a copy that a read reported as damaged. */
     public void damage(String outcome) {
         meters.counter("flare.damaged.copies", "outcome", outcome).increment();
     }
 
-    /** A read was ended by the service itself. */
+    /** Counts a download that the server aborted. */
     public void readCut(String reason) {
         meters.counter("flare.reads.cut", "reason", reason).increment();
     }

@@ -1,4 +1,4 @@
-/** What both paths work with: their surroundings, ids of buckets, memory for downloads, figures, failures. */
+/** Classes that the write and read paths share: dependencies, bucket cache, admission control, keys and metrics. */
 @NullMarked
 package flare.object.common;
 

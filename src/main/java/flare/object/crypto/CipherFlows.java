@@ -12,18 +12,14 @@ import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
-/** Bytes into encrypted ones and back, as streams or at once. */
+/** Encrypts and decrypts streams and buffers. */
 public final class CipherFlows {
 
     private CipherFlows() {}
 
-    /**
-     * Encrypts a stream.
-     *
-     * @param firstPiece that its first byte begins
-     */
+    /** Returns a flow that encrypts a stream, starting at the given frame number. */
     public static Flow<ByteString, ByteString, NotUsed> sealing(FrameCipher cipher, long firstPiece) {
-        return Flow.fromGraph(new Conversion("Sealing") {
+        return Flow.fromGraph(new Conversion("Encrypt") {
             @Override
             Converter converter() {
                 Encryptor sealer = new Encryptor(cipher, firstPiece);
@@ -43,11 +39,11 @@ public final class CipherFlows {
     }
 
     /**
-     * Decrypts a stream of the pieces of all runs, one run behind the other, and gives what is wanted of them. Fails with {@link
-     * flare.model.FlareException} DATA_DAMAGED.
+     * Returns a flow that decrypts the concatenated frames of these ranges and emits the requested plaintext. It fails
+     * with DATA_DAMAGED if a frame is corrupt or missing.
      */
     public static Flow<ByteString, ByteString, NotUsed> opening(Iterable<EncryptedRange> runs) {
-        return Flow.fromGraph(new Conversion("Opening") {
+        return Flow.fromGraph(new Conversion("Decrypt") {
             @Override
             Converter converter() {
                 Decryptor opener = new Decryptor(runs.iterator());
@@ -72,7 +68,7 @@ public final class CipherFlows {
         return sealer.seal(plain).concat(sealer.finish());
     }
 
-    /** Fails as {@link #opening}. */
+    /** Decrypts buffered frames. Fails like {@link #opening}. */
     public static ByteString open(Iterable<EncryptedRange> runs, ByteString pieces) {
         Decryptor opener = new Decryptor(runs.iterator());
         ByteString plain = opener.open(pieces);
@@ -87,7 +83,7 @@ public final class CipherFlows {
         ByteString last();
     }
 
-    /** A stage because {@code map} does not see the end of the stream, which the last piece's tag stands at. */
+    /** A custom stage, because {@code map} cannot emit the last frame's tag at the end of the stream. */
     private abstract static class Conversion extends GraphStage<FlowShape<ByteString, ByteString>> {
 
         private final Inlet<ByteString> in;

@@ -8,8 +8,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Warms up AES-GCM, which HTTPS and encrypted objects use. The JVM has the processor's own instructions do it only once it was
- * called some thousand times, however many bytes that were: until then it is fifty times slower.
+ * Warms up AES-GCM, which HTTPS and encrypted objects use. The JVM uses the CPU's AES instructions only after several
+ * thousand calls, regardless of their size. Until then, the cipher is about fifty times slower.
  */
 public final class CipherWarmUp {
 
@@ -22,7 +22,7 @@ public final class CipherWarmUp {
 
     private CipherWarmUp() {}
 
-    /** Returns at once. The first call in a JVM has a thread of its own do it, which takes about a second. */
+    /** Starts the warm-up in a background thread, once per JVM. It takes about a second. */
     public static void begin() {
         if (!BEGUN.get() && BEGUN.compareAndSet(false, true)) {
             Thread thread = new Thread(CipherWarmUp::exercise, "flare-cipher-warm-up");
@@ -31,7 +31,7 @@ public final class CipherWarmUp {
         }
     }
 
-    /** Zeros under a key of zeros: nothing here is secret. */
+    /** Encrypts and decrypts zeros with an all-zero key. Nothing here is secret. */
     private static void exercise() {
         SecretKeySpec key = new SecretKeySpec(new byte[32], "AES");
         byte[] plain = new byte[BYTES];
@@ -46,7 +46,7 @@ public final class CipherWarmUp {
                 plain = cipher.doFinal(sealed);
             }
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has AES-GCM", e);
+            throw new IllegalStateException("AES-GCM is not available", e);
         }
     }
 }

@@ -10,8 +10,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decrypts runs of bytes that come one behind the other, each as the whole pieces that hold it, and gives what is wanted of them. No
- * byte is given before its piece has proved to be what was encrypted. For one thread.
+ * Decrypts a sequence of {@link EncryptedRange}s from the whole frames that cover them. It returns no byte before that
+ * byte's frame has been authenticated. Not thread-safe.
  */
 final class Decryptor {
 
@@ -33,12 +33,12 @@ final class Decryptor {
         }
     }
 
-    /** Throws {@link FlareException} with DATA_DAMAGED. May answer nothing: a piece is opened when all of it is there. */
+    /** Returns the requested plaintext of all frames that are now complete, possibly none. Throws DATA_DAMAGED. */
     ByteString open(ByteString sealed) {
         gathered = gathered.isEmpty() ? sealed : gathered.concat(sealed);
         ByteString opened = ByteString.emptyByteString();
         if (run != null && gathered.size() >= pieceBytes()) {
-            // Whole pieces that came in one array are opened where they lie, into one array for all.
+            // Decrypt all complete frames straight from the input array into one output array.
             byte[] pieces = gathered.toArrayUnsafe();
             byte[] plain = new byte[pieces.length];
             int from = 0;
@@ -50,7 +50,7 @@ final class Decryptor {
             gathered = ByteString.fromArrayUnsafe(pieces, from, pieces.length - from);
         }
         if (run == null && !gathered.isEmpty()) {
-            throw damaged("more bytes came than were asked for", null);
+            throw damaged("received more bytes than requested", null);
         }
         return opened;
     }
@@ -59,7 +59,7 @@ final class Decryptor {
         return (int) Math.min(CiphertextSize.FRAME_BYTES, left.length());
     }
 
-    /** Opens what lies at {@code from} into the same place of {@code plain}, and goes on to the next piece. */
+    /** Decrypts the frame at {@code from} to the same offset of {@code plain}, and advances to the next frame. */
     private ByteString piece(EncryptedRange of, byte[] pieces, int from, int length, byte[] plain) {
         long number = left.offset() / CiphertextSize.FRAME_BYTES;
         int plainBytes;
@@ -82,11 +82,11 @@ final class Decryptor {
     /** Throws {@link FlareException} with DATA_DAMAGED if bytes are missing. */
     void finish() {
         if (run != null) {
-            throw damaged("the end is missing", null);
+            throw damaged("the data is truncated", null);
         }
     }
 
     private static FlareException damaged(@Nullable String what, @Nullable Throwable cause) {
-        return new FlareException(Fault.DATA_DAMAGED, "encrypted bytes can't be opened: " + what, cause);
+        return new FlareException(Fault.DATA_DAMAGED, "Cannot decrypt the object's data: " + what, cause);
     }
 }

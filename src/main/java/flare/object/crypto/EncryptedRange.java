@@ -4,14 +4,14 @@ import flare.model.ByteRange;
 import flare.model.CiphertextSize;
 
 /**
- * A range of bytes that were encrypted together, and what opens them.
+ * A plaintext range to decrypt from data that was encrypted with one cipher.
  *
- * @param plainBytes of all that was encrypted together
- * @param wanted plain bytes
+ * @param plainBytes the total plaintext size of that data
+ * @param wanted the requested plaintext range
  */
 public record EncryptedRange(FrameCipher cipher, long plainBytes, ByteRange wanted) {
 
-    /** Encrypted bytes that hold the range. */
+    /** Returns the ciphertext range of the whole frames that cover the requested range. */
     public ByteRange pieces() {
         return CiphertextSize.framesOf(wanted, plainBytes);
     }

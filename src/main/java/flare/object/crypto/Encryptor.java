@@ -6,9 +6,9 @@ import javax.crypto.Cipher;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Encrypts bytes as they come, from the beginning of a piece on. Each call answers what it was given, encrypted, with the tags of
- * pieces that end in it: nothing is held back but parts of a block of the cipher, so that a slow body goes on as slowly as it comes. For
- * one thread.
+ * Encrypts bytes incrementally, starting at a frame boundary. Each call returns the ciphertext of its input, plus the
+ * tags of the frames that end in it. At most a partial cipher block is held back, so a slow body is not delayed
+ * further. Not thread-safe.
  */
 final class Encryptor {
 
@@ -19,7 +19,6 @@ final class Encryptor {
     private long piece;
     private int leftInPiece;
 
-    /** @param firstPiece that the bytes begin with */
     Encryptor(FrameCipher pieces, long firstPiece) {
         this.pieces = pieces;
         this.piece = firstPiece;
@@ -52,11 +51,11 @@ final class Encryptor {
                     ? cipher.update(plain, from, length, sealed, at)
                     : cipher.doFinal(plain, from, length, sealed, at);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("piece " + (piece - 1), e);
+            throw new IllegalStateException("Cannot encrypt frame " + (piece - 1), e);
         }
     }
 
-    /** The end of the last piece, unless that was a whole one. */
+    /** Completes the last frame, unless it was already full. */
     ByteString finish() {
         if (leftInPiece == 0) {
             return ByteString.emptyByteString();
@@ -65,7 +64,7 @@ final class Encryptor {
         try {
             return ByteString.fromArrayUnsafe(cipher.doFinal());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("piece " + (piece - 1), e);
+            throw new IllegalStateException("Cannot encrypt frame " + (piece - 1), e);
         }
     }
 }

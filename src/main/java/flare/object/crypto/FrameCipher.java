@@ -11,13 +11,13 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * AES-256-GCM over one run of bytes, in pieces that are numbered from 0 on. The number is the nonce: a piece in another one's place
- * does not open.
+ * AES-256-GCM over data that is split into frames, numbered from 0. The frame number is the nonce, so a frame that has
+ * been moved fails authentication.
  *
- * <p><b>No nonce is ever used twice with one key</b>, which would give away what was encrypted. The key is made of a salt that is
- * drawn anew for each attempt to store bytes ({@link SecretKey256#pieces}), and an attempt encrypts each of its pieces once. What is
- * sent to several nodes, or again to another node, are the encrypted bytes; a client that sends its object again, and a command that
- * is built again, begin a new attempt.
+ * <p><b>A nonce must never be used twice with one key</b>, because that would reveal plaintext. The key is derived from
+ * a salt that is generated for each upload attempt ({@link SecretKey256#pieces}), and an attempt encrypts each frame
+ * only once. All copies, including replacement copies, receive the same ciphertext. A client's retry and a rebuilt
+ * command each start a new attempt.
  */
 public final class FrameCipher {
 
@@ -30,12 +30,12 @@ public final class FrameCipher {
         this.key = key;
     }
 
-    /** A piece that is not what was encrypted, or not under this key or in this place. */
+    /** Thrown if a frame fails authentication: it is corrupt, was moved, or belongs to another key. */
     static final class WrongPieceException extends Exception {
         private static final long serialVersionUID = 1;
 
         WrongPieceException(long piece, Throwable cause) {
-            super("piece " + piece + " is not what was encrypted", cause);
+            super("frame " + piece + " failed authentication", cause);
         }
     }
 
@@ -44,20 +44,16 @@ public final class FrameCipher {
         try {
             return Cipher.getInstance(GCM);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + GCM, e);
+            throw new IllegalStateException(GCM + " is not available", e);
         }
     }
 
-    /** Makes the cipher encrypt one piece. */
+    /** Initializes the cipher to encrypt one frame. */
     void beginSealing(Cipher cipher, long piece) {
         begin(cipher, Cipher.ENCRYPT_MODE, piece);
     }
 
-    /**
-     * Opens one piece, which lies with its tag at {@code from}, into the same place of {@code plain}.
-     *
-     * @return how many plain bytes it gave
-     */
+    /** Decrypts the frame at {@code from} to the same offset of {@code plain}, and returns the plaintext length. */
     int open(Cipher cipher, long piece, byte[] sealed, int from, int length, byte[] plain) throws WrongPieceException {
         begin(cipher, Cipher.DECRYPT_MODE, piece);
         try {
@@ -65,7 +61,7 @@ public final class FrameCipher {
         } catch (AEADBadTagException e) {
             throw new WrongPieceException(piece, e);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("piece " + piece + " of " + length + " bytes", e);
+            throw new IllegalStateException("Cannot decrypt frame " + piece + " of " + length + " bytes", e);
         }
     }
 
@@ -76,7 +72,7 @@ public final class FrameCipher {
         try {
             cipher.init(mode, key, new GCMParameterSpec(CiphertextSize.TAG_BYTES * Byte.SIZE, nonce));
         } catch (InvalidKeyException | InvalidAlgorithmParameterException e) {
-            throw new IllegalStateException("piece " + piece, e);
+            throw new IllegalStateException("Cannot initialize the cipher for frame " + piece, e);
         }
     }
 }

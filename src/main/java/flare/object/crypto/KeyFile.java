@@ -37,10 +37,10 @@ public final class KeyFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyFile.class);
 
-    private static final String HEADING = """
-            # The encryption key of this Flare cluster. Whoever has it and the metadata can read encrypted objects; without it
-            # nobody can. Keep a copy in a safe place, apart from backups of the metadata.
-            """;
+    private static final String HEADING =
+            "# The encryption key of this Flare cluster. Anyone who has this key and the metadata can read "
+                    + "encrypted objects.\n"
+                    + "# Without it, they are lost. Keep a copy in a safe place, separate from the metadata backups.\n";
 
     private final Path path;
     private final Optional<Path> marker;
@@ -53,7 +53,7 @@ public final class KeyFile {
         this(path, Optional.empty(), random);
     }
 
-    /** @param marker a file on the data disk that records, for later starts, that there has been a key file at {@code path} */
+    /** Creates a key file. The marker, on the data disk, records for later starts that the key file has existed. */
     public KeyFile(Path path, Optional<Path> marker, SecureRandom random) {
         this.path = path.toAbsolutePath();
         this.marker = marker;
@@ -79,7 +79,7 @@ public final class KeyFile {
         return contents;
     }
 
-    /** Reads the file again if the key is not in memory: somebody may have put it there. */
+    /** Returns a key. Rereads the file if the key is not in memory, because an operator may have added it. */
     public synchronized Optional<SecretKey256> find(String fingerprint) {
         if (!known.containsKey(fingerprint)) {
             check();
@@ -110,8 +110,8 @@ public final class KeyFile {
     }
 
     /**
-     * Writes the keys in memory and those in the file, and creates the file if it is missing. Only for an operator's command. A
-     * file that cannot be read is left alone.
+     * Writes all keys from memory and from the file, and creates the file if it is missing. Call this only on an
+     * operator's command. An unreadable file is not overwritten.
      *
      * @param last the key for new master keys
      */
@@ -184,10 +184,9 @@ public final class KeyFile {
                 SecretKey256 key = SecretKey256.of(HexFormat.of().parseHex(text));
                 read.put(key.fingerprint(), key);
             } catch (IllegalArgumentException e) {
-                // Without the cause, which may quote the line.
-                throw new IOException("line " + number + " of " + path + " is no key: "
-                        + 2 * SecretKey256.BYTES + " hexadecimal digits are, here are " + text.length()
-                        + " characters");
+                // Omit the cause, because its message may contain the key.
+                throw new IOException("line " + number + " of " + path + " is not a valid key: expected "
+                        + 2 * SecretKey256.BYTES + " hexadecimal digits, found " + text.length() + " characters");
             }
         }
         return read;

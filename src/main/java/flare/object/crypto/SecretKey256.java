@@ -14,8 +14,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * 256 secret bits: of an object, of a client, of the cluster. Never shown: no equals, no toString. It wraps other keys, or makes
- * the key for one run of bytes; the same key never does both, since each is derived for its purpose.
+ * A 256-bit secret: a data key, customer key, master key or file key. It has no equals or toString, so that it cannot
+ * leak. A separate subkey is derived for each purpose, such as wrapping keys or encrypting data.
  */
 public final class SecretKey256 {
 
@@ -28,17 +28,17 @@ public final class SecretKey256 {
     private static final String ENCRYPTING = "flare bytes v1";
 
     private final byte[] secret;
-    /** Made once: a master key wraps and unwraps with each request. */
+    /** The subkey for wrapping. It is cached because a master key is used in every request. */
     private volatile @Nullable SecretKeySpec wrapping;
 
     private SecretKey256(byte[] secret) {
         this.secret = secret;
     }
 
-    /** Throws {@link IllegalArgumentException} for another length than {@link #BYTES}. */
+    /** Creates a key. Throws {@link IllegalArgumentException} unless the secret has {@link #BYTES} bytes. */
     public static SecretKey256 of(byte[] secret) {
         if (secret.length != BYTES) {
-            throw new IllegalArgumentException("a key has " + BYTES + " bytes, not " + secret.length);
+            throw new IllegalArgumentException("A key must have " + BYTES + " bytes, not " + secret.length);
         }
         return new SecretKey256(secret.clone());
     }
@@ -49,23 +49,23 @@ public final class SecretKey256 {
         return new SecretKey256(secret);
     }
 
-    /** For the one file that keeps it, and another process that needs it. */
+    /** Returns the raw secret. Use this only for the key file and for sending the key to another process. */
     public byte[] bytes() {
         return secret.clone();
     }
 
-    /** By AES key wrap (RFC 3394): it takes no nonce that could repeat, and a wrong key is noticed. */
+    /** Wraps a key with AES key wrap (RFC 3394), which needs no nonce and detects a wrong key. */
     public byte[] wrap(SecretKey256 other) {
         try {
             Cipher cipher = Cipher.getInstance(WRAP);
             cipher.init(Cipher.WRAP_MODE, wrapping());
             return cipher.wrap(new SecretKeySpec(other.secret, AES));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + WRAP, e);
+            throw new IllegalStateException(WRAP + " is not available", e);
         }
     }
 
-    /** Empty if it was wrapped by another key, or changed since. */
+    /** Unwraps a key. Returns empty if it was wrapped with a different key or has been modified. */
     public Optional<SecretKey256> unwrap(byte[] wrapped) {
         try {
             Cipher cipher = Cipher.getInstance(WRAP);
@@ -75,15 +75,11 @@ public final class SecretKey256 {
         } catch (InvalidKeyException wrong) {
             return Optional.empty();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + WRAP, e);
+            throw new IllegalStateException(WRAP + " is not available", e);
         }
     }
 
-    /**
-     * What encrypts one run of bytes, or decrypts it.
-     *
-     * @param salt of that run and no other
-     */
+    /** Derives the cipher for the data of one upload attempt. The salt must be unique to that attempt. */
     public FrameCipher pieces(Salt salt) {
         return new FrameCipher(derived(
                 ENCRYPTING,
@@ -93,13 +89,13 @@ public final class SecretKey256 {
                         .array()));
     }
 
-    /** Tells two keys apart and nothing else of them. */
+    /** Returns an identifier of the key that reveals nothing about the secret. */
     public String fingerprint() {
         byte[] beginning = expanded("flare fingerprint v1", new byte[0]);
         return HexFormat.of().formatHex(beginning, 0, Long.BYTES);
     }
 
-    /** Tells bytes apart, and nothing else of them to whoever lacks the key. */
+    /** Returns a keyed hash of a digest, which reveals nothing about the digest without the key. */
     public byte[] tagOf(byte[] digest) {
         return expanded("flare tag v1", digest);
     }
@@ -117,7 +113,9 @@ public final class SecretKey256 {
         return new SecretKeySpec(expanded(purpose, context), AES);
     }
 
-    /** HKDF-Expand (RFC 5869, section 2.3) for one block: the secret is random already, so nothing is to be extracted. */
+    /**
+     * Computes one block of HKDF-Expand (RFC 5869, section 2.3). The secret is random, so no extract step is needed.
+     */
     private byte[] expanded(String purpose, byte[] context) {
         try {
             Mac mac = Mac.getInstance(HMAC);
@@ -127,7 +125,7 @@ public final class SecretKey256 {
             mac.update((byte) 1);
             return mac.doFinal();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + HMAC, e);
+            throw new IllegalStateException(HMAC + " is not available", e);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Encryption of objects: keys that wrap keys, and bytes in pieces that are opened one by one. JDK cryptography only. */
+/** Object encryption with JDK cryptography: key wrapping, and AES-GCM in frames that can be decrypted individually. */
 @NullMarked
 package flare.object.crypto;
 

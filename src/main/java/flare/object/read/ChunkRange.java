@@ -3,21 +3,17 @@ package flare.object.read;
 import flare.model.ByteRange;
 import flare.model.ChunkRecord;
 
-/**
- * Bytes wanted of one chunk.
- *
- * @param wanted counted from the chunk's first byte
- */
+/** A byte range to read from one chunk, relative to the start of the chunk. */
 public record ChunkRange(ChunkRecord chunk, ByteRange wanted) {
 
     public ChunkRange {
         if (wanted.end() > chunk.length()) {
             throw new IllegalArgumentException(
-                    wanted + " of chunk " + chunk.id() + " with " + chunk.length() + " bytes");
+                    "Range " + wanted + " exceeds chunk " + chunk.id() + " of " + chunk.length() + " bytes");
         }
     }
 
-    /** What is left of it from an offset in the chunk on. */
+    /** Returns the rest of the range, starting at an offset in the chunk. */
     ByteRange from(long offset) {
         return new ByteRange(offset, wanted.end() - offset);
     }

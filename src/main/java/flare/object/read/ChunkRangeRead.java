@@ -22,15 +22,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reading of one part through its chunk's copies: which copy comes next, and what was wrong with those before. Every
- * copy is tried; one that could not be reached or broke off is tried once more after the others, and again whenever it
- * has given something since. In the middle of a download those that were made elsewhere meanwhile follow, and for some
- * seconds those on nodes that are merely busy. Thread-safe: a copy that is asked beside a slow one answers when it likes.
+ * The failover state for reading one {@link ChunkRange}: the copies left to try, and the failures so far. Every copy is
+ * tried. A copy that was unreachable or interrupted is retried once after the others, and again each time it has
+ * delivered data in between. In the middle of a download, the read then looks up newly created copies, and retries busy
+ * nodes with backoff. Thread-safe, because hedged requests complete concurrently.
  */
 final class ChunkRangeRead {
 
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** Each twice as long as the one before: 13 seconds in all. */
+    /** Maximum number of backoff pauses. Each is twice as long as the previous one, about 13 seconds in total. */
     private static final int MOST_PAUSES = 8;
 
     private final CopyReader reader;
@@ -67,7 +67,7 @@ final class ChunkRangeRead {
         return reader.hedging();
     }
 
-    /** Begins to open a copy before its bytes are wanted. */
+    /** Starts opening the first copy, possibly before its bytes are needed. Repeated calls return the same stage. */
     synchronized CompletionStage<OpenCopy> open() {
         CompletionStage<OpenCopy> begun = opening;
         if (begun == null) {
@@ -77,7 +77,7 @@ final class ChunkRangeRead {
         return begun;
     }
 
-    /** Gives up what {@link #open} began, for a part nobody will read. */
+    /** Releases the copy that {@link #open} opened, if the range will not be read. */
     synchronized void discard() {
         CompletionStage<OpenCopy> begun = opening;
         if (begun != null) {
@@ -85,20 +85,20 @@ final class ChunkRangeRead {
         }
     }
 
-    /** The copy was opened and is not needed, for now. */
+    /** Closes a copy that is not needed now. It can be opened again later. */
     void giveBack(OpenCopy unused) {
         unused.discard(reader.materializer());
         passedOver(unused.node());
     }
 
-    /** Another copy was faster: this one is a last resort. */
+    /** Queues a copy as the last choice, because another copy was faster. */
     synchronized void passedOver(NodeId node) {
         untried.addLast(node);
     }
 
     /**
-     * Opens the next copy that can be, to go on from an offset in the chunk. Fails when none is left: DATA_DAMAGED if
-     * all of them are missing or wrong, UNAVAILABLE if a good one may be where it can't be reached.
+     * Opens the next available copy at an offset in the chunk. If none is left, fails with DATA_DAMAGED if all copies
+     * are missing or corrupt, and with UNAVAILABLE if a good copy may exist on an unreachable node.
      */
     CompletionStage<OpenCopy> openNext(long offset) {
         return HedgedOpening.of(this, offset);
@@ -112,7 +112,7 @@ final class ChunkRangeRead {
         return Optional.ofNullable(untried.poll());
     }
 
-    /** One that has not failed yet: second tries are for when nothing else is waited for. */
+    /** Returns a copy that has not failed yet. Retries are used only when no other request is pending. */
     synchronized Optional<NodeId> takeFresh() {
         Optional<NodeId> fresh =
                 untried.stream().filter(node -> !triedAgain.contains(node)).findFirst();
@@ -120,26 +120,26 @@ final class ChunkRangeRead {
         return fresh;
     }
 
-    /** How long to wait for a copy before the next is asked; empty if there is none, or it never is. */
+    /** Returns the delay before a hedged request, or empty if no other copy is left or hedging is disabled. */
     synchronized OptionalLong patienceNanos() {
         NodeId next = untried.peek();
         long patience = next == null ? Long.MAX_VALUE : hedging().patienceNanos(next);
         return patience == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(patience);
     }
 
-    /** The copy gives nothing for longer than another would take. */
+    /** Records that a copy has delivered nothing for longer than the hedge delay. */
     synchronized void late(NodeId node) {
         if (late.add(node)) {
             hedging().ended(node, true);
         }
     }
 
-    /** The copy gave bytes that were right. */
+    /** Records that a copy delivered valid bytes, which entitles it to another retry. */
     synchronized void progressed(NodeId node) {
         triedAgain.remove(node);
     }
 
-    /** The copy failed; {@link #openNext} will pass it over, or come back to it. */
+    /** Records a failed copy, and queues it for a retry unless it is corrupt, missing or already retried. */
     synchronized void failed(NodeId node, Throwable wrapped) {
         Throwable failure = FlareException.unwrap(wrapped);
         Kind kind = kindOf(failure);
@@ -156,7 +156,9 @@ final class ChunkRangeRead {
         }
     }
 
-    /** Once all copies have failed, for a reader that has had bytes already: whether there is more to try now. Never fails. */
+    /**
+     * Looks for more copies to try after all have failed in mid-download. Yields true if there are any. Never fails.
+     */
     CompletionStage<Boolean> findMore() {
         synchronized (this) {
             if (locatedAgain) {
@@ -171,8 +173,8 @@ final class ChunkRangeRead {
 
     private synchronized List<NodeId> unlocated(Throwable failure) {
         someUnreached = true;
-        reasons.add("where else there are copies is not known: "
-                + FlareException.unwrap(failure).getMessage());
+        reasons.add(
+                "cannot look up other copies: " + FlareException.unwrap(failure).getMessage());
         return List.of();
     }
 
@@ -204,7 +206,7 @@ final class ChunkRangeRead {
         return failure instanceof CorruptBlockException ? Kind.CORRUPT : Kind.UNREACHABLE;
     }
 
-    /** All bytes were given by good copies, the last by this one: those that turned out bad can be spared. */
+    /** Records that the whole range was read. A good copy therefore exists, so the bad ones are reported. */
     synchronized void completed(NodeId last) {
         if (!late.contains(last)) {
             hedging().ended(last, false);
@@ -213,12 +215,12 @@ final class ChunkRangeRead {
         suspects.forEach(node -> damage.suspect(chunk, node));
     }
 
-    /** Why no copy can be opened any more. */
+    /** Returns the error for a range that no copy can serve. */
     synchronized FlareException nothingLeft() {
         ChunkRecord chunk = part.chunk();
         return new FlareException(
                 someUnreached || !busy.isEmpty() ? Fault.UNAVAILABLE : Fault.DATA_DAMAGED,
-                "no copy of chunk " + chunk.id() + " can be read: "
-                        + (reasons.isEmpty() ? "none is left" : String.join("; ", reasons)));
+                "No copy of chunk " + chunk.id() + " can be read: "
+                        + (reasons.isEmpty() ? "the chunk has no copies" : String.join("; ", reasons)));
     }
 }

@@ -22,15 +22,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drops the location of a damaged copy, so that repair makes it good. The node is asked to check its copy first: bytes
- * that went wrong on their way say nothing about the disk. A chunk's last location is kept by the state machine.
+ * Removes a damaged copy from its chunk's record, so that healing replaces it. The data node verifies the copy first,
+ * because the corruption may have happened in transit. The state machine never removes a chunk's last copy.
  *
- * <p>At most a set number of copies are looked into at once; what is past that is left to the next read or the scrub.
+ * <p>The number of concurrent checks is limited. Reports above the limit are left to the next read or the scrub.
  */
 public final class CopyDropper implements DamageReport {
 
     private static final int MAX_UNDER_WAY = 64;
-    /** As many other copies of a chunk are seldom made while one is looked at. */
+    /** Maximum number of checks of one copy. A check is repeated only if the chunk gained a copy during it. */
     private static final int LOOKS = 3;
 
     private static final String DROPPED = "dropped";
@@ -61,9 +61,9 @@ public final class CopyDropper implements DamageReport {
         });
     }
 
-    /** Again where it was kept: as the chunk was given another copy since, nothing is known of this one. */
+    /** Verifies a copy and drops it if it is damaged. Repeats if the drop conflicts with a newly added copy. */
     private CompletionStage<String> look(ChunkRecord chunk, NodeId id, DataNode node, int looksLeft) {
-        // Before the copy is looked at: it may be made anew while the command is on its way.
+        // Read the log index before verifying, because the copy may be rewritten before the command is applied.
         OptionalLong checkedAt = OptionalLong.of(environment.metadata().status().appliedIndex());
         Command.DropCopy drop = new Command.DropCopy(chunk.id(), id, checkedAt);
         return node.verify(chunk.id())

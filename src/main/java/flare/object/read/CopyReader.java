@@ -10,6 +10,7 @@ import flare.metadata.Query;
 import flare.model.ByteRange;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
+import flare.model.Durations;
 import flare.model.FlareException;
 import flare.model.NodeId;
 import flare.object.common.ObjectEnvironment;
@@ -28,7 +29,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Opens single copies, checked against the record before a byte is used (I9). */
+/** Opens individual copies and verifies them against the chunk's record before any byte is used (I9). */
 final class CopyReader {
 
     private static final int GOLDEN_RATIO = 0x9E3779B9;
@@ -47,11 +48,11 @@ final class CopyReader {
     }
 
     /**
-     * An open copy whose table is the record's.
+     * An open copy whose block checksums match the chunk's record.
      *
-     * @param bytes what was wanted, each block checked before it is released
-     * @param content what the node gave, to be cancelled if {@code bytes} is not run
-     * @param atHand the same bytes where they are in memory, and were checked, already
+     * @param bytes the requested range; each block is verified before it is emitted
+     * @param content the node's response, which must be canceled if {@code bytes} is not run
+     * @param atHand the same bytes, already verified, if they are in memory
      */
     record OpenCopy(NodeId node, Source<ByteString, NotUsed> bytes, CopyContent content, Optional<ByteString> atHand) {
 
@@ -60,7 +61,9 @@ final class CopyReader {
         }
     }
 
-    /** The order to try a chunk's copies in: those in this process first, the others by turns, nodes that lag last. */
+    /**
+     * Returns the order in which to try the copies: local ones first, then remote ones in rotation, slow nodes last.
+     */
     List<NodeId> order(ChunkRecord chunk) {
         if (chunk.nodes().size() < 2) {
             return chunk.nodes();
@@ -71,14 +74,14 @@ final class CopyReader {
     }
 
     /**
-     * Even, but not one after the other: that falls in step with round-robin placement, and an object read in the order
-     * in which it was written would come from one node alone.
+     * Returns an evenly distributed but non-sequential rotation. A sequential one would align with round-robin
+     * placement, and an object that is read in write order would come from a single node.
      */
     private int nextTurn(int copies) {
         return ((turn.getAndAdd(GOLDEN_RATIO) >>> Short.SIZE) * copies) >>> Short.SIZE;
     }
 
-    /** The nodes with a copy as of now: a long read's list may be hours old. */
+    /** Looks up the chunk's current locations, because the list of a long-running read may be hours old. */
     CompletionStage<List<NodeId>> locate(ChunkId chunk) {
         return environment
                 .metadata()
@@ -89,12 +92,12 @@ final class CopyReader {
                         .toList());
     }
 
-    /** Fails with {@link DataNodeException}: what the node said, CORRUPT for a table that is not the record's. */
+    /** Opens a copy. Fails with the node's {@link DataNodeException}, or CORRUPT if it does not match the record. */
     CompletionStage<OpenCopy> open(ChunkRecord chunk, NodeId id, ByteRange wanted) {
         DataNode node = environment.dataNodes().find(id).orElse(null);
         if (node == null) {
             return CompletableFuture.failedFuture(
-                    new DataNodeException(Kind.UNREACHABLE, "node " + id + " is not known"));
+                    new DataNodeException(Kind.UNREACHABLE, "node " + id + " is unknown"));
         }
         CompletableFuture<CopyContent> opening = node.get(
                         chunk.id(), BlockVerifier.firstBlock(wanted), BlockVerifier.blockCount(wanted))
@@ -115,7 +118,8 @@ final class CopyReader {
             late.thenAccept(content -> discard(content, environment.materializer()));
             throw new DataNodeException(
                     Kind.UNREACHABLE,
-                    "chunk " + chunk.id() + " on node " + id + ": not opened within " + limitMillis + " ms");
+                    "chunk " + chunk.id() + " on node " + id + ": no response within "
+                            + Durations.format(environment.settings().readStallTimeout()));
         });
     }
 
@@ -123,7 +127,7 @@ final class CopyReader {
         try {
             if (content.chunkLength() != chunk.length()) {
                 throw new CorruptBlockException(
-                        "it has " + content.chunkLength() + " bytes, recorded are " + chunk.length());
+                        "expected " + chunk.length() + " bytes, found " + content.chunkLength());
             }
             BlockVerifier verifier = BlockVerifier.of(content.crcs(), chunk.length(), chunk.crc32c(), wanted);
             Optional<ByteString> checked = content.atHand().map(verifier::verified);

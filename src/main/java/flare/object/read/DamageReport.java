@@ -3,7 +3,7 @@ package flare.object.read;
 import flare.model.ChunkRecord;
 import flare.model.NodeId;
 
-/** Takes note of copies that a read found missing or wrong while another copy was good. Never blocks, never fails. */
+/** Receives the copies that a read found missing or corrupt while another copy was good. Never blocks or fails. */
 public interface DamageReport {
 
     void suspect(ChunkRecord chunk, NodeId node);

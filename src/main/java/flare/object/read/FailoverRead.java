@@ -27,17 +27,17 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of one part: from one copy, and when that fails, differs, ends early or gives nothing for a set time, from
- * the same offset on from the next. One that is slow is given up when another, asked beside it, is open before its
- * next byte comes ({@link Hedging}). Completes after the last byte only; fails when no copy is left (I10).
+ * Streams one {@link ChunkRange} from one copy at a time. If the copy fails, is corrupt, ends early or stalls, the read
+ * continues at the same offset on the next copy. It also switches if a hedged request opens before a slow copy delivers
+ * its next byte ({@link Hedging}). The stream completes only after the last byte, and fails if no copy is left (I10).
  *
  * <pre>
- *   copy a ──checked──┐
- *   copy b            ├──► FailoverRead ──bytes──►
- *   copy c            ┘
+ *   copy a ──verified──┐
+ *   copy b             ├──► FailoverRead ──bytes──►
+ *   copy c             ┘
  * </pre>
  *
- * <p>A stage because {@code recoverWith} knows neither the offset reached nor a stall.
+ * <p>This is a custom stage because {@code recoverWith} neither tracks the offset nor detects a stall.
  */
 final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
 
@@ -76,7 +76,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
         private @Nullable OpenCopy copy;
         private @Nullable SubSinkInlet<ByteString> inlet;
         private @Nullable AsyncCallback<NotUsed> openings;
-        /** Handed over by whichever thread opened it. */
+        /** A newly opened copy, handed over by the thread that opened it. */
         private final AtomicReference<@Nullable OpenCopy> arrived = new AtomicReference<>();
 
         private volatile boolean ended;
@@ -84,7 +84,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
         private long waitingSinceNanos;
         private long longestWaitNanos;
         private boolean hedgeArmed;
-        /** Where the copy that is being opened beside this one would begin, or -1. */
+        /** The offset at which the pending hedged request starts, or -1 if there is none. */
         private long challengeOffset = -1;
 
         Logic() {
@@ -121,7 +121,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
             scheduleWithFixedDelay(this, pause, pause);
         }
 
-        /** A copy that opens after this stage has ended is given back. */
+        /** Waits for a copy to open. Releases the copy if this stage has ended by then. */
         private void await(CompletionStage<OpenCopy> opening) {
             AsyncCallback<NotUsed> callback = Objects.requireNonNull(openings);
             opening.whenComplete((opened, failure) -> {
@@ -183,7 +183,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
             read.findMore().thenAccept(looked::invoke);
         }
 
-        /** The copy under way, if it is still, for one that was opened beside it. */
+        /** Cancels the current copy, if any, in favor of the hedged one. */
         private void giveUpSlow() {
             if (inlet != null) {
                 inlet.cancel();
@@ -213,7 +213,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
             }
         }
 
-        /** Armed once for many waits: most are over long before. */
+        /** Handles the hedge timer. One timer covers many short waits, so it is rearmed if this wait is not yet due. */
         private void hedge() {
             OptionalLong patience = read.patienceNanos();
             if (patience.isEmpty() || challengeOffset >= 0) {
@@ -257,7 +257,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
                 waitedFor.cancel();
                 goOnElsewhere(new DataNodeException(
                         DataNodeException.Kind.UNREACHABLE,
-                        "no byte for " + Durations.format(stallLimit) + " at byte " + offset));
+                        "no data received for " + Durations.format(stallLimit) + " at offset " + offset));
             }
         }
 
@@ -289,7 +289,7 @@ final class FailoverRead extends GraphStage<SourceShape<ByteString>> {
             public void onUpstreamFinish() {
                 if (from == inlet) {
                     goOnElsewhere(new DataNodeException(
-                            DataNodeException.Kind.UNREACHABLE, "the copy ended at byte " + offset));
+                            DataNodeException.Kind.UNREACHABLE, "the copy ended early, at offset " + offset));
                 }
             }
 

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.Cancellable;
 
 /**
- * Opens a copy of a chunk: the first that can be, and beside one that takes too long the next. What opens later than the one
- * that is taken is given back.
+ * Opens one copy of a chunk. It tries the copies in order, and sends a hedged request to the next copy if one is slow.
+ * The first copy to open is used, and any other is released.
  */
 final class HedgedOpening {
 
@@ -30,7 +30,7 @@ final class HedgedOpening {
         return opening.result;
     }
 
-    /** Counted before a copy is taken: an opening that fails meanwhile must not find that none is left. */
+    /** Tries the next copy. The attempt is counted first, so that a concurrent failure does not end the opening. */
     private void next() {
         synchronized (this) {
             running++;
@@ -86,7 +86,7 @@ final class HedgedOpening {
     }
 
     private void opened(OpenCopy copy) {
-        // It goes on counting: one that fails now must not find that none is left.
+        // Leave this attempt counted, so that a concurrent failure does not report that no copy is left.
         synchronized (this) {
             timer.cancel();
         }
@@ -97,8 +97,7 @@ final class HedgedOpening {
 
     private void failed(NodeId node, Throwable failure) {
         read.failed(node, failure);
-        // Also while another is waited for: that one was overdue, and this one took its place. It goes on counting for
-        // the next.
+        // Try a fresh copy even if an overdue attempt is still pending. The new attempt takes over this one's count.
         Optional<NodeId> fresh = result.isDone() ? Optional.empty() : read.takeFresh();
         if (fresh.isPresent()) {
             open(fresh.get());

@@ -15,14 +15,14 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 
 /**
- * When a read asks a second copy because the first is slow, and which it asks first (Dean and Barroso, "The Tail at Scale",
- * 2013: hedged requests). The second is asked when the first has taken longer than nearly all reads of the second
- * do; what a node that is always slow does to the figures of its own thus never matters. Thread-safe.
+ * The policy for hedged reads (Dean and Barroso, "The Tail at Scale", 2013) and for the order of copies. A second copy
+ * is requested when the first has taken longer than nearly all reads from the second node. A node that is always slow
+ * therefore cannot raise its own threshold. A token bucket limits the share of hedged reads. Thread-safe.
  */
 final class Hedging {
 
     private static final int COST = 100;
-    /** Hedges that may come at once. */
+    /** Capacity of the token bucket, which limits bursts of hedged requests. */
     private static final int MOST_SAVED = 10 * COST;
 
     private final ObjectEnvironment environment;
@@ -42,7 +42,7 @@ final class Hedging {
     }
 
     private enum Rank {
-        /** A node that lagged, whose turn it is to show whether it still does. */
+        /** A lagging node that is due for a trial read, to find out whether it has recovered. */
         TRIAL,
         LOCAL,
         REMOTE,
@@ -50,7 +50,7 @@ final class Hedging {
         SILENT
     }
 
-    /** The order to try copies in; within a rank as given. */
+    /** Sorts the nodes by rank. Nodes of equal rank keep their order. */
     List<NodeId> order(List<NodeId> nodes) {
         var ranks = nodes.stream().collect(Collectors.toMap(Function.identity(), this::rank));
         List<NodeId> order = new ArrayList<>(nodes);
@@ -68,26 +68,25 @@ final class Hedging {
         return environment.dataNodes().isLocal(node) ? Rank.LOCAL : Rank.REMOTE;
     }
 
-    /** A part of a chunk is about to be read: each earns a share of a hedge. */
+    /** Adds tokens for one read of a chunk range. */
     void begun() {
         if (saved.get() < MOST_SAVED) {
             saved.addAndGet(income);
         }
     }
 
-    /** How long to wait for a copy before {@code next} is asked. */
+    /** Returns how long to wait for the current copy before sending a hedged request to {@code next}. */
     long patienceNanos(NodeId next) {
         return income == 0 ? Long.MAX_VALUE : Math.max(leastNanos, waits.highNanos(next));
     }
 
-    /** Whether one more may be asked now. */
+    /** Takes the tokens for one hedged request. Returns false if there are too few. */
     boolean isGranted() {
         boolean granted = saved.getAndUpdate(now -> now >= COST ? now - COST : now) >= COST;
         metrics.hedged(granted ? "asked" : "refused");
         return granted;
     }
 
-    /** Runs the act after a time, unless it is cancelled. */
     Cancellable after(long delayNanos, Runnable act) {
         ActorSystem system = environment.materializer().system();
         return system.scheduler().scheduleOnce(Duration.ofNanos(delayNanos), act, system.dispatcher());

@@ -1,19 +1,20 @@
 package flare.object.read;
 
 /**
- * Enforces a minimum download rate as a token bucket. The server sees a slow client's progress only in bursts: it sends large
- * pieces, and the client empties its own buffers before it accepts more. So bytes above the minimum earn credit for later intervals.
+ * Enforces a minimum download rate with a token bucket. The server sees a slow client's progress only in bursts,
+ * because it sends large buffers and the client drains its own buffers before it accepts more. Bytes above the minimum
+ * therefore earn credit for later intervals.
  */
 final class MinimumRate {
 
-    /** The largest burst that is credited in full: one piece of the server, and as much again in the client's buffers. */
+    /** The largest burst that is credited in full: one server buffer, plus the same amount in the client's buffers. */
     static final long BURST_BYTES = 512 * 1024;
 
     private final long bytesPerInterval;
     private long creditBytes;
     private long intervalBytes;
 
-    /** The first interval is free. */
+    /** Starts with credit for one interval. */
     MinimumRate(long bytesPerInterval) {
         this.bytesPerInterval = bytesPerInterval;
         this.creditBytes = bytesPerInterval;

@@ -19,10 +19,10 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Passes an object's bytes on while its lease is held, gives the lease up however the stream ends, and cuts a read that
- * is too old or too slow: what it pins holds back all reclaim.
+ * Ties a download's stream to its {@link ReadLease}. It closes the lease when the stream ends, and aborts a download
+ * that is too old or too slow, because its pin blocks all reclaim.
  *
- * <p>A stage because it has to see the end of the stream in every form, also an abrupt one.
+ * <p>This is a custom stage because it must see every kind of termination, including an abrupt one.
  */
 final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
 
@@ -95,22 +95,23 @@ final class ReadGuard extends GraphStage<FlowShape<ByteString, ByteString>> {
                 scheduleOnce(AGE, settings.maxReadAge());
                 scheduleWithFixedDelay(RATE, rateInterval, rateInterval);
             } else {
-                failStage(new FlareException(Fault.UNAVAILABLE, "the read was begun too late, or twice"));
+                failStage(new FlareException(
+                        Fault.UNAVAILABLE, "The download stream was started too late or more than once"));
             }
         }
 
         @Override
         public void onTimer(Object key) {
             if (key.equals(AGE)) {
-                cut(AGE, "the read has gone on for longer than " + Durations.format(settings.maxReadAge()));
+                cut(AGE, "The download took longer than the limit of " + Durations.format(settings.maxReadAge()));
                 return;
             }
-            // Bytes that are still to come from data nodes are no fault of the client's.
+            // Do not blame the client while the stream is waiting for data nodes.
             boolean underPressure = !hasBeenPulled(in) && crowded.getAsBoolean();
             if (!rate.endInterval(underPressure)) {
                 cut(
                         RATE,
-                        "the download is slower than flare.session.min-read-rate, "
+                        "The download is slower than flare.session.min-read-rate, "
                                 + settings.minReadRate().bytes() + " bytes per second"
                                 + (underPressure ? ", and other downloads need its memory" : ""));
             }

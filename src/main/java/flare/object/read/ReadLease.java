@@ -11,8 +11,8 @@ import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a read under way holds: its pin, and parts opened ahead that nobody has begun to read. Given up once, by whichever
- * comes first: the end of the stream, its failure or cancellation, or nobody having begun it in time. Thread-safe.
+ * The resources of one download: its pin, its memory reservation, and chunks that were opened ahead but not yet read.
+ * They are released once, when the stream completes, fails, is canceled, or is not started in time. Thread-safe.
  */
 final class ReadLease {
 
@@ -45,19 +45,19 @@ final class ReadLease {
         memory = reservation;
     }
 
-    /** The stream begins. False if it is too late for that, or it began before. */
+    /** Marks the stream as started. Returns false if the lease has expired or the stream was started before. */
     boolean begin() {
         boolean begun = state.compareAndSet(State.WAITING, State.RUNNING);
         expiry.cancel();
         return begun;
     }
 
-    /** What will close the lease if nobody begins to read; set before the stream is handed out. */
+    /** Sets the timer that closes the lease if the stream never starts. Call this before handing out the stream. */
     void expireWith(Cancellable timer) {
         expiry = timer;
     }
 
-    /** Opens a part before it is read. */
+    /** Opens a chunk range ahead of time. The lease discards it if no stream takes it. */
     ChunkRangeRead openAhead(ChunkRangeRead part) {
         if (ahead.add(part)) {
             part.open();
@@ -68,7 +68,7 @@ final class ReadLease {
         return part;
     }
 
-    /** The part is about to be read by a stream, which discards it itself. */
+    /** Transfers a chunk range to the stream that reads it, which then has to discard it. */
     ChunkRangeRead take(ChunkRangeRead part) {
         ahead.remove(part);
         return part;

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** How long reads waited lately for bytes of each data node. Thread-safe. */
+/** Recent read latencies of each data node. Thread-safe. */
 final class ReadWaits {
 
     private static final int WINDOW = 64;
@@ -25,7 +25,7 @@ final class ReadWaits {
                 long[] sorted = Arrays.copyOf(latest, Math.min(count, WINDOW));
                 Arrays.sort(sorted);
                 high = sorted[(int) Math.ceil(sorted.length * HIGH) - 1];
-                // Wraps far from the type's end, and stays past the first round.
+                // Keep the counter from overflowing, but at or above WINDOW, which marks the window as full.
                 count = count >= 2 * WINDOW ? count - WINDOW : count;
             }
         }
@@ -35,7 +35,7 @@ final class ReadWaits {
         windows.computeIfAbsent(node, any -> new Window()).add(nanos);
     }
 
-    /** What 95 of 100 reads waited at most; 0 while too few are known. */
+    /** Returns the 95th percentile of the node's latency, or 0 if there are too few samples. */
     long highNanos(NodeId node) {
         Window window = windows.get(node);
         return window == null ? 0 : window.high;

@@ -1,4 +1,4 @@
-/** The read path: an object's bytes from whichever copies are there, whole and quick. */
+/** The read path: streams verified bytes from any good copy, with failover and hedging. Start at {@code ReadPath}. */
 @NullMarked
 package flare.object.read;
 

@@ -23,15 +23,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Buckets in the metadata log. */
+/** Implements {@link BucketService} with metadata commands and queries. */
 public final class MetadataBucketService implements BucketService {
 
-    /** Of all buckets together: a bucket may have a thousand, most have a few. */
+    /** Cache size in lifecycle rules, over all buckets. A bucket may have a thousand rules, but most have a few. */
     private static final int MAX_RULES_KNOWN = 10_000;
 
     private final ObjectEnvironment environment;
     private final Buckets buckets;
-    /** By their number, the one asked for last at the end. */
+    /** LRU cache of lifecycle rules by revision. */
     private final Map<Long, LifecycleRules> rules = new LinkedHashMap<>(16, 0.75f, true);
 
     public MetadataBucketService(ObjectEnvironment environment) {
@@ -109,7 +109,7 @@ public final class MetadataBucketService implements BucketService {
 
     @Override
     public CompletionStage<Void> setLifecycle(BucketId bucket, Optional<LifecycleRules> rules) {
-        // Where there are none to be removed, older processes need not know of it.
+        // Skip the command if there is nothing to remove, because older processes may not support it.
         return rules.isPresent()
                 ? done(new Command.SetLifecycle(bucket, rules))
                 : lifecycle(bucket)

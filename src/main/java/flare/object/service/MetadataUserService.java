@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Users in the metadata log. */
+/** Implements {@link UserService} with metadata commands and queries. */
 public final class MetadataUserService implements UserService {
 
     private final Metadata metadata;
@@ -37,8 +37,8 @@ public final class MetadataUserService implements UserService {
                 .thenApply(found -> found.map(user -> new KeyHolder(
                         user,
                         user.key(accessKey)
-                                .orElseThrow(() -> new IllegalStateException("access key " + accessKey
-                                        + " leads to user " + user.name() + ", who has none such")))));
+                                .orElseThrow(() -> new IllegalStateException("Access key " + accessKey
+                                        + " is indexed for user " + user.name() + ", who does not have that key")))));
     }
 
     @Override

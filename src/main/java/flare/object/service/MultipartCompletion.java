@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Judges the parts that a client names against those that are there, and says what the object will be: its ETag is the
- * MD5 of the parts' MD5s and their number, and its checksum follows from theirs.
+ * Validates the parts that a client lists against the stored parts, and builds the command that completes the upload.
+ * The object's ETag is the MD5 of the parts' MD5s plus their count, and its checksum is derived from theirs.
  */
 final class MultipartCompletion {
 
@@ -54,14 +54,15 @@ final class MultipartCompletion {
         if (request.size().isPresent() && request.size().get() != size) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
-                    "the parts have " + size + " bytes, not " + request.size().get());
+                    "The specified object size of " + request.size().get()
+                            + " bytes does not match the parts' total of " + size + " bytes");
         }
         boolean otherKind =
                 request.type().filter(type -> type != upload.checksumType()).isPresent();
         if (otherKind && upload.algorithm().isPresent()) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
-                    "the upload was begun with a checksum of type " + upload.checksumType() + ", not "
+                    "The upload was created with checksum type " + upload.checksumType() + ", not "
                             + request.type().get());
         }
         Optional<Checksum> checksum = checksum(parts);
@@ -78,14 +79,16 @@ final class MultipartCompletion {
 
     private List<PartInfo> parts() {
         if (request.parts().isEmpty()) {
-            throw new FlareException(Fault.INVALID_REQUEST, "an object is made of at least one part");
+            throw new FlareException(Fault.INVALID_REQUEST, "You must specify at least one part");
         }
         List<PartInfo> parts = new ArrayList<>();
         int before = 0;
         for (CompletedPart wanted : request.parts()) {
             if (wanted.number() <= before) {
                 throw new FlareException(
-                        Fault.INVALID_PART_ORDER, "part " + wanted.number() + " comes behind part " + before);
+                        Fault.INVALID_PART_ORDER,
+                        "The list of parts is not in ascending order: part " + wanted.number() + " follows part "
+                                + before);
             }
             before = wanted.number();
             parts.add(part(wanted));
@@ -94,8 +97,9 @@ final class MultipartCompletion {
             if (part.size() < minPartBytes) {
                 throw new FlareException(
                                 Fault.ENTITY_TOO_SMALL,
-                                "part " + part.number() + " has " + part.size()
-                                        + " bytes and is not the last: at least " + minPartBytes + " are wanted")
+                                "Part " + part.number() + " has " + part.size()
+                                        + " bytes, but every part except the last must have at least " + minPartBytes
+                                        + " bytes")
                         .with("ProposedSize", part.size())
                         .with("MinSizeAllowed", minPartBytes)
                         .with("PartNumber", part.number())
@@ -117,15 +121,17 @@ final class MultipartCompletion {
         if (part == null || !same) {
             throw new FlareException(
                             Fault.INVALID_PART,
-                            "part " + wanted.number() + " with ETag " + wanted.etag()
-                                    + (part == null ? " was not uploaded" : " is another: its ETag is " + part.etag()))
+                            "Part " + wanted.number() + " with ETag " + wanted.etag()
+                                    + (part == null
+                                            ? " was not uploaded"
+                                            : " does not match the uploaded part, whose ETag is " + part.etag()))
                     .with("PartNumber", wanted.number())
                     .with("ETag", wanted.etag());
         }
         return part;
     }
 
-    /** What the object's ETag is if it is made of these parts. */
+    /** Returns the ETag of an object that consists of these parts. */
     static String etag(List<CompletedPart> parts) {
         MessageDigest md5 = Digests.newMd5();
         boolean allMd5 =
@@ -137,7 +143,7 @@ final class MultipartCompletion {
         return HexFormat.of().formatHex(md5.digest()) + "-" + parts.size();
     }
 
-    /** Empty where none was asked for, or a part has none, as one that was copied. */
+    /** Returns the object's checksum, or empty if the upload has no algorithm or a part lacks that checksum. */
     private Optional<Checksum> checksum(List<PartInfo> parts) {
         Optional<ChecksumAlgorithm> algorithm = upload.algorithm();
         boolean allHave = algorithm.isPresent()
@@ -167,7 +173,7 @@ final class MultipartCompletion {
     private static Checksum full(ChecksumAlgorithm algorithm, List<PartInfo> parts) {
         if (!algorithm.isCrc()) {
             throw new FlareException(
-                    Fault.INVALID_REQUEST, algorithm + " of a whole object does not follow from its parts'");
+                    Fault.INVALID_REQUEST, algorithm + " does not support full-object checksums in multipart uploads");
         }
         CrcCombiner combiner = CrcCombiner.of(algorithm);
         long crc = 0;
@@ -186,9 +192,9 @@ final class MultipartCompletion {
     }
 
     /**
-     * In an upload that was begun without an algorithm nothing is known to compare with. S3 does not look at what is announced
-     * then, right or wrong, so no client can take the answer for a check: each part was checked when it came, and is named by
-     * its ETag here. To refuse what can't be judged would refuse what is right; to judge it, all bytes would have to be read.
+     * Verifies the checksum that the client expects. Like S3, ignores it if the upload was created without an
+     * algorithm: verifying it would require reading all the data, and rejecting it would fail correct requests. Each
+     * part was verified when it was uploaded, and is identified here by its ETag.
      */
     private void expected(Optional<Checksum> checksum) {
         if (request.checksum().isEmpty() || upload.algorithm().isEmpty()) {
@@ -201,8 +207,8 @@ final class MultipartCompletion {
         if (!same) {
             throw new FlareException(
                     Fault.BAD_DIGEST,
-                    "the object's checksum is " + checksum.map(Checksum::value).orElse("not known") + ", announced was "
-                            + expected);
+                    "The checksum you specified (" + expected + ") does not match the object's checksum ("
+                            + checksum.map(Checksum::value).orElse("unknown") + ")");
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Gives the keys of encrypted bytes to whoever is to read a copy of them. The bytes stay where they are, and as they are. */
+/** Rewraps the data keys of an encrypted object for a server-side copy. The encrypted data itself is shared. */
 final class Rewrapping {
 
     private final Metadata metadata;
@@ -26,15 +26,15 @@ final class Rewrapping {
         this.keys = keys;
     }
 
-    /** Fails with CONFLICT if the source is another version by then. */
+    /** Returns the rewrapped keys. Fails with CONFLICT if the source has been replaced by another version. */
     CompletionStage<Command.NewKeys> of(CopySource source, ObjectInfo seen, Encryption how) {
         return metadata.read(new Query.ListContentKeys(source.bucket(), source.key(), source.version()))
                 .thenCompose(found -> {
                     if (found.version() != seen.version()) {
                         throw new FlareException(
                                 Fault.CONFLICT,
-                                "key " + source.key() + " is version " + found.version() + " now, not " + seen.version()
-                                        + " as it was seen");
+                                "The copy source " + source.key() + " changed from version " + seen.version() + " to "
+                                        + found.version() + " during the copy");
                     }
                     List<WrappedKey> all = new ArrayList<>(found.keys());
                     seen.extras().encryption().ifPresent(all::add);
@@ -49,7 +49,7 @@ final class Rewrapping {
                 });
     }
 
-    /** Whether whoever opens the source's keys opens those of such a copy, too: then they stay as they are. */
+    /** Returns true if neither the source nor the copy uses SSE-C, so that the wrapped keys can be reused. */
     static boolean isNeedless(ObjectInfo source, Optional<Encryption> how) {
         WrappedKey.Mode is = source.extras().encryption().map(WrappedKey::mode).orElse(WrappedKey.Mode.SSE_S3);
         return is == WrappedKey.Mode.SSE_S3

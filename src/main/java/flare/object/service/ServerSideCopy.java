@@ -78,8 +78,9 @@ final class ServerSideCopy {
     }
 
     /**
-     * A copy that shares bytes keeps the source's ETag, and listings show ETags without the customer key. So an SSE-C copy shares
-     * bytes only with an SSE-C source whose ETag is no MD5; earlier versions of Flare made SSE-C copies with an MD5.
+     * Returns true if sharing the data would leak its MD5. A copy that shares data keeps the source's ETag, and
+     * listings show ETags without the customer key. An SSE-C copy therefore shares data only with an SSE-C source whose
+     * ETag is not an MD5. Earlier versions of Flare created SSE-C copies with an MD5.
      */
     private static boolean wouldExposeHash(ObjectInfo seen, Optional<Encryption> how) {
         boolean sourceIsSecret = seen.extras()
@@ -90,7 +91,7 @@ final class ServerSideCopy {
                 && !(sourceIsSecret && seen.etag().contains("-"));
     }
 
-    /** Empty: the source's will do. */
+    /** Returns the rewrapped keys for the copy, or empty if the source's keys can be reused. */
     private CompletionStage<Optional<Command.NewKeys>> keys(CopyRequest request, ObjectInfo seen) {
         return Rewrapping.isNeedless(seen, request.encryption())
                 ? CompletableFuture.completedFuture(Optional.empty())
@@ -99,7 +100,7 @@ final class ServerSideCopy {
                         .thenApply(Optional::of);
     }
 
-    /** Reads the bytes and stores them encrypted. */
+    /** Copies by reading the data and storing it again, encrypted. */
     private CompletionStage<ObjectInfo> moved(CopyRequest request, ObjectInfo seen) {
         ChecksumAlgorithm algorithm = request.checksum()
                 .or(() -> seen.extras().checksum().map(Checksum::algorithm))
@@ -141,7 +142,7 @@ final class ServerSideCopy {
                         request.key(),
                         Optional.of(request.attributes().apply(seen.attributes()))
                                 .filter(wanted -> !wanted.equals(seen.attributes())),
-                        // Those that were judged: they may be changed meanwhile.
+                        // Use the tags that were authorized, because the source's may change meanwhile.
                         request.tags().or(() -> Optional.of(seen.extras().tags())),
                         checksum,
                         request.owner(),
@@ -151,7 +152,7 @@ final class ServerSideCopy {
                         request.condition()))));
     }
 
-    /** Empty: what the source has will do. */
+    /** Returns the requested checksum, or empty to keep the source's. */
     private CompletionStage<Optional<Checksum>> asked(CopyRequest request, ObjectInfo seen) {
         Optional<ChecksumAlgorithm> algorithm = request.checksum();
         return algorithm.isEmpty()
@@ -161,7 +162,7 @@ final class ServerSideCopy {
                         .thenApply(Optional::of);
     }
 
-    /** A part that shares bytes, with a checksum where the upload is to have one. */
+    /** Copies a range of an object into a part. Computes its checksum if the upload has an algorithm. */
     CompletionStage<CopiedPart> copyPart(CopyPartRequest request, UploadInfo upload) {
         return seeing(request.source(), seen -> {
             ByteRange range = request.range().apply(seen).orElseGet(() -> whole(seen));
@@ -201,7 +202,7 @@ final class ServerSideCopy {
         });
     }
 
-    /** A part that copies a whole object would get the object's MD5, which ListParts shows without the customer key. */
+    /** Returns a substitute ETag for an SSE-C part that copies a whole object, so that ListParts leaks no MD5. */
     private static Optional<String> opaqueEtag(CopyPartRequest request, ObjectInfo seen, ByteRange range) {
         return request.customerKey().isPresent() && range.length() == seen.size()
                 ? Optional.of(String.format("%032x-1", seen.version()))
@@ -234,14 +235,14 @@ final class ServerSideCopy {
         if (bytes > maxBytes) {
             throw new FlareException(
                     Fault.INVALID_REQUEST,
-                    "the copy source is larger than the maximum allowable size for a copy source: " + bytes
-                            + " bytes, at most " + maxBytes + " (flare.max-copy-size): copy it in parts");
+                    "The specified copy source is larger than the maximum allowable size for a copy source: " + maxBytes
+                            + " bytes (flare.max-copy-size). It has " + bytes + " bytes, so copy it in parts.");
         }
     }
 
     private static ByteRange whole(ObjectInfo source) {
         if (source.size() == 0) {
-            throw new FlareException(Fault.INVALID_REQUEST, "a part can't be copied from an empty object");
+            throw new FlareException(Fault.INVALID_REQUEST, "A part cannot be copied from an empty object");
         }
         return new ByteRange(0, source.size());
     }
@@ -254,19 +255,19 @@ final class ServerSideCopy {
         return new Command.CopySource(source.bucket(), source.key(), source.version(), seen.version());
     }
 
-    /** A delete marker is no method's fault here: S3 calls the request invalid. */
+    /** Converts the error for a delete marker, which S3 reports as an invalid request if it is a copy source. */
     private static CompletionStage<ObjectInfo> ofSource(Throwable failure) {
         return CompletableFuture.failedFuture(
                 Failures.is(Fault.METHOD_NOT_ALLOWED, failure)
                         ? new FlareException(
                                 Fault.INVALID_REQUEST,
-                                "the source of a copy can't be a delete marker: "
+                                "The source of a copy cannot be a delete marker: "
                                         + FlareException.unwrap(failure).getMessage(),
                                 failure)
                         : failure);
     }
 
-    /** Acts on the source as it is; again while that turns out to be another version by then. */
+    /** Runs an action on the current source version, and retries if the source changes in the meantime. */
     private <T> CompletionStage<T> seeing(CopySource source, Function<ObjectInfo, CompletionStage<T>> act) {
         return attempt(source, act, MAX_ATTEMPTS);
     }

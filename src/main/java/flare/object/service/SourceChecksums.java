@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.Materializer;
 
-/** Checksums of bytes that are about to be shared: known from their source, or else found by reading them. */
+/** Provides the checksum of a copy source, from its metadata if possible and otherwise by reading its data. */
 final class SourceChecksums {
 
     private final ReadPath reads;
@@ -28,11 +28,7 @@ final class SourceChecksums {
         this.materializer = materializer;
     }
 
-    /**
-     * Fails with CONFLICT if the source is another version by then.
-     *
-     * @param range empty: all of it
-     */
+    /** Returns the checksum of a range, or of the whole source. Fails with CONFLICT if the source has changed. */
     CompletionStage<Checksum> of(
             CopySource source, ObjectInfo seen, Optional<ByteRange> range, ChecksumAlgorithm algorithm) {
         boolean whole = range.isEmpty() || range.get().length() == seen.size();
@@ -45,14 +41,14 @@ final class SourceChecksums {
         return read(source, seen, range).thenCompose(read -> computed(read, algorithm));
     }
 
-    /** The bytes of the very version that was seen. Fails as {@link #of}. */
+    /** Opens exactly the version that was checked. Fails with CONFLICT if the source has changed. */
     CompletionStage<ObjectRead> read(CopySource source, ObjectInfo seen, Optional<ByteRange> range) {
         return reads.get(source, opened -> {
             if (opened.info().version() != seen.version()) {
                 throw new FlareException(
                         Fault.CONFLICT,
-                        "key " + source.key() + " is version " + opened.info().version() + " now, not " + seen.version()
-                                + " as it was seen");
+                        "The copy source " + source.key() + " changed from version " + seen.version() + " to "
+                                + opened.info().version() + " during the copy");
             }
             return range;
         });

@@ -22,10 +22,10 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Uploads in parts over metadata log and data nodes. A part streams like an object. */
+/** Implements {@link MultipartService}. Parts are stored through the same write path as objects. */
 final class StreamingMultipartService implements MultipartService {
 
-    /** So often a Complete judges the parts it names while they are uploaded again and again. */
+    /** Maximum number of attempts to complete an upload while its parts are being replaced concurrently. */
     private static final int JUDGEMENTS = 8;
 
     private final ObjectEnvironment environment;
@@ -56,7 +56,7 @@ final class StreamingMultipartService implements MultipartService {
                                 request.checksumType()))));
     }
 
-    /** One key for all parts: each encrypts under a salt of its own. */
+    /** Generates the data key, if one is needed. All parts share it, and each part has its own salt. */
     private CompletionStage<ObjectExtras> encrypted(CreateRequest request) {
         return request.encryption().isEmpty()
                 ? CompletableFuture.completedStage(request.extras())
@@ -68,8 +68,9 @@ final class StreamingMultipartService implements MultipartService {
     public CompletionStage<UploadInfo> find(UploadRef upload) {
         return read(new Query.StatUpload(upload))
                 .thenApply(state -> state.open()
-                        .orElseThrow(() ->
-                                new FlareException(Fault.NO_SUCH_UPLOAD, "upload " + upload.id() + " is finished")));
+                        .orElseThrow(() -> new FlareException(
+                                Fault.NO_SUCH_UPLOAD,
+                                "Multipart upload " + upload.id() + " has already been completed or aborted")));
     }
 
     @Override
@@ -88,14 +89,15 @@ final class StreamingMultipartService implements MultipartService {
             if (!made.etag().equals(MultipartCompletion.etag(request.parts()))) {
                 throw new FlareException(
                         Fault.NO_SUCH_UPLOAD,
-                        "upload " + request.upload().id() + " is finished, with other parts: the object's ETag is "
+                        "Multipart upload " + request.upload().id()
+                                + " has already been completed with different parts. The object's ETag is "
                                 + made.etag());
             }
             return made;
         });
     }
 
-    /** Between any two steps parts may be uploaded again, and others may complete the upload or abort it. */
+    /** Completes the upload. Between any two steps, other requests may replace parts, complete it or abort it. */
     private CompletionStage<ObjectInfo> complete(CompleteRequest request, int judgements) {
         return read(new Query.ListParts(request.upload(), 0, PartInfo.MAX_NUMBER))
                 .thenApply(page -> {
@@ -105,7 +107,7 @@ final class StreamingMultipartService implements MultipartService {
                 .thenCompose(page -> submit(
                                 new MultipartCompletion(request, page.upload(), page.parts(), minPartBytes).command())
                         .exceptionallyCompose(
-                                // What took the place of a part may be what is named just as well.
+                                // A part was replaced concurrently. The new part may also match, so validate again.
                                 refusal -> Failures.is(Fault.INVALID_PART, refusal) && judgements > 1
                                         ? complete(request, judgements - 1)
                                         : CompletableFuture.failedFuture(refusal)))
@@ -114,7 +116,7 @@ final class StreamingMultipartService implements MultipartService {
                         : CompletableFuture.failedFuture(refusal));
     }
 
-    /** What an upload became that is not open any more. */
+    /** Returns the object that an already completed upload produced. */
     private CompletionStage<ObjectInfo> completed(UploadRef upload) {
         return read(new Query.StatUpload(upload))
                 .thenApply(state -> state.completed().orElseThrow());

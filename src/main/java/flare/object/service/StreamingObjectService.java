@@ -37,7 +37,7 @@ import java.util.function.Function;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** The object service over metadata log and data nodes. Holds no bytes itself; memory is bounded for each transfer. */
+/** Implements {@link ObjectService} with the write path, the read path, and metadata commands and queries. */
 public final class StreamingObjectService implements ObjectService {
 
     private final ObjectEnvironment environment;
@@ -165,7 +165,7 @@ public final class StreamingObjectService implements ObjectService {
                                 page.next().map(mark -> new NextVersion(mark.key(), mark.version()))));
     }
 
-    /** Multipart uploads in the same environment, bounded together with these uploads. */
+    /** Returns the multipart service, which shares this service's upload limits. */
     public MultipartService multipart() {
         return multipart(environment.settings().minPartSize().bytes());
     }
@@ -178,12 +178,10 @@ public final class StreamingObjectService implements ObjectService {
         return new ServerSideCopy(environment, buckets, reads, writes, keys);
     }
 
-    /** For an operator, and for other processes that lack one. */
     public EncryptionKeys keys() {
         return keys;
     }
 
-    /** For who wants to know where the bytes are. */
     public ObjectLocator locator() {
         return new ObjectLocator(
                 environment.metadata(), environment.dataNodes(), buckets, damage, ObjectLocator.CHECK_LIMIT);
@@ -198,7 +196,7 @@ public final class StreamingObjectService implements ObjectService {
     @Override
     public CompletionStage<Listing> list(ListRequest request) {
         if (request.limit() == 0) {
-            // Nothing is asked for but whether the bucket exists.
+            // Return an empty page, but still check that the bucket exists.
             return list(new ListRequest(request.bucket(), request.prefix(), request.delimiter(), request.after(), 1))
                     .thenApply(page -> new Listing(List.of(), List.of(), Optional.empty()));
         }

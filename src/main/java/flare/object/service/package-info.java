@@ -1,4 +1,4 @@
-/** The contract kept: objects and uploads by the write and the read path, buckets and users by the metadata. */
+/** Implementations of the object, multipart, bucket and user services, on top of the two paths and the metadata. */
 @NullMarked
 package flare.object.service;
 

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Which copies of one upload may exist on data nodes: every one that was begun, whatever became of it. All are reported
- * when the blob is abandoned, those it went on without when it was committed. Thread-safe.
+ * Tracks every copy that one upload has started, because each may exist on a data node whatever its outcome. If the
+ * blob is abandoned, all of them are reported for deletion. If it is committed, only the unused ones are. Thread-safe.
  */
 final class AttemptedCopies {
 
@@ -27,32 +27,30 @@ final class AttemptedCopies {
     private final Map<ChunkId, List<NodeId>> begun = new TreeMap<>();
     private final List<CompletableFuture<?>> answers = new ArrayList<>();
 
-    /** @param answer completes, in whatever way, when the node has said what became of the copy */
+    /** Records a copy. The stage completes, normally or not, when the data node has responded. */
     synchronized void begin(ChunkId chunk, NodeId node, CompletionStage<?> answer) {
         begun.computeIfAbsent(chunk, id -> new ArrayList<>()).add(node);
         answers.removeIf(CompletableFuture::isDone);
         answers.add(answer.toCompletableFuture());
     }
 
-    /** A chunk is about to be placed; {@code end} completes when no further copy of it will be begun. */
+    /** Records a chunk that is being placed. The stage completes when no further copy of it will be started. */
     synchronized void expect(CompletionStage<?> end) {
         answers.removeIf(CompletableFuture::isDone);
         answers.add(end.toCompletableFuture());
     }
 
     /**
-     * Abandons the blob once every node has answered, so that no copy appears behind the report, or after {@code limit};
-     * what appears later is an orphan and found by the sweep. No further chunk may be expected by now.
+     * Abandons the blob once every node has responded, so that no copy appears after the report, or when {@code limit}
+     * expires. The orphan sweep finds copies that appear later. No chunk may be started after this call.
      */
     void abandon(Session session, BlobId blob, Duration limit) {
         whenAnswered(limit, () -> session.abandon(blob, begunChunks()));
     }
 
     /**
-     * Reports what a committed blob was begun with and goes without, as late as {@link #abandon} would: a node may still
-     * be writing a copy that was dropped.
-     *
-     * @param committed all chunks of the blob, with the nodes that are their locations
+     * Reports the copies that were started but are not among the committed locations. Waits like {@link #abandon},
+     * because a node may still be writing a dropped copy.
      */
     void leaveOver(Session session, BlobId blob, List<ChunkRecord> committed, Duration limit) {
         List<ChunkRecord> others = begunOtherThan(committed);
@@ -68,7 +66,7 @@ final class AttemptedCopies {
         inTime.whenComplete((all, late) -> report(report));
     }
 
-    /** A chunk that ends may have begun copies since, so this looks again until nothing is open. */
+    /** Waits until no response is pending. Checks repeatedly, because a chunk may start new copies in the meantime. */
     private void awaitAnswers(CompletableFuture<Void> answered) {
         CompletableFuture<?>[] open;
         synchronized (this) {
@@ -101,7 +99,7 @@ final class AttemptedCopies {
         return others;
     }
 
-    /** The session may have ended meanwhile: then its blobs are the sweep's, and there is nobody to report to. */
+    /** Runs a call to the session and ignores that the session has ended. The orphan sweep then handles its blobs. */
     static void report(Runnable call) {
         try {
             call.run();

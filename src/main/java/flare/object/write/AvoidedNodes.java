@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Nodes that failed an upload: left out of its next chunks while others can be had, and for a while only. A node that was
- * restarted in the middle of a long one may be needed before its end. Thread-safe.
+ * Nodes on which a copy of this upload failed. Later chunks avoid them if other nodes are available. Entries expire,
+ * because a long upload may need a node again after it has restarted. Thread-safe.
  */
 final class AvoidedNodes {
 
@@ -21,7 +21,6 @@ final class AvoidedNodes {
     private final long forNanos;
     private final LongSupplier nanos;
 
-    /** @param lagTime by which it was known to be late */
     AvoidedNodes(Duration lagTime, LongSupplier nanos) {
         this.forNanos = lagTime.multipliedBy(LAG_TIMES).toNanos();
         this.nanos = nanos;

@@ -7,10 +7,7 @@ import flare.model.ChecksumAlgorithm;
 import flare.model.ChunkRecord;
 import java.util.zip.CRC32C;
 
-/**
- * The checksum of an object for which its client named none: its CRC32C, since that of each chunk is known when it is
- * stored, and that of the whole follows without another look at the bytes.
- */
+/** Computes the default checksum of an object, its CRC32C, from the chunks' CRCs without reading the data again. */
 final class BodyCrc {
 
     private BodyCrc() {}

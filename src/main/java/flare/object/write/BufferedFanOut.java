@@ -21,7 +21,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.util.ByteString;
 
-/** Writes a chunk whose bytes are all here: what {@link ChunkFanOut} does with streams, without any. */
+/** Writes a chunk that is completely in memory to all its nodes, like {@link ChunkFanOut} but without streams. */
 final class BufferedFanOut implements QuorumWrite.Sender {
 
     private final ObjectEnvironment environment;
@@ -32,7 +32,7 @@ final class BufferedFanOut implements QuorumWrite.Sender {
     private final long endedNanos;
     private final CompletableFuture<StoredCopies> result = new CompletableFuture<>();
     private final Queue<Runnable> news = new ConcurrentLinkedQueue<>();
-    /** News that are not dealt with: whoever brings the first deals with all. */
+    /** Number of queued events. The thread that raises it from zero processes the whole queue. */
     private final AtomicInteger waiting = new AtomicInteger();
 
     private BufferedFanOut(
@@ -102,7 +102,7 @@ final class BufferedFanOut implements QuorumWrite.Sender {
         return node.put(order.chunk(), bytes, environment.materializer());
     }
 
-    /** It has all already. */
+    /** Does nothing, because the copy was sent in a single call. */
     @Override
     public void stop(int copy, Throwable failure) {}
 

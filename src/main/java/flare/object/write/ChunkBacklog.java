@@ -6,12 +6,12 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
 
-/** The pieces of a chunk that some copy has yet to take, and the checksum of all it has had so far. */
+/** The buffers of a chunk that some copy has not yet consumed, and the checksum of all bytes received so far. */
 final class ChunkBacklog {
 
     private final ArrayDeque<ByteString> pieces = new ArrayDeque<>();
     private final RunningCrc crc = new RunningCrc();
-    /** Number, counted from the chunk's start, of the first piece kept. */
+    /** Index, within the chunk, of the oldest retained buffer. */
     private long first;
 
     void add(ByteString piece) {
@@ -19,17 +19,17 @@ final class ChunkBacklog {
         pieces.addLast(piece);
     }
 
-    /** The number that the next piece will have. */
+    /** Returns the index that the next buffer will have. */
     long end() {
         return first + pieces.size();
     }
 
-    /** Whether nothing was forgotten: a copy could still begin from the first byte. */
+    /** Returns true if no buffer has been dropped, so that a new copy could still start from the first byte. */
     boolean isWhole() {
         return first == 0;
     }
 
-    /** One of those kept. Copies are at the oldest or the newest piece, but for the odd one between. */
+    /** Returns a retained buffer. Copies nearly always need the oldest or the newest one. */
     ByteString at(long number) {
         if (number == first) {
             return pieces.getFirst();
@@ -47,7 +47,6 @@ final class ChunkBacklog {
         }
     }
 
-    /** Bytes the chunk has had. */
     long length() {
         return crc.length();
     }
@@ -56,7 +55,6 @@ final class ChunkBacklog {
         return crc.value();
     }
 
-    /** What a node stored other than what was sent, if anything. */
     Optional<String> difference(CopyReceipt receipt) {
         return StoredCopies.difference(crc, receipt);
     }

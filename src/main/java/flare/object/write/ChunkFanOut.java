@@ -32,24 +32,24 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one chunk to all its nodes in one pass: each piece is computed into the checksum once and handed to every copy,
- * and kept until the slowest copy under way has taken it. {@link QuorumWrite} says what becomes of the copies.
+ * Streams one chunk to all its nodes in a single pass. Each buffer is checksummed once, passed to every copy, and
+ * retained until the slowest running copy has consumed it. {@link QuorumWrite} handles failed and slow copies.
  *
  * <pre>
- *                    ┌─────────┐ ──► copy on node a ──► receipt ┐
- *  chunk ──pieces───►│ CopyFan │ ──► copy on node b ──► receipt ├─► compared ─► StoredCopies
- *                    └─────────┘ ──► copy on node c ──► receipt ┘
+ *                         ┌─► copy on node a ──► receipt ─┐
+ *  chunk ──► ChunkFanOut ─┼─► copy on node b ──► receipt ─┼─► compare checksums ─► StoredCopies
+ *                         └─► copy on node c ──► receipt ─┘
  * </pre>
  *
- * <p>A stage because {@code Broadcast} goes at the pace of the slowest and ends with the first that fails.
+ * <p>This is a custom stage because {@code Broadcast} runs at the speed of its slowest output and fails with any one.
  */
 final class ChunkFanOut
         extends AbstractGraphStageWithMaterializedValue<SinkShape<ByteString>, CompletionStage<StoredCopies>> {
 
-    /** A chunk's first bytes are kept this long for the sake of a copy that has to begin anew. */
+    /** Bytes at the start of a chunk that are retained, so that a failed copy can restart on another node. */
     private static final int REPLAY_BYTES = 256 * 1024;
 
-    private final Inlet<ByteString> in = Inlet.create("CopyFan.in");
+    private final Inlet<ByteString> in = Inlet.create("ChunkFanOut.in");
     private final SinkShape<ByteString> shape = SinkShape.of(in);
     private final ObjectEnvironment environment;
     private final ObjectMetrics metrics;
@@ -92,7 +92,7 @@ final class ChunkFanOut
         private final List<Copy> copies = new ArrayList<>();
         private final ChunkBacklog backlog = new ChunkBacklog();
         private @Nullable AsyncCallback<Runnable> turns;
-        /** What the slowest copy has yet to take. */
+        /** Bytes that the slowest copy has not yet consumed. */
         private long untakenBytes;
 
         private final Reservation memory = outstanding.reserve(0);
@@ -103,12 +103,13 @@ final class ChunkFanOut
             super(shape);
             this.result = result;
             lagLimit = environment.settings().copyLagLimit().bytes();
-            // Room above the limit, so that a copy which takes a piece now and then counts as behind all the time.
+            // The queue is larger than the lag limit, so that a slow copy stays above the limit while it makes
+            // progress.
             queueLimitBytes = lagLimit + Math.max(lagLimit / 4, REPLAY_BYTES);
             setHandler(in, new ChunkHandler());
         }
 
-        /** One copy under way: how far it is, and whether its stream is still open. */
+        /** The stream and the progress of one copy in flight. */
         private final class Copy {
             private final int number;
             private final SubSourceOutlet<ByteString> outlet;
@@ -117,7 +118,7 @@ final class ChunkFanOut
 
             Copy(int number) {
                 this.number = number;
-                this.outlet = new SubSourceOutlet<>("CopyFan.copy-" + number);
+                this.outlet = new SubSourceOutlet<>("ChunkFanOut.copy-" + number);
             }
 
             boolean isHungry() {
@@ -138,8 +139,8 @@ final class ChunkFanOut
                     round.took(number, piece.size());
                     outlet.push(piece);
                 }
-                // With the last byte, not with the body's end, which its client may keep back: the node's connection is
-                // free then.
+                // Complete at the last byte, which frees the node's connection even if the client delays the end of the
+                // body.
                 if (hasAll() && nextPiece == backlog.end()) {
                     outlet.complete();
                 }
@@ -182,12 +183,13 @@ final class ChunkFanOut
 
                 @Override
                 public void onDownstreamFinish(Throwable cause) {
-                    // Its receipt says why, soon; if it doesn't, the copy is out all the same.
+                    // The copy's response normally reports the cause. If none arrives in time, the timer drops the
+                    // copy.
                     scheduleOnce(copy, lagTime);
                     advance();
                 }
             });
-            // One copy shares this stream's actor; several run beside each other.
+            // A single copy is fused into this stream's actor. Several copies run in parallel in their own actors.
             Materializer materializer = order.nodes().size() == 1 ? subFusingMaterializer() : materializer();
             return Source.fromGraph(copy.outlet.source())
                     .runWith(node.put(order.chunk(), order.length()), materializer);
@@ -198,12 +200,13 @@ final class ChunkFanOut
             copies.stream().filter(copy -> copy.number == number).forEach(copy -> copy.fail(failure));
         }
 
-        /** Gives every copy what it can take, forgets what all have, and asks for more if one is hungry and room is left. */
+        /** Feeds the copies, drops consumed buffers, and pulls more input if a copy needs it and memory allows. */
         private void advance() {
             copies.forEach(Copy::offer);
             forgetTaken();
             countUntaken();
-            // A chunk whose copies keep up goes on whatever others hold; else the timer looks again.
+            // If the copies have consumed everything, continue regardless of memory pressure. Otherwise the timer
+            // retries.
             boolean room = untakenBytes == 0
                     || (untakenBytes < queueLimitBytes
                             && outstanding.bytes() < queueLimitBytes
@@ -225,7 +228,7 @@ final class ChunkFanOut
             memory.resize(untakenBytes);
         }
 
-        /** How far the slowest copy under way is, or {@code end} if none is. */
+        /** Returns the position of the slowest active copy, or {@code end} if there is none. */
         private long slowest(ToLongFunction<Copy> reached, long end) {
             return copies.stream().filter(Copy::takes).mapToLong(reached).min().orElse(end);
         }
@@ -237,10 +240,12 @@ final class ChunkFanOut
 
         @Override
         public Optional<String> difference(CopyReceipt receipt) {
-            return hasAll() ? backlog.difference(receipt) : Optional.of("answered before the end");
+            return hasAll()
+                    ? backlog.difference(receipt)
+                    : Optional.of("the node responded before the chunk was complete");
         }
 
-        /** Perhaps before the client says so: the trailer of a signed stream may come much later than the last byte. */
+        /** Returns true once the last byte has arrived. The trailer of a signed body may end the stream much later. */
         private boolean hasAll() {
             return inputEndedNanos.isPresent() || backlog.length() == order.length();
         }
@@ -271,10 +276,10 @@ final class ChunkFanOut
         public void onTimer(Object key) {
             if (key instanceof Copy copy) {
                 if (round.isRunning(copy.number)) {
-                    round.drop(copy.number, "its stream ended before the chunk did");
+                    round.drop(copy.number, "the node stopped reading before the end of the chunk");
                 }
             } else {
-                // While all uploads wait for memory, none may go at the pace of a copy that it could do without.
+                // Under memory pressure, drop slow copies sooner if the quorum does not need them.
                 boolean isShort =
                         outstanding.wasFullRecently(environment.nanos().getAsLong(), lagTime.multipliedBy(2));
                 round.dropLate(isShort ? Math.min(lagLimit, REPLAY_BYTES) : lagLimit);
@@ -286,7 +291,8 @@ final class ChunkFanOut
         @Override
         public void postStop() {
             memory.close();
-            result.completeExceptionally(new IllegalStateException("chunk " + order.chunk() + " was given up"));
+            result.completeExceptionally(
+                    new IllegalStateException("The write of chunk " + order.chunk() + " was aborted"));
         }
 
         private final class ChunkHandler extends AbstractInHandler {
@@ -295,7 +301,7 @@ final class ChunkFanOut
                 backlog.add(grab(in));
                 if (order.length() >= 0 && backlog.length() > order.length()) {
                     end(new IllegalStateException(
-                            "chunk " + order.chunk() + " goes on past its " + order.length() + " bytes"));
+                            "Chunk " + order.chunk() + " is longer than the expected " + order.length() + " bytes"));
                     return;
                 }
                 advance();

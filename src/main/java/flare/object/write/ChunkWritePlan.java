@@ -13,11 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Which copies of a chunk to write.
+ * The target nodes and the quorum for writing one chunk.
  *
- * @param nodes one for each copy
- * @param avoid nodes that are no replacement for a failed one
- * @param length of the chunk, or -1
+ * @param nodes one node for each copy
+ * @param avoid nodes that failed earlier chunks of this upload
+ * @param length the chunk's length in bytes, or -1 if it is unknown
  */
 record ChunkWritePlan(ChunkId chunk, List<NodeId> nodes, Set<NodeId> avoid, int quorum, long length) {
 
@@ -27,10 +27,10 @@ record ChunkWritePlan(ChunkId chunk, List<NodeId> nodes, Set<NodeId> avoid, int 
     }
 
     /**
-     * A node for a copy in a lost one's place; one that failed an earlier chunk where no other can be had.
+     * Chooses a node to replace a failed copy. Uses a node from {@link #avoid} only if no other is available.
      *
-     * @param begun nodes that copies of the chunk were begun on
-     * @param lost those of them that failed
+     * @param begun nodes on which a copy of this chunk was started
+     * @param lost nodes on which that copy failed
      */
     CompletionStage<Optional<NodeId>> replacement(
             Placement placement, Collection<NodeId> begun, Collection<NodeId> lost) {
@@ -44,7 +44,7 @@ record ChunkWritePlan(ChunkId chunk, List<NodeId> nodes, Set<NodeId> avoid, int 
                 .thenApply(found -> found.stream().findFirst());
     }
 
-    /** For a copy in a lost one's place. What was placed counts for its zone also where it has yet to begin. */
+    /** Returns the exclusions for a replacement. A planned node counts for its zone even before its copy starts. */
     ExcludedNodes barred(Collection<NodeId> begun, Collection<NodeId> lost) {
         Set<NodeId> holders = new HashSet<>(nodes);
         holders.addAll(begun);

@@ -11,7 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Why copies of one chunk were lost, counted and in words. */
+/** Collects the reasons why copies of one chunk failed, for metrics and for the error message. */
 final class CopyLosses {
 
     private final ObjectMetrics metrics;
@@ -40,11 +40,11 @@ final class CopyLosses {
         return nodes;
     }
 
-    /** That the quorum can't be had: for want of space if full nodes would have made it up, for now if busy ones would. */
+    /** Returns the error for a missed quorum. Its fault says whether full, busy or unreachable nodes caused it. */
     FlareException tooMany(ChunkWritePlan order, int copiesLeft) {
         return new FlareException(
                 fault(order.quorum() - copiesLeft),
-                "chunk " + order.chunk() + " needs " + order.quorum() + " durable copies, which can't be had: "
+                "Cannot write the " + order.quorum() + " required copies of chunk " + order.chunk() + ": "
                         + String.join("; ", reasons));
     }
 

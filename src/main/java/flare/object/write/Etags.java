@@ -8,12 +8,12 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * ETags. An MD5 is 32 hex digits. The fast ones end in {@code -1}, the shape S3 gives to objects made of one part:
- * clients know by the hyphen that it is no MD5 and don't compare it with one.
+ * Generates ETags. An MD5 ETag has 32 hex digits. All other ETags end in {@code -1}, like S3's ETag of a multipart
+ * object with one part, so that clients do not compare them with an MD5.
  *
- * <p>For a blob the 32 digits before it are the blob's id, which no other upload ever has: two uploads of the same bytes
- * differ, which a strong validator may, and other bytes never have it. For an inline object they are 128 bits of the
- * content's SHA-256.
+ * <p>For a blob, the 32 digits are the blob id, which is unique to the upload. Two uploads of the same bytes therefore
+ * get different ETags, which is allowed for a strong validator. For an inline object, the digits are the first 128 bits
+ * of the content's SHA-256.
  */
 final class Etags {
 
@@ -27,8 +27,8 @@ final class Etags {
     }
 
     /**
-     * An MD5 would tell whoever may list the object something of bytes that its client alone is to know. The same part that is sent
-     * again has the same one, as clients expect.
+     * Returns a keyed hash of the MD5 for SSE-C, because the plain MD5 would leak information about the content to
+     * anyone who can list the object. Uploading the same part again gives the same ETag, as clients expect.
      */
     static String ofSecret(SecretKey256 key, byte[] md5) {
         return HexFormat.of().formatHex(key.tagOf(md5), 0, DIGEST_BYTES) + NOT_AN_MD5;

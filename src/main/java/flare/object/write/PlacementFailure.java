@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out why placement had too few nodes, which it doesn't say: because disks are full, which waiting does not help,
- * or because nodes are down. Asked only when a write fails for it.
+ * Determines why placement returned too few nodes: either disks are full, in which case a retry does not help, or nodes
+ * are down. It queries the nodes, so it runs only when a write fails for this reason.
  */
 final class PlacementFailure {
 
@@ -22,7 +22,7 @@ final class PlacementFailure {
 
     private PlacementFailure() {}
 
-    /** Always fails: INSUFFICIENT_STORAGE if full nodes would have made up the quorum, else UNAVAILABLE. */
+    /** Always fails: with INSUFFICIENT_STORAGE if full nodes would have completed the quorum, else with UNAVAILABLE. */
     static <T> CompletionStage<T> explain(ObjectEnvironment environment, int quorum, int found) {
         return environment
                 .metadata()
@@ -32,8 +32,8 @@ final class PlacementFailure {
                     boolean forWantOfSpace = failure == null && found + full >= quorum;
                     throw new FlareException(
                                     forWantOfSpace ? Fault.INSUFFICIENT_STORAGE : Fault.UNAVAILABLE,
-                                    quorum + " copies are needed, " + found + " nodes can take one"
-                                            + (forWantOfSpace ? ", " + full + " are full" : ""))
+                                    "Not enough data nodes: " + quorum + " required, " + found + " available"
+                                            + (forWantOfSpace ? ", " + full + " full" : ""))
                             .shownToClients();
                 });
     }

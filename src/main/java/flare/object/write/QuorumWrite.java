@@ -18,15 +18,16 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copies of one chunk: begun on the nodes that were placed, dropped where they fail, differ, or are too late ({@link
- * StragglerPolicy}), and begun anew on another node as long as the first bytes are at hand. All others are waited for; fewer than the
- * quorum fail the chunk at once.
+ * Coordinates the copies of one chunk. It starts a copy on each planned node, and drops a copy that fails, has the
+ * wrong checksum or is too slow ({@link StragglerPolicy}). A dropped copy restarts on another node if the start of the
+ * chunk is still buffered. The write succeeds when all remaining copies are durable, and fails as soon as the quorum is
+ * out of reach.
  *
- * <p>How the bytes get to the nodes is the {@link Sender}'s business. It calls this, and is called, by one thread at a time.
+ * <p>A {@link Sender} transfers the bytes. Not thread-safe: the sender serializes all calls in both directions.
  */
 final class QuorumWrite {
 
-    /** Nodes tried beyond those that were placed. */
+    /** Maximum number of nodes to try in addition to the planned ones. */
     private static final int MAX_REPLACEMENTS = 2;
 
     private static final int TICKS_PER_LAG_TIME = 8;
@@ -38,7 +39,7 @@ final class QuorumWrite {
     private final Sender sender;
     private final StragglerPolicy race;
     private final CopyLosses losses;
-    /** By the number of their copy. */
+    /** The node of each copy, indexed by copy number. */
     private final List<NodeId> nodes = new ArrayList<>();
 
     private int awaitedReplacements;
@@ -60,25 +61,25 @@ final class QuorumWrite {
         this.losses = new CopyLosses(metrics);
     }
 
-    /** Who has the chunk's bytes. */
+    /** Holds the chunk's bytes and transfers them to data nodes. */
     interface Sender {
 
-        /** Begins to send them to a node. */
+        /** Starts sending the chunk to a node. */
         CompletionStage<CopyReceipt> send(int copy, DataNode node);
 
-        /** Sends nothing more to a copy, which is lost. */
+        /** Stops sending to a copy that has been dropped. */
         void stop(int copy, Throwable failure);
 
-        /** Whether a copy could still begin from the first byte. */
+        /** Returns true if a new copy could still start from the first byte. */
         boolean isReplayable();
 
-        /** What a node stored other than what was sent, if anything. */
+        /** Describes how the node's receipt differs from the bytes sent. Empty if they match. */
         Optional<String> difference(CopyReceipt receipt);
 
-        /** When the chunk's last byte was there; empty as long as there may be more. */
+        /** Returns the time at which the chunk's input ended, or empty if more bytes may follow. */
         OptionalLong endedNanos();
 
-        /** Has news act when it is its turn, and {@link #decide} afterwards. */
+        /** Runs the event serially with all other events, and then calls {@link #decide}. */
         void inTurn(Runnable news);
 
         void stored(List<NodeId> good, List<NodeId> failed);
@@ -86,7 +87,7 @@ final class QuorumWrite {
         void failed(FlareException failure);
     }
 
-    /** How often {@link #dropLate} is to be called. */
+    /** Returns the interval at which {@link #dropLate} must be called. */
     static Duration tick(Duration lagTime) {
         Duration tick = lagTime.dividedBy(TICKS_PER_LAG_TIME);
         return tick.compareTo(SLOWEST_TICK) < 0 ? tick : SLOWEST_TICK;
@@ -102,7 +103,7 @@ final class QuorumWrite {
         nodes.add(node);
         Optional<DataNode> found = environment.dataNodes().find(node);
         if (found.isEmpty()) {
-            lose(copy, new DataNodeException(Kind.UNREACHABLE, "node " + node + " is not known"));
+            lose(copy, new DataNodeException(Kind.UNREACHABLE, "node " + node + " is unknown"));
             return;
         }
         environment.writePace().beginsTrial(node);
@@ -119,7 +120,7 @@ final class QuorumWrite {
         race.took(copy, bytes);
     }
 
-    /** Whether a copy may yet begin that needs the chunk's first bytes. */
+    /** Returns true while a replacement node is being chosen. Its copy will need the start of the chunk. */
     boolean awaitsReplacement() {
         return awaitedReplacements > 0;
     }
@@ -165,14 +166,14 @@ final class QuorumWrite {
     private void replaced(Optional<NodeId> node) {
         awaitedReplacements--;
         if (node.isPresent() && nodes.contains(node.get())) {
-            // Two were asked for at once, and the other one went there.
+            // A concurrent replacement already chose this node, so ask again.
             replace();
         } else {
             node.ifPresent(this::begin);
         }
     }
 
-    /** Whether enough copies can still be had, and whether all are through. */
+    /** Fails the write if the quorum is out of reach, and completes it if all copies have finished. */
     void decide() {
         int reachable = race.goodCopies() + race.runningCopies() + awaitedReplacements;
         OptionalLong ended = sender.endedNanos();
@@ -195,12 +196,12 @@ final class QuorumWrite {
         return such;
     }
 
-    /** @param lagLimitBytes how far behind the others a copy may be from now on */
+    /** Drops the copies that are too slow, given how many bytes a copy may be behind the others. */
     void dropLate(long lagLimitBytes) {
         race.limitLag(lagLimitBytes);
         for (int late : race.tooLate(environment.nanos().getAsLong(), this::isSilent)) {
             environment.writePace().transferred(nodes.get(late), true);
-            drop(late, isSilent(late) ? "does not answer" : "too far behind the other copies");
+            drop(late, isSilent(late) ? "the node does not respond" : "too far behind the other copies");
         }
     }
 

@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is durable of a chunk.
+ * The result of writing one chunk.
  *
- * @param nodes those with a good copy, at least the quorum
- * @param failed those that failed or were dropped
+ * @param nodes nodes with a durable copy, at least as many as the quorum
+ * @param failed nodes whose copy failed or was dropped
  */
 record StoredCopies(long length, int crc32c, List<NodeId> nodes, List<NodeId> failed) {
 
-    /** What a node stored other than what was sent, if anything. */
+    /** Describes how a node's receipt differs from the bytes sent. Empty if they match. */
     static Optional<String> difference(RunningCrc sent, CopyReceipt receipt) {
         if (receipt.length() == sent.length() && receipt.crc32c() == sent.value()) {
             return Optional.empty();
         }
         return Optional.of(String.format(
-                "sent %d bytes with CRC32C %08x, stored %d with %08x",
+                "sent %d bytes with CRC32C %08x, but the node stored %d bytes with CRC32C %08x",
                 sent.length(), sent.value(), receipt.length(), receipt.crc32c()));
     }
 }

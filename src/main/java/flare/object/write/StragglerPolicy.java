@@ -9,17 +9,17 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which copies of a chunk are done, under way or out, and which of those under way are too late. Pure: told of progress
- * and time, it decides.
+ * Tracks the progress of a chunk's copies and decides which are too slow. It does no I/O and reads no clock.
  *
- * <p>A copy is too late when it has been more than a set number of bytes behind what a quorum of copies has taken, for a
- * set time without a break, or when a quorum was acknowledged that time ago and it was not. With as many copies as the
- * quorum there is none to be behind of; but whatever their number, a copy is too late as well when it has taken nothing for that time
- * and its node answers nobody, or a quorum of the others has gone on. It alone is not enough: a copy stands still when its client does.
+ * <p>A running copy is dropped in three cases. First, it has continuously been more than the lag limit behind the
+ * quorum for the lag time. Second, the quorum was acknowledged at least the lag time ago. Third, it has made no
+ * progress for the lag time, and either its node is unresponsive or a quorum has moved ahead. Lack of progress alone is
+ * not enough, because all copies stall when the client stalls. If the quorum needs every copy, only the case of an
+ * unresponsive node applies.
  */
 final class StragglerPolicy {
 
-    /** A copy is late that takes more than twice as long as the fastest, and at least this much more. */
+    /** A copy is slow if it takes more than twice as long as the fastest one, and at least this much longer. */
     private static final long LATE_NANOS = Duration.ofMillis(100).toNanos();
 
     private final int quorum;
@@ -53,7 +53,7 @@ final class StragglerPolicy {
             this.begunNanos = begunNanos;
         }
 
-        /** From the last byte on; one that took another's place may have begun later. */
+        /** Returns the time to the acknowledgment from the last byte, or from its start for a later replacement. */
         long tookNanos(long lastByteNanos) {
             return goodNanos - lastByteNanos - Math.max(0, begunNanos - lastByteNanos);
         }
@@ -67,12 +67,12 @@ final class StragglerPolicy {
         }
     }
 
-    /** How far behind the others a copy may be from now on. */
+    /** Sets how many bytes a copy may be behind the quorum. */
     void limitLag(long bytes) {
         lagLimitBytes = bytes;
     }
 
-    /** Adds a copy; its number counts from 0. */
+    /** Adds a copy and returns its number, starting at 0. */
     int join(long nowNanos) {
         runners.add(new Runner(nowNanos));
         return runners.size() - 1;
@@ -117,9 +117,9 @@ final class StragglerPolicy {
     }
 
     /**
-     * Copies under way that are to be dropped now. Asked again and again; a copy back in the field starts afresh.
+     * Returns the running copies to drop. Called periodically; the timer of a copy that catches up is reset.
      *
-     * @param silent whether the copy's node answers nobody
+     * @param silent tests whether a copy's node is unresponsive
      */
     List<Integer> tooLate(long nowNanos, IntPredicate silent) {
         long quorumBytes = quorumBytes();
@@ -136,7 +136,7 @@ final class StragglerPolicy {
                 runner.behindSinceNanos = nowNanos;
             }
             boolean behind = runner.behindSinceNanos != null && nowNanos - runner.behindSinceNanos >= lagNanos;
-            // One that took another's place has as long as the others had.
+            // A replacement copy gets the full lag time, counted from its own start.
             boolean graceOver = quorumWaited && nowNanos - runner.begunNanos >= lagNanos;
             boolean stuck =
                     runner.isStill(nowNanos, lagNanos) && (quorumBytes > runner.takenBytes || silent.test(copy));
@@ -148,10 +148,11 @@ final class StragglerPolicy {
     }
 
     /**
-     * Whether each good copy was late, by its number. One alone was not: that is how a node that lagged is known to keep up
-     * again where a single copy is wanted.
+     * Returns for each durable copy, by number, whether it was slow. A sole copy is never slow, which lets a lagging
+     * node recover when only one copy is configured.
      *
-     * @param lastByteNanos when the chunk ended: before that, all may have waited for the client
+     * @param lastByteNanos the time at which the chunk ended; before that, all copies may have been waiting for the
+     *     client
      */
     Map<Integer, Boolean> paces(long lastByteNanos) {
         long fastest = runners.stream()
@@ -169,7 +170,7 @@ final class StragglerPolicy {
         return late;
     }
 
-    /** What the slowest of the fastest quorum has taken. */
+    /** Returns the number of bytes that at least a quorum of copies has consumed. */
     private long quorumBytes() {
         long[] taken = runners.stream()
                 .filter(runner -> runner.standing != Standing.OUT)

@@ -39,13 +39,24 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to store one object: its bytes become durable chunks, or stay inline, and then one command makes them the
- * object (I6). Leases a blob when the first chunk needs one and says on every path what became of it: settled when the
- * commit is known to have succeeded, abandoned when it is known that it never will, neither while that is open (I7).
+ * One attempt to store an object or a part. It makes the data durable first, and then commits one metadata command (I6).
+ *
+ * <pre>
+ *  body ─► checks, Digests ─► Chunker ─► for each chunk, several at a time:         ─► commit
+ *                                          1. PlacementActor chooses the nodes
+ *                                          2. UploadEncryption encrypts, if enabled
+ *                                          3. ChunkFanOut streams a copy to each node
+ * </pre>
+ *
+ * <p>A body of up to {@link #SMALL_BYTES} skips the chunker. It goes into the command itself if it fits inline, and
+ * otherwise {@link BufferedFanOut} writes it as one chunk. Both copy writers use {@link QuorumWrite}.
+ *
+ * <p>The upload leases a blob id for its first chunk. It settles the blob when the commit has succeeded, abandons it
+ * when the commit can never succeed, and does neither while the outcome is unknown (I7).
  */
 final class Upload {
 
-    /** The longest body that is gathered whole: a copy that has to begin anew needs so much of one anyhow. */
+    /** Bodies up to this size are buffered whole. Restarting a failed copy needs a buffer of this size anyway. */
     static final int SMALL_BYTES = 256 * 1024;
 
     private final ObjectEnvironment environment;
@@ -62,7 +73,7 @@ final class Upload {
 
     private volatile @Nullable BlobId blob;
     private volatile ByteString inline = ByteString.emptyByteString();
-    /** Whether a command was handed over that is not known to have been refused. */
+    /** True if the commit command was submitted and is not known to have been rejected. */
     private volatile boolean outcomeOpen;
 
     Upload(ObjectEnvironment environment, ObjectMetrics metrics, OutstandingBytes outstanding, UploadSpec request) {
@@ -78,7 +89,7 @@ final class Upload {
         this.quorum = Quorum.of(cluster.wantedCopies(), settings.writeQuorum());
     }
 
-    /** Stores the bytes. Until {@link #commit} nothing refers to them. */
+    /** Stores the body. No metadata refers to the data until {@link #commit}. */
     CompletionStage<Stored> store(Body body) {
         return body instanceof Body.Buffered buffered
                 ? storeBuffered(buffered.bytes())
@@ -95,7 +106,7 @@ final class Upload {
         return orAbandon(small ? gather(read) : storeAsItComes(read));
     }
 
-    /** Of a small body there is nothing to gain by storing its beginning before its end is here. */
+    /** Collects a small body before storing it, because streaming it would gain nothing. */
     private CompletionStage<Stored> gather(Source<ByteString, CompletionStage<Digests.Summary>> body) {
         Pair<CompletionStage<Digests.Summary>, CompletionStage<ByteString>> running = body.toMat(
                         Sink.fold(ByteString.emptyByteString(), ByteString::concat), Keep.both())
@@ -136,7 +147,7 @@ final class Upload {
         return orAbandon(keepWhole(body, new Digests.Summary(body.size(), md5)));
     }
 
-    /** A small body: a part of the command if it is short enough for that, else a chunk. */
+    /** Stores a small body as a single chunk, or keeps it for the commit command if it fits inline. */
     private CompletionStage<Stored> keepWhole(ByteString body, Digests.Summary summary) {
         if (body.size() <= settings.inlineLimit().bytes()) {
             inline = encryption.apply(body);
@@ -155,10 +166,10 @@ final class Upload {
                 || request.contentMd5().isPresent();
     }
 
-    /** @param chunks empty for an inline object */
+    /** A stored body. The list of chunks is empty for an inline object. */
     record Stored(List<ChunkRecord> chunks, Digests.Summary body) {}
 
-    /** Makes one chunk durable, or keeps it for the command if it is all of a small object. */
+    /** Makes one chunk durable, or keeps it for the commit command if it is the whole body and fits inline. */
     private CompletionStage<Optional<ChunkRecord>> keep(Chunk chunk) {
         if (chunk.ordinal() == 0 && chunk.endsBody() && isInline(chunk.whole())) {
             inline = encryption.apply(chunk.whole().orElseThrow());
@@ -191,7 +202,7 @@ final class Upload {
         return whole.isPresent() && whole.get().size() <= settings.inlineLimit().bytes();
     }
 
-    /** Called for one chunk after the other, in the body's stream. */
+    /** Leases the blob on first use. Needs no lock, because the body's stream calls it for one chunk at a time. */
     private BlobId leasedBlob() {
         BlobId leased = blob;
         if (leased == null) {
@@ -218,7 +229,7 @@ final class Upload {
             if (nodes.size() >= quorum) {
                 return CompletableFuture.completedFuture(nodes);
             }
-            // A node that failed this upload before is better than none.
+            // Too few nodes remain, so also consider those that failed earlier in this upload.
             CompletionStage<List<NodeId>> any = failed.isEmpty()
                     ? CompletableFuture.completedFuture(nodes)
                     : environment.placement().place(id, cluster.wantedCopies(), ExcludedNodes.NONE);
@@ -232,16 +243,16 @@ final class Upload {
         long length = stored.chunks().stream().mapToLong(ChunkRecord::length).sum() + inline.size();
         if (length != encryption.storedLength(stored.body().length())) {
             throw new IllegalStateException(
-                    "chunks hold " + length + " of " + stored.body().length() + " bytes");
+                    "Stored " + length + " bytes for a body of " + stored.body().length() + " bytes");
         }
         Optional<byte[]> expected = request.contentMd5();
         if (expected.isPresent()
                 && !MessageDigest.isEqual(expected.get(), stored.body().md5().orElseThrow())) {
             throw new FlareException(
                             Fault.BAD_DIGEST,
-                            "the body's MD5 is "
-                                    + Etags.ofMd5(stored.body().md5().orElseThrow()) + ", announced was "
-                                    + Etags.ofMd5(expected.get()))
+                            "The Content-MD5 you specified (" + Etags.ofMd5(expected.get())
+                                    + ") does not match the MD5 of the received body ("
+                                    + Etags.ofMd5(stored.body().md5().orElseThrow()) + ")")
                     .with("ExpectedDigest", Base64.getEncoder().encodeToString(expected.get()))
                     .with(
                             "CalculatedDigest",
@@ -252,12 +263,12 @@ final class Upload {
         return stored;
     }
 
-    /** What the command is to say of the bytes. */
+    /** The description of the stored body that goes into the commit command. */
     record Bytes(long size, String etag, Optional<Checksum> checksum, NewContent content) {}
 
     /**
-     * Submits the one command. Fails with UNAVAILABLE if the answer takes longer than the limit; what becomes of the blob
-     * is then said when the answer does come.
+     * Submits the commit command. Fails with UNAVAILABLE after the commit timeout. In that case the blob is settled or
+     * abandoned later, when the command's result arrives.
      */
     <T> CompletionStage<T> commit(Stored written, Function<Bytes, Command<T>> command) {
         if (blob != null) {
@@ -276,8 +287,9 @@ final class Upload {
     }
 
     /**
-     * Without copies on nodes that were taken out of the cluster meanwhile: apply would refuse the object for them. Refused where too
-     * few are left, on LOST nodes none: healing makes no new ones of what is not committed.
+     * Removes copies on nodes that have left the cluster during the upload, because the state machine would reject
+     * them. Fails if a chunk has fewer copies than the quorum, not counting LOST nodes, because healing covers only
+     * committed chunks.
      */
     private Stored stillDurable(Stored written) {
         return new Stored(written.chunks().stream().map(this::stillDurable).toList(), written.body());
@@ -291,8 +303,8 @@ final class Upload {
         if (left < quorum) {
             throw new FlareException(
                     Fault.UNAVAILABLE,
-                    "data nodes were lost during the upload, and chunk " + chunk.id() + " has " + left + " of the "
-                            + quorum + " copies left that it needs: send the object again");
+                    "Data nodes were lost during the upload: chunk " + chunk.id() + " has only " + left + " of the "
+                            + quorum + " required copies. Upload the object again.");
         }
         return new ChunkRecord(
                 chunk.id(),
@@ -307,7 +319,7 @@ final class Upload {
         return answer.whenComplete((info, failure) -> outcomeOpen = !isRefusal(failure));
     }
 
-    /** UNAVAILABLE is none: it says that the blob's session ended, and not what came of the command before. */
+    /** Returns true if the command was definitely rejected. UNAVAILABLE means only that the session has ended. */
     private static boolean isRefusal(@Nullable Throwable failure) {
         return failure != null
                 && FlareException.unwrap(failure) instanceof FlareException refused
@@ -328,7 +340,7 @@ final class Upload {
                         stored.body().length()));
     }
 
-    /** The command was answered, or could not be submitted: says what becomes of the blob. */
+    /** Settles or abandons the blob after the command has completed or could not be submitted. */
     private void conclude(Stored stored, @Nullable Throwable failure) {
         BlobId leased = blob;
         if (leased == null) {
@@ -340,11 +352,11 @@ final class Upload {
         } else if (!outcomeOpen) {
             abandon();
         } else if (Failures.is(Fault.UNAVAILABLE, failure)) {
-            // The blob's session ended, and with it every chance of a later commit. Whether it was committed before is
-            // for the sweep to see; to call it abandoned could be wrong.
+            // The session has ended, so the blob can no longer be committed. It may have been committed already, so it
+            // must not be abandoned. The orphan sweep decides.
             settle(leased);
         }
-        // Anything else is a bug, and the outcome unknown: the blob stays in flight.
+        // Any other failure is a bug and leaves the outcome unknown, so the blob stays in flight.
     }
 
     private void settle(BlobId leased) {
@@ -360,7 +372,7 @@ final class Upload {
         return leased == null ? Etags.ofContent(content) : Etags.ofBlob(leased);
     }
 
-    /** The blob will never be committed. */
+    /** Gives up the blob. Call this only if it can never be committed. */
     void abandon() {
         BlobId leased = blob;
         if (leased != null) {

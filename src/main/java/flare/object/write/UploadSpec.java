@@ -6,12 +6,11 @@ import flare.object.crypto.SecretKey256;
 import java.util.Optional;
 
 /**
- * What a client said of a body before it sent it.
+ * The properties of an upload that are known before its body is read.
  *
- * @param length announced bytes, empty when only the stream's end tells
- * @param contentMd5 16 bytes
- * @param key that it is to be encrypted with; empty: it is not
- * @param secret whether the key is the client's, and nothing is to be told of the bytes without it
+ * @param length the declared length in bytes, or empty if it is unknown
+ * @param key the data key, or empty if the body is stored unencrypted
+ * @param secret true for SSE-C, where the ETag must reveal nothing about the content
  */
 record UploadSpec(
         Optional<Long> length,

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An early look at a write's condition, so that a body that has no chance is not asked for. The decision is made in the
- * log, when the command applies.
+ * Checks a write's preconditions early, so that a body that would be rejected is not transferred. The authoritative
+ * check happens when the state machine applies the command.
  */
 final class WriteConditions {
 
@@ -18,7 +18,7 @@ final class WriteConditions {
 
     private WriteConditions() {}
 
-    /** RFC 9110 sections 13.1.1 and 13.1.2, strong comparison. */
+    /** Evaluates the conditions with strong comparison (RFC 9110, sections 13.1.1 and 13.1.2). */
     static boolean hold(WriteCondition condition, Optional<ObjectInfo> current) {
         return matches(condition, current) && !names(condition.ifNoneMatch(), current);
     }
@@ -27,12 +27,12 @@ final class WriteConditions {
         return condition.ifMatch().isEmpty() || names(condition.ifMatch(), current);
     }
 
-    /** As the log will put it. */
+    /** Returns the same fault that the state machine would return. */
     static FlareException refusal(WriteCondition condition, Optional<ObjectInfo> current, ObjectKey key) {
         boolean missing = current.isEmpty() && !condition.ifMatch().isEmpty();
         FlareException refusal = new FlareException(
                 missing ? Fault.NO_SUCH_KEY : Fault.PRECONDITION_FAILED,
-                "the condition does not hold for key " + key
+                "The precondition failed for key " + key
                         + (current.isEmpty()
                                 ? ", which does not exist"
                                 : " with ETag " + current.get().etag()));

@@ -34,12 +34,15 @@ import java.util.function.Supplier;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Uploads: what can be refused is refused before the body is asked for; then {@link Upload} does the work. */
+/**
+ * Entry point for uploads of objects and parts. It checks limits, preconditions and quota before it reads the body,
+ * obtains the encryption key, and then runs an {@link Upload}.
+ */
 public final class WritePath {
 
     private static final int MD5_BYTES = 16;
     private static final double CROWDED_SHARE = 0.75;
-    /** So many bytes are not sent to a bucket that is full. Of fewer the command alone decides. */
+    /** Minimum size for which the quota is checked before the body is read. The commit always checks it. */
     private static final long WORTH_ASKING = 1 << 20;
 
     private final ObjectEnvironment environment;
@@ -131,7 +134,7 @@ public final class WritePath {
                 request.condition());
     }
 
-    /** One part of an upload that is open. */
+    /** Stores one part of a multipart upload that is in progress. */
     public CompletionStage<PartInfo> putPart(MultipartService.PartRequest request, Source<ByteString, ?> source) {
         UploadSpec spec = new UploadSpec(request.length(), request.contentMd5(), request.checks());
         Body body = new Body.Streamed(source, environment.materializer());
@@ -145,7 +148,8 @@ public final class WritePath {
                             if (state.open().isEmpty()) {
                                 throw new FlareException(
                                         Fault.NO_SUCH_UPLOAD,
-                                        "upload " + request.upload().id() + " is finished");
+                                        "Multipart upload " + request.upload().id()
+                                                + " has already been completed or aborted");
                             }
                             return withUploadKey(
                                     spec, state.open().get().extras().encryption(), request.customerKey());
@@ -203,10 +207,7 @@ public final class WritePath {
         int maxUploads = environment.settings().maxUploads();
         try {
             if (metrics.uploads.incrementAndGet() > maxUploads) {
-                throw new FlareException(
-                                Fault.SLOW_DOWN,
-                                "there are " + maxUploads
-                                        + " uploads in flight already, the most that max-uploads allows")
+                throw new FlareException(Fault.SLOW_DOWN, "Too many concurrent uploads: max-uploads is " + maxUploads)
                         .shownToClients();
             }
             return admission.admitUpload(spec.length());
@@ -216,7 +217,7 @@ public final class WritePath {
         }
     }
 
-    /** Whether there are soon too many uploads. */
+    /** Returns true if uploads are close to being rejected because of their number or their memory use. */
     public boolean isCrowded() {
         return admission.isHeapUnderPressure()
                 || metrics.uploads.get()
@@ -228,19 +229,20 @@ public final class WritePath {
         if (request.length().orElse(0L) > maxBytes) {
             throw new FlareException(
                             Fault.ENTITY_TOO_LARGE,
-                            request.length().get() + " bytes were announced, at most " + maxBytes + " are allowed")
+                            "Your proposed upload of " + request.length().get()
+                                    + " bytes exceeds the maximum allowed size of " + maxBytes + " bytes")
                     .with("ProposedSize", request.length().get())
                     .with("MaxSizeAllowed", maxBytes);
         }
         if (request.contentMd5().isPresent() && request.contentMd5().get().length != MD5_BYTES) {
             throw new FlareException(
                     Fault.INVALID_DIGEST,
-                    "an MD5 has " + MD5_BYTES + " bytes, not "
+                    "The Content-MD5 is invalid: expected " + MD5_BYTES + " bytes, got "
                             + request.contentMd5().get().length);
         }
     }
 
-    /** An early look at the condition spares a body that would be refused. */
+    /** Checks preconditions and quota early, to avoid receiving a body that the commit would reject. */
     private CompletionStage<BucketId> admitted(BucketId bucket, PutRequest request) {
         CompletionStage<BucketId> admitted = admitted(bucket, request.key(), request.condition());
         return request.length().filter(length -> length >= WORTH_ASKING).isEmpty()

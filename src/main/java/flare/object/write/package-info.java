@@ -1,4 +1,4 @@
-/** The write path: a body becomes chunks, and each chunk as many copies as a quorum needs. */
+/** The write path: splits a body into chunks, writes their copies, and commits the object. Start at {@code Upload}. */
 @NullMarked
 package flare.object.write;
 

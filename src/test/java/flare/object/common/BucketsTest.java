@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Names of buckets and their ids, and listings. */
+/** Tests the cache of bucket ids, and listings. */
 class BucketsTest {
 
     private static ActorSystem system;
@@ -67,9 +67,9 @@ class BucketsTest {
         }
     }
 
-    /** What was authorised is the bucket that had the name then; another of its name was not (I5). */
+    /** Authorization applied to the original bucket, not to a new bucket with the same name (I5). */
     @Test
-    void aBucketMadeAnewWhileTheBodyComesIsAnother() {
+    void doesNotWriteToBucketRecreatedDuringUpload() {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             BucketName name = new BucketName("again");
             PutRequest request = new PutRequest(
@@ -93,7 +93,7 @@ class BucketsTest {
     }
 
     @Test
-    void aSmallBodyIsPutIntoTheBucketThatHasTheNameNow() {
+    void writesBufferedBodyToCurrentBucketOfThatName() {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             BucketName name = new BucketName("again");
             PutRequest request = new PutRequest(
@@ -113,7 +113,7 @@ class BucketsTest {
     }
 
     @Test
-    void remembersBucketIds() {
+    void cachesBucketIds() {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             flare.put(new byte[0]);
             flare.metadata.queries.clear();

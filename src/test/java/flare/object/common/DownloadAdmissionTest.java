@@ -21,13 +21,13 @@ class DownloadAdmissionTest {
     private final TransferAdmission admission = new TransferAdmission(MemoryBudget.unbounded(), OF_A_SMALL_HEAP);
 
     @Test
-    void largeReadsThatFillTheirRoomLeaveSomeForManySmallOnes() {
+    void largeDownloadsLeaveMemoryForManySmallOnes() {
         assertThat(fill(LARGE)).hasSize(256 * 1024 / 1056 - 31);
         assertThat(fill(SMALL)).hasSizeGreaterThan(140);
     }
 
     @Test
-    void isCrowdedWhenLargeReadsHaveMostOfTheirRoom() {
+    void isUnderPressureWhenLargeDownloadsUseMostOfTheBudget() {
         admission.admitDownload(LARGE, 0);
         assertThat(admission.areDownloadsUnderPressure()).isFalse();
         fill(LARGE);
@@ -35,14 +35,14 @@ class DownloadAdmissionTest {
     }
 
     @Test
-    void neverTakesMoreThanItHas() {
+    void neverExceedsTheLimit() {
         fill(0);
         fill(LARGE);
         assertThat(admission.downloadBytes()).isPositive().isLessThanOrEqualTo(OF_A_SMALL_HEAP.bytes());
     }
 
     @Test
-    void whatIsGivenBackCanBeTakenAgain() {
+    void releasedMemoryCanBeReservedAgain() {
         List<Reservation> shares = fill(LARGE);
         shares.forEach(Reservation::close);
         assertThat(admission.downloadBytes()).isZero();
@@ -50,7 +50,7 @@ class DownloadAdmissionTest {
     }
 
     @Test
-    void aRefusalNamesTheSetting() {
+    void errorNamesTheSetting() {
         fill(LARGE);
         assertThatThrownBy(() -> admission.admitDownload(LARGE, 0))
                 .isInstanceOfSatisfying(
@@ -59,7 +59,7 @@ class DownloadAdmissionTest {
                 .hasMessageContaining("download-memory");
     }
 
-    /** Takes until there is no room. */
+    /** Admits downloads until one is rejected. */
     private List<Reservation> fill(long wantedBytes) {
         List<Reservation> shares = new ArrayList<>();
         while (true) {

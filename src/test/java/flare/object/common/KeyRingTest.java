@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes with files of their own, over one metadata. */
+/** Simulates processes that have their own key files and share the metadata. */
 class KeyRingTest {
 
     private static final ClusterSettings SETTINGS = new ClusterSettings(1, 1 << 20, "round-robin");
@@ -74,7 +74,7 @@ class KeyRingTest {
     }
 
     @Test
-    void theFirstKeyIsMadeWhenItIsNeededAndToldOfBeforeItIsUsed() {
+    void createsFirstKeyOnDemandAndDistributesItBeforeUse() {
         KeyRing ring = process("a");
         assertThat(await(ring.state()).keys()).isEmpty();
         assertThat(directory.resolve("a")).doesNotExist();
@@ -99,7 +99,7 @@ class KeyRingTest {
     }
 
     @Test
-    void aProcessWithoutTheKeySaysWhatItLacksAndMakesNoOther() throws Exception {
+    void processWithoutKeyReportsItAndCreatesNoOther() throws Exception {
         KeyRing first = process("a");
         WrappedKey key = wrapped(first);
         KeyRing alone = process("b");
@@ -135,9 +135,9 @@ class KeyRingTest {
         assertThat(opened(other, anew)).as("by one that did not know yet").isEqualTo(opened(ring, anew));
     }
 
-    /** The old file key opens nothing of the metadata any more; every process has the new one in its file. */
+    /** The old file key no longer unwraps anything in the metadata, and every process stores the new one. */
     @Test
-    void aNewFileKeyOpensAllMasterKeys() throws Exception {
+    void newFileKeyUnwrapsAllMasterKeys() throws Exception {
         KeyRing first = process("a");
         KeyRing second = process("b");
         reachable.addAll(List.of(first, second));
@@ -154,7 +154,7 @@ class KeyRingTest {
     }
 
     @Test
-    void aLostFileKeyDoesNotKeepNewObjectsFromBeingEncrypted() throws Exception {
+    void encryptsNewObjectsAfterFileKeyIsLost() throws Exception {
         WrappedKey lost = wrapped(process("a"));
         Files.delete(directory.resolve("a"));
         KeyRing after = process("a");
@@ -230,7 +230,7 @@ class KeyRingTest {
         assertThat(directory.resolve("b")).hasSameTextualContentAs(directory.resolve("a"));
     }
 
-    /** Both begin at once: one makes the key, and the other takes it. */
+    /** If both start concurrently, one creates the key and the other adopts it. */
     @Test
     void twoProcessesAgreeOnOneFirstKey() {
         KeyRing first = process("a");
@@ -244,7 +244,7 @@ class KeyRingTest {
     }
 
     @Test
-    void refusesBelowItsFeatureLevel() {
+    void rejectsEncryptionBelowItsFeatureLevel() {
         KeyRing ring = process("a", new InMemoryMetadata(SETTINGS, System::currentTimeMillis, 3));
         CustomerKey own = CustomerKey.of(new byte[CustomerKey.BYTES]);
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class TransferAdmissionTest {
 
-    /** Three quarters of what the JVM gives of -Xmx1g, less the server's own. */
+    /** Three quarters of the usable heap with -Xmx1g, minus the server's own use. */
     private static final ByteSize OF_THE_DEFAULT_HEAP = ByteSize.mebibytes(634);
 
     private static final long LARGE_UPLOAD_MEMORY = 1024 * 1024;
@@ -27,19 +27,19 @@ class TransferAdmissionTest {
     private final TransferAdmission admission = new TransferAdmission(heap, ByteSize.mebibytes(568));
 
     @Test
-    void theDefaultHeapHasRoomForAsManyUploadsAsMaxUploadsAllows() {
+    void defaultHeapAdmitsMaxUploads() {
         heap.reserve(512 * BUSY_CONNECTION);
         assertThat(count(() -> admission.admitUpload(LARGE))).isGreaterThan(512);
     }
 
     @Test
-    void theDefaultHeapHasRoomFor500LargeReadsAtOnce() {
+    void defaultHeapAdmits500LargeDownloads() {
         heap.reserve(500 * BUSY_CONNECTION);
         assertThat(count(() -> admission.admitDownload(1L << 30, 0))).isGreaterThan(500);
     }
 
     @Test
-    void largeUploadsLeaveRoomForAThousandConnections() {
+    void largeUploadsLeaveMemoryForAThousandConnections() {
         count(() -> admission.admitUpload(LARGE));
         assertThat(heap.available()).isGreaterThan(1_000 * BUSY_CONNECTION);
     }
@@ -53,7 +53,7 @@ class TransferAdmissionTest {
     }
 
     @Test
-    void aCrowdOfLargeUploadsLeavesRoomForSmallTransfers() {
+    void largeUploadsLeaveMemoryForSmallTransfers() {
         count(() -> admission.admitUpload(LARGE));
 
         assertThat(admission.isHeapUnderPressure()).isTrue();
@@ -62,7 +62,7 @@ class TransferAdmissionTest {
     }
 
     @Test
-    void asManyUploadsAsMaxUploadsAllowsLeaveRoomForLargeDownloadsAndSmallUploads() {
+    void maxUploadsLeaveMemoryForLargeDownloadsAndSmallUploads() {
         heap.reserve(512 * (BUSY_CONNECTION + LARGE_UPLOAD_MEMORY));
 
         assertThat(count(() -> admission.admitDownload(1L << 30, 0))).isBetween(5, 30);
@@ -70,7 +70,7 @@ class TransferAdmissionTest {
     }
 
     @Test
-    void downloadsTakeFromTheRoomOfUploadsUntilTheyEnd() {
+    void downloadsShareTheHeapBudgetWithUploads() {
         List<Reservation> reads = new ArrayList<>();
         count(() -> reads.add(admission.admitDownload(1L << 30, 0)));
         int beside = count(() -> admission.admitUpload(LARGE));
@@ -81,7 +81,7 @@ class TransferAdmissionTest {
     }
 
     @Test
-    void aDownloadThatIsRefusedKeepsNothingAndIsToldOfTheHeap() {
+    void downloadRejectedForHeapReservesNothing() {
         count(() -> admission.admitUpload(SMALL));
 
         assertThatThrownBy(() -> admission.admitDownload(1L << 30, 0))
@@ -92,7 +92,7 @@ class TransferAdmissionTest {
         assertThat(admission.downloadBytes()).isZero();
     }
 
-    /** How often it goes before there is no room. */
+    /** Returns how many transfers are admitted before one is rejected. */
     private static int count(Runnable take) {
         for (int taken = 0; ; taken++) {
             try {

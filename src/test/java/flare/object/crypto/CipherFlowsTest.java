@@ -51,7 +51,7 @@ class CipherFlowsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 15, 16, PIECE - 1, PIECE, PIECE + 1, 2 * PIECE, 3 * PIECE + 17})
-    void givesEveryRangeOfWhatWasSealed(int length) {
+    void decryptsEveryRange(int length) {
         byte[] plain = bytes(length);
         ByteString sealed = CipherFlows.seal(cipher, ByteString.fromArray(plain));
 
@@ -69,7 +69,7 @@ class CipherFlowsTest {
     }
 
     @Test
-    void readsNoPieceThatARangeDoesNotTouch() {
+    void readsOnlyTheFramesOfARange() {
         long length = 10L * PIECE;
 
         assertThat(CiphertextSize.framesOf(new ByteRange(PIECE, 1), length))
@@ -80,9 +80,9 @@ class CipherFlowsTest {
                 .isEqualTo(CiphertextSize.of(length));
     }
 
-    /** However a body comes in, what is stored is the same; and however that comes back, so is what is read. */
+    /** Buffer boundaries affect neither the ciphertext nor the decrypted result. */
     @Test
-    void doesNotDependOnHowBytesAreCut() throws Exception {
+    void doesNotDependOnBufferBoundaries() throws Exception {
         for (int round = 0; round < 20; round++) {
             byte[] first = bytes(1 + random.nextInt(4 * PIECE));
             byte[] second = bytes(1 + random.nextInt(2 * PIECE));
@@ -126,9 +126,9 @@ class CipherFlowsTest {
         return cut;
     }
 
-    /** The chunks of an object are encrypted each by itself, from a piece's border on. */
+    /** Each chunk of an object is encrypted separately, starting at a frame boundary. */
     @Test
-    void sealsFromAnyPieceOn() {
+    void encryptsFromAnyFrame() {
         byte[] plain = bytes(5 * PIECE + 3);
         ByteString whole = CipherFlows.seal(cipher, ByteString.fromArray(plain));
         Encryptor behind = new Encryptor(cipher, 2);
@@ -139,7 +139,7 @@ class CipherFlowsTest {
     }
 
     @Test
-    void refusesAChangedBitWhereverItIs() {
+    void rejectsAnyFlippedBit() {
         int length = 2 * PIECE + 100;
         byte[] sealed =
                 CipherFlows.seal(cipher, ByteString.fromArray(bytes(length))).toArray();
@@ -151,7 +151,7 @@ class CipherFlowsTest {
     }
 
     @Test
-    void refusesWhatIsCutShort() {
+    void rejectsTruncatedData() {
         int length = 3 * PIECE;
         ByteString sealed = CipherFlows.seal(cipher, ByteString.fromArray(bytes(length)));
 
@@ -163,7 +163,7 @@ class CipherFlowsTest {
     }
 
     @Test
-    void refusesPiecesThatChangedPlaces() {
+    void rejectsReorderedFrames() {
         int length = 3 * PIECE;
         ByteString sealed = CipherFlows.seal(cipher, ByteString.fromArray(bytes(length)));
         ByteString first = sealed.take(CiphertextSize.FRAME_BYTES);
@@ -175,7 +175,7 @@ class CipherFlowsTest {
     }
 
     @Test
-    void refusesAnotherKeyAndAnotherSalt() {
+    void rejectsWrongKeyOrSalt() {
         ByteString sealed = CipherFlows.seal(cipher, ByteString.fromArray(bytes(100)));
         ByteRange all = new ByteRange(0, 100);
         SecretKey256 other = SecretKey256.random(new java.security.SecureRandom());
@@ -195,7 +195,7 @@ class CipherFlowsTest {
     }
 
     @Test
-    void saysWhereBytesAre() {
+    void mapsPlaintextOffsetsToCiphertext() {
         assertThat(CiphertextSize.of(0)).isZero();
         assertThat(CiphertextSize.of(1)).isEqualTo(17);
         assertThat(CiphertextSize.of(PIECE)).isEqualTo(CiphertextSize.FRAME_BYTES);

@@ -27,7 +27,7 @@ class KeyFileTest {
     }
 
     @Test
-    void keepsWhatItMade() throws IOException {
+    void persistsTheKeyItCreated() throws IOException {
         SecretKey256 made = file().latest();
 
         assertThat(file().latest().fingerprint()).isEqualTo(made.fingerprint());
@@ -36,7 +36,7 @@ class KeyFileTest {
                 .isEqualTo("rw-------");
     }
 
-    /** Whatever was encrypted under an older one stays readable. */
+    /** Data that was encrypted under an older key must stay readable. */
     @Test
     void addsKeysAndLosesNone() throws IOException {
         SecretKey256 first = file().latest();
@@ -51,7 +51,7 @@ class KeyFileTest {
     }
 
     @Test
-    void findsAKeyThatWasPutThereMeanwhile() throws IOException {
+    void findsKeyThatWasAddedToTheFileLater() throws IOException {
         KeyFile here = file();
         SecretKey256 other = SecretKey256.random(random);
         assertThat(here.find(other.fingerprint())).isEmpty();
@@ -60,9 +60,9 @@ class KeyFileTest {
         assertThat(here.find(other.fingerprint())).isPresent();
     }
 
-    /** A damaged file is not written over, and the message holds nothing of it. */
+    /** A damaged file is not overwritten, and the error message does not quote it. */
     @Test
-    void refusesWhatIsNoKeyAndLeavesItAlone() throws IOException {
+    void rejectsInvalidKeyAndKeepsTheFile() throws IOException {
         String damaged = "ab".repeat(31) + "zz";
         Files.writeString(file().path(), damaged);
 

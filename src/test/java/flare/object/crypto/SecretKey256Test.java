@@ -15,7 +15,7 @@ class SecretKey256Test {
     private final SecretKey256 key = SecretKey256.random(random);
 
     @Test
-    void opensWhatItWrapped() {
+    void unwrapsWrappedKey() {
         SecretKey256 inner = SecretKey256.random(random);
         byte[] wrapped = key.wrap(inner);
 
@@ -24,7 +24,7 @@ class SecretKey256Test {
     }
 
     @Test
-    void noticesAWrongKeyAndAChangedBit() {
+    void detectsWrongKeyAndFlippedBit() {
         byte[] wrapped = key.wrap(SecretKey256.random(random));
         byte[] changed = wrapped.clone();
         changed[7] ^= 1;
@@ -34,9 +34,9 @@ class SecretKey256Test {
         assertThat(key.unwrap(Arrays.copyOf(wrapped, 24))).isEmpty();
     }
 
-    /** What shows that a key is the same must not open anything, nor must what wraps keys encrypt bytes. */
+    /** The fingerprint must not unwrap anything, and the wrapping subkey must not encrypt data. */
     @Test
-    void isAnotherKeyForEachPurpose() {
+    void derivesDifferentKeyForEachPurpose() {
         ByteString plain = ByteString.fromString("the same bytes");
 
         assertThat(CipherFlows.seal(key.pieces(new Salt(1, 2)), plain))

@@ -22,7 +22,7 @@ class MinimumRateTest {
     }
 
     @Test
-    void cutsADownloadBelowTheMinimum() {
+    void abortsADownloadBelowTheMinimum() {
         assertThat(secondsUntilCut(512, PIECE_BYTES, false)).isEqualTo(300);
     }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A read that is too old or too slow is cut, and its pin is given up with it. */
+/** Tests that a read that is too old or too slow is aborted and releases its pin. */
 class ReadGuardTest {
 
     private static final int PIECE_BYTES = 1_000;
@@ -45,20 +45,20 @@ class ReadGuardTest {
     }
 
     @Test
-    void cutsAReadThatIsOlderThanTheLimitHoweverFastItIs() {
+    void abortsReadOlderThanLimitRegardlessOfSpeed() {
         assertThat(cutOf(endless(Duration.ofMillis(1)), guard(SHORT, 0, LONG))).contains("longer than");
         assertCutFor("age");
     }
 
     @Test
-    void cutsAReadThatIsSlowerThanTheLeastRateOverAWindow() {
+    void abortsReadBelowMinimumRate() {
         assertThat(cutOf(endless(Duration.ofMillis(50)), guard(LONG, 100_000, SHORT)))
                 .contains("slower than flare.session.min-read-rate");
         assertCutFor("rate");
     }
 
     @Test
-    void cutsASlowReadThatIsInTheWayOfOthersAtTheFirstCheck() {
+    void abortsSlowReadAtFirstCheckUnderMemoryPressure() {
         crowded = true;
         Source<ByteString, ?> slowlyRead = Source.repeat(ByteString.fromArray(new byte[PIECE_BYTES]));
         FlareException cut = catchThrowableOfType(
@@ -72,7 +72,7 @@ class ReadGuardTest {
     }
 
     @Test
-    void waitsForDataNodesAsLongAsEver() {
+    void doesNotAbortWhileWaitingForDataNodes() {
         crowded = true;
         Source<ByteString, ?> late =
                 Source.single(ByteString.fromArray(new byte[PIECE_BYTES])).initialDelay(Duration.ofMillis(600));
@@ -81,7 +81,7 @@ class ReadGuardTest {
     }
 
     @Test
-    void letsAReadBeThatIsFastEnough() {
+    void keepsReadThatIsFastEnough() {
         Source<ByteString, ?> steady = endless(Duration.ofMillis(5)).take(60);
         ByteString read = ObjectFixture.await(run(steady, guard(LONG, 10_000, SHORT)));
         assertThat(read.size()).isEqualTo(60 * PIECE_BYTES);

@@ -109,7 +109,7 @@ class EncryptedObjectsTest {
         return get(name, Optional.empty(), Optional.empty());
     }
 
-    /** Of one copy of everything. */
+    /** Returns the total stored size, counting one copy of each chunk. */
     private long storedBytes() {
         return flare.nodes.stream()
                         .flatMap(node -> node.copies.values().stream())
@@ -119,7 +119,7 @@ class EncryptedObjectsTest {
     }
 
     @Test
-    void readsBackInAnyRangeWhatNoNodeCanRead() {
+    void storesCiphertextAndReadsBackAnyRange() {
         Random random = new Random(1);
         for (int length : new int[] {0, 1, 4096, 4097, CHUNK_BYTES - 64, CHUNK_BYTES - 63, 3 * CHUNK_BYTES + 7}) {
             byte[] bytes = new byte[length];
@@ -145,9 +145,9 @@ class EncryptedObjectsTest {
                         .doesNotContain("aaaa"));
     }
 
-    /** The checksum that is told by default is of the bytes that the client knows. */
+    /** The default checksum must cover the plaintext. */
     @Test
-    void saysTheSameOfTheBytesAsWithoutEncryption() {
+    void reportsSameMetadataAsWithoutEncryption() {
         byte[] bytes = randomBytes(1, 2 * CHUNK_BYTES + 1);
         ObjectInfo plain = put("plain", bytes, Optional.empty());
         ObjectInfo encrypted = put("encrypted", bytes, CLUSTER);
@@ -160,7 +160,7 @@ class EncryptedObjectsTest {
     }
 
     @Test
-    void aClientsKeyIsNeededForItsBytesAlone() {
+    void customerKeyIsRequiredOnlyForTheData() {
         byte[] bytes = randomBytes(2, CHUNK_BYTES + 1);
         put("own", bytes, with(KEY));
         put("other", bytes, CLUSTER);
@@ -194,7 +194,7 @@ class EncryptedObjectsTest {
     }
 
     @Test
-    void copiesMoveNoByteAndHaveTheirOwnKey() {
+    void copiesShareDataAndHaveTheirOwnKey() {
         byte[] bytes = randomBytes(3, CHUNK_BYTES + 1);
         put("a", bytes, CLUSTER);
         copy("a", Optional.empty(), "c", with(KEY));
@@ -237,7 +237,7 @@ class EncryptedObjectsTest {
     }
 
     @Test
-    void whatWasNotEncryptedIsByACopyThatAsksForIt() {
+    void copyEncryptsUnencryptedSourceOnRequest() {
         for (int length : new int[] {0, 10, CHUNK_BYTES + 1}) {
             byte[] bytes = randomBytes(4, length);
             ObjectInfo plain = put("plain", bytes, Optional.empty());
@@ -303,9 +303,9 @@ class EncryptedObjectsTest {
                 WriteCondition.NONE)));
     }
 
-    /** Own parts of any size, and ranges of objects of every kind, for an upload of every kind. */
+    /** Combines uploaded parts of any size with ranges copied from objects, for every encryption mode. */
     @Test
-    void partsFromEverywhereMakeOneObject() {
+    void combinesUploadedAndCopiedParts() {
         byte[] source = randomBytes(5, 2 * CHUNK_BYTES + 9);
         put("plain", source, Optional.empty());
         put("cluster", source, CLUSTER);
@@ -353,9 +353,9 @@ class EncryptedObjectsTest {
         }
     }
 
-    /** Parts of an upload have one key. Where two of them had one salt, too, their difference would show that of the bytes. */
+    /** The parts of an upload share a key. If two also shared a salt, their XOR would reveal plaintext. */
     @Test
-    void theSameBytesAreNeverStoredAlike() {
+    void samePlaintextNeverGivesSameCiphertext() {
         byte[] bytes = randomBytes(1, CHUNK_BYTES - 64);
         UploadRef upload = begin("parts", CLUSTER);
         for (int number = 1; number <= 4; number++) {
@@ -376,7 +376,7 @@ class EncryptedObjectsTest {
         assertThat(stored).hasSize(4).doesNotHaveDuplicates();
     }
 
-    /** Clients that send a part again complete the upload with either answer. */
+    /** A client that resends a part may complete the upload with the ETag from either response. */
     @Test
     void aPartThatIsSentAgainHasTheSameEtag() {
         UploadRef upload = begin("again", with(KEY));
@@ -389,7 +389,7 @@ class EncryptedObjectsTest {
     }
 
     @Test
-    void aPartTakesTheKeyOfItsUploadAndNoOther() {
+    void partRequiresTheKeyOfItsUpload() {
         UploadRef own = begin("own", with(KEY));
         UploadRef plain = begin("plain", Optional.empty());
         byte[] bytes = randomBytes(1, 100);
@@ -406,9 +406,9 @@ class EncryptedObjectsTest {
                 body(bytes)));
     }
 
-    /** Also by a process that remembers the bucket from before it said so. */
+    /** This also holds for a process that cached the bucket before default encryption was enabled. */
     @Test
-    void aBucketEncryptsWhatSaysNothing() {
+    void appliesBucketDefaultEncryption() {
         byte[] small = randomBytes(1, 100);
         byte[] large = randomBytes(2, CHUNK_BYTES);
         await(flare.service.put(request("before", 100, Optional.empty()), ByteString.fromArray(small)));
@@ -435,7 +435,7 @@ class EncryptedObjectsTest {
     }
 
     @Test
-    void copiesAndLocationsOfEncryptedObjectsAreTold() {
+    void locatesChunksAndCopiesOfEncryptedObjects() {
         put("located", randomBytes(1, 3 * CHUNK_BYTES + 7), CLUSTER);
         ObjectLocator.Page page = await(((StreamingObjectService) flare.service)
                 .locator()

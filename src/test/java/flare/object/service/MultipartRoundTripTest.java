@@ -75,7 +75,7 @@ class MultipartRoundTripTest {
         flare.close();
     }
 
-    /** Large parts become blobs, small ones are kept in the row: any mix reads back, in any range. */
+    /** Large parts become blobs and small ones are inline. Any range of any mix must read back. */
     @Test
     void partsOfAnySizeReadBackAsOneObject() throws Exception {
         int[] lengths = {2 * CHUNK_BYTES + 7, 100, 1, CHUNK_BYTES, 4096, 0, 3 * CHUNK_BYTES + 1};
@@ -126,7 +126,9 @@ class MultipartRoundTripTest {
         assertThat(fault(uploads.abort(upload))).isEqualTo(Fault.NO_SUCH_UPLOAD);
     }
 
-    /** What is joined again and again has as many extents; with a stage for each, the read would hold more than its bytes. */
+    /**
+     * Repeated copying can create thousands of extents. A stream stage for each would use more memory than the data.
+     */
     @Test
     void anObjectOfThousandsOfExtentsReadsBack() {
         byte[] large = randomBytes(3, 5_000);
@@ -198,7 +200,7 @@ class MultipartRoundTripTest {
     }
 
     @Test
-    void checksumsAreVerifiedKeptAndJoined() {
+    void checksumsAreVerifiedStoredAndCombined() {
         byte[] first = randomBytes(1, CHUNK_BYTES + 5);
         byte[] second = randomBytes(2, 77);
         byte[] both = Arrays.copyOf(first, first.length + second.length);
@@ -224,9 +226,9 @@ class MultipartRoundTripTest {
         }
     }
 
-    /** As S3, which does not look at it either: there is nothing to compare it with. */
+    /** S3 also ignores it, because there is nothing to compare it with. */
     @Test
-    void takesAnyChecksumOfTheWholeWhereNoAlgorithmWasChosen() {
+    void ignoresObjectChecksumIfUploadHasNoAlgorithm() {
         byte[] bytes = randomBytes(1, 99);
         for (String announced : List.of(value(ChecksumAlgorithm.CRC32, bytes), "AAAA")) {
             UploadRef upload = begin(Optional.empty(), Checksum.Type.FULL_OBJECT);
@@ -239,7 +241,7 @@ class MultipartRoundTripTest {
     }
 
     @Test
-    void refusesPartsThatAreNotThereOrTooSmallOrOutOfOrder() {
+    void rejectsMissingTooSmallOrUnorderedParts() {
         MultipartService strict = ((StreamingObjectService) flare.service).multipart(100);
         UploadRef upload = begin(Optional.empty(), Checksum.Type.FULL_OBJECT);
         PartInfo one = put(upload, 1, randomBytes(1, 99), BodyChecks.NONE);
@@ -264,9 +266,9 @@ class MultipartRoundTripTest {
         assertThat(fault(uploads.complete(complete(upload, parts(one))))).isEqualTo(Fault.NO_SUCH_UPLOAD);
     }
 
-    /** Whoever completes first: both are told of the same object. */
+    /** Both requests return the same object, whichever completes first. */
     @Test
-    void answersACompleteThatIsOvertakenByAnotherAsTheOther() {
+    void concurrentCompletesReturnTheSameObject() {
         for (Class<?> step : List.of(Query.ListParts.class, Command.CompleteUpload.class)) {
             UploadRef upload = begin(Optional.empty(), Checksum.Type.FULL_OBJECT);
             CompleteRequest request = complete(upload, parts(put(upload, 1, randomBytes(1, 5_000), BodyChecks.NONE)));
@@ -277,9 +279,9 @@ class MultipartRoundTripTest {
         }
     }
 
-    /** As by a client that heard no answer and tries again. */
+    /** This happens if a client gets no response and retries. */
     @Test
-    void completesThoughAPartIsUploadedAgainAsItWas() {
+    void completesIfPartIsUploadedAgainUnchanged() {
         byte[] bytes = randomBytes(1, 5_000);
         UploadRef upload = begin(Optional.empty(), Checksum.Type.FULL_OBJECT);
         PartInfo part = put(upload, 1, bytes, BodyChecks.NONE);
@@ -289,16 +291,16 @@ class MultipartRoundTripTest {
     }
 
     @Test
-    void refusesAPartThatBecameAnotherWhileItWasJudged() {
+    void rejectsPartThatIsReplacedDuringValidation() {
         UploadRef upload = begin(Optional.empty(), Checksum.Type.FULL_OBJECT);
         PartInfo part = put(upload, 1, randomBytes(1, 5_000), BodyChecks.NONE);
         before(Command.CompleteUpload.class, () -> put(upload, 1, randomBytes(2, 5_000), BodyChecks.NONE));
         assertThat(fault(uploads.complete(complete(upload, parts(part))))).isEqualTo(Fault.INVALID_PART);
     }
 
-    /** It would take parts for kept that are gone. */
+    /** Otherwise the client would believe that its parts were stored. */
     @Test
-    void doesNotAnswerACompleteWithAnObjectOfOtherParts() {
+    void rejectsCompleteIfUploadWasCompletedWithOtherParts() {
         UploadRef upload = begin(Optional.empty(), Checksum.Type.FULL_OBJECT);
         PartInfo one = put(upload, 1, randomBytes(1, 5_000), BodyChecks.NONE);
         PartInfo two = put(upload, 2, randomBytes(2, 5_000), BodyChecks.NONE);
@@ -308,9 +310,7 @@ class MultipartRoundTripTest {
         assertThat(flare.get()).isEqualTo(randomBytes(1, 5_000));
     }
 
-    // ---- words
-
-    /** Once: what others do before the next such command or query takes its turn. */
+    /** Runs an action once, before the next command or query of this type. */
     private void before(Class<?> step, Runnable others) {
         flare.metadata.meanwhile = asked -> {
             if (step.isInstance(asked)) {

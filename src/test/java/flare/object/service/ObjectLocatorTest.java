@@ -68,7 +68,7 @@ class ObjectLocatorTest {
     }
 
     @Test
-    void aNodeWhoseDiskHangsHoldsUpNeitherTheAnswerNorWhatIsPinned() {
+    void hangingNodeBlocksNeitherResponseNorPin() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             flare.put(BYTES);
             flare.node(2).neverOpens = true;
@@ -89,7 +89,7 @@ class ObjectLocatorTest {
     }
 
     @Test
-    void tellsOfEachChunkWhereItsCopiesAreWhateverThePageSize() {
+    void listsCopiesOfEachChunkForAnyPageSize() {
         try (ObjectFixture flare = ObjectFixture.of(system, 4, 3)) {
             flare.put(BYTES);
             for (int limit = 1; limit <= 6; limit++) {
@@ -127,7 +127,7 @@ class ObjectLocatorTest {
     }
 
     @Test
-    void tellsACopyThatIsBeingMadeFromOneThatIsThere() {
+    void distinguishesPendingFromLocatedCopies() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 2)) {
             flare.put(randomBytes(1, CHUNK_BYTES));
             ChunkRecord chunk = recorded(flare).get(0);
@@ -149,7 +149,7 @@ class ObjectLocatorTest {
     }
 
     @Test
-    void hasEachNodeVerifyItsCopyAndDamageMadeGood() {
+    void verifiesCopiesAndReportsDamage() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             flare.put(BYTES);
             List<ChunkRecord> chunks = recorded(flare);
@@ -179,7 +179,7 @@ class ObjectLocatorTest {
     }
 
     @Test
-    void keepsWhatIsLeftOfAChunkWithoutASoundCopy() {
+    void keepsDamagedCopiesIfNoGoodCopyExists() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             flare.put(BYTES);
             List<ChunkRecord> chunks = recorded(flare);
@@ -192,7 +192,7 @@ class ObjectLocatorTest {
     }
 
     @Test
-    void saysWhatIsInTheMetadataItself() {
+    void reportsInlineData() {
         try (ObjectFixture flare = ObjectFixture.of(system, 3, 3)) {
             flare.put(randomBytes(1, 100));
             assertThat(page(flare, 0, 256, true).pieces())
@@ -203,7 +203,7 @@ class ObjectLocatorTest {
     }
 
     @Test
-    void refusesWhatIsNoObject() {
+    void rejectsRequestThatNamesNoObject() {
         try (ObjectFixture flare = ObjectFixture.of(system, 1, 1)) {
             ObjectLocator locator = locator(flare);
             assertThat(fault(locator.page(question(0, 1, false)))).isEqualTo(Fault.NO_SUCH_KEY);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class AvoidedNodesTest {
 
     @Test
-    void aNodeIsAvoidedForAWhileOnly() {
+    void avoidanceExpires() {
         AtomicLong now = new AtomicLong();
         AvoidedNodes avoided = new AvoidedNodes(Duration.ofSeconds(5), now::get);
         avoided.add(List.of(new NodeId(1)));
@@ -25,7 +25,7 @@ class AvoidedNodesTest {
     }
 
     @Test
-    void uploadsShareOneRoom() {
+    void uploadsShareOneBudget() {
         MemoryBudget all = new MemoryBudget(new ByteSize(100));
         OutstandingBytes one = new OutstandingBytes(all);
         OutstandingBytes other = new OutstandingBytes(all);

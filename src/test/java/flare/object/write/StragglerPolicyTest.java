@@ -24,7 +24,7 @@ class StragglerPolicyTest {
     }
 
     @Test
-    void aCopyBehindTheQuorumForTheWholeTimeIsTooLate() {
+    void dropsCopyThatStaysBehindQuorumForLagTime() {
         StragglerPolicy race = race(3, 2);
         race.took(0, 500);
         race.took(1, 201);
@@ -35,7 +35,7 @@ class StragglerPolicyTest {
     }
 
     @Test
-    void oneLeaderMakesNobodyLate() {
+    void singleFastCopyDoesNotMakeOthersLate() {
         StragglerPolicy race = race(3, 2);
         race.took(0, 1_000_000);
         tooLate(race, 0);
@@ -43,7 +43,7 @@ class StragglerPolicyTest {
     }
 
     @Test
-    void aCopyThatCatchesUpStartsAfresh() {
+    void catchingUpResetsTheTimer() {
         StragglerPolicy race = race(3, 2);
         race.took(0, 500);
         race.took(1, 500);
@@ -59,7 +59,7 @@ class StragglerPolicyTest {
     }
 
     @Test
-    void aCopyIsLateThatTakesTwiceAsLongFromTheLastByteOn() {
+    void copyIsSlowIfItTakesTwiceAsLongAfterLastByte() {
         long ms = 1_000_000;
         StragglerPolicy race = race(2, 2);
         race.good(0, 1_150 * ms);
@@ -70,7 +70,7 @@ class StragglerPolicyTest {
     }
 
     @Test
-    void onceAQuorumIsDurableTheRestHaveTheSameTimeLeft() {
+    void remainingCopiesGetLagTimeAfterQuorum() {
         StragglerPolicy race = race(3, 2);
         race.good(0, 0);
         race.good(1, 500);
@@ -79,7 +79,7 @@ class StragglerPolicyTest {
     }
 
     @Test
-    void oneThatTookAnothersPlaceHasAsMuchTimeAsTheOthersHad() {
+    void replacementCopyGetsFullLagTime() {
         StragglerPolicy race = race(3, 2);
         race.good(0, 0);
         race.good(1, 0);
@@ -91,7 +91,7 @@ class StragglerPolicyTest {
     }
 
     @Test
-    void withAsManyCopiesAsTheQuorumNoneIsDropped() {
+    void dropsNoCopyIfQuorumNeedsAll() {
         StragglerPolicy race = race(2, 2);
         race.took(0, 1_000_000);
         race.good(0, 0);
@@ -100,7 +100,7 @@ class StragglerPolicyTest {
     }
 
     @Test
-    void copiesThatAreOutSetNoPace() {
+    void droppedCopiesDoNotCountForQuorumProgress() {
         StragglerPolicy race = race(3, 2);
         race.took(0, 1_000);
         race.took(1, 1_000);
@@ -111,9 +111,9 @@ class StragglerPolicyTest {
         assertThat(race.goodCopies()).isZero();
     }
 
-    /** However few bytes it is behind: more may never come, for want of memory. */
+    /** This applies even to a small lag, because memory limits may keep the lag from growing. */
     @Test
-    void aCopyThatStandsStillWhileAQuorumGoesOnIsTooLate() {
+    void dropsStalledCopyWhileQuorumProgresses() {
         StragglerPolicy race = race(3, 2);
         race.took(0, 2);
         race.took(1, 2);
@@ -124,7 +124,7 @@ class StragglerPolicyTest {
     }
 
     @Test
-    void aCopyThatStandsStillOnASilentNodeIsTooLateHoweverManyThereAre() {
+    void dropsStalledCopyOnUnresponsiveNodeRegardlessOfQuorum() {
         for (int copies = 1; copies <= 3; copies++) {
             StragglerPolicy race = race(copies, copies);
             race.took(0, 50);

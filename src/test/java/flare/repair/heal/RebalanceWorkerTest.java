@@ -217,7 +217,7 @@ class RebalanceWorkerTest {
         world.put("key", 90, 2, 1, 2);
         world.node(4).up = false;
         World.untilIdle(rebalance);
-        assertThat(rebalance.tally().note()).isEqualTo("node 4 takes no copies now");
+        assertThat(rebalance.tally().note()).isEqualTo("node 4 is not accepting copies");
         assertThat(isBalanced()).isFalse();
         world.node(4).up = true;
         World.untilIdle(rebalance);
