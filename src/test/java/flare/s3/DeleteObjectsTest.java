@@ -126,7 +126,7 @@ class DeleteObjectsTest {
         }
     }
 
-    static List<RuntimeException> tellsAFailureInItsLogOnly() {
+    static List<RuntimeException> reportsFailureDetailsOnlyInTheLog() {
         FlareException refusal = new FlareException(Fault.INTERNAL, "/secret/disk is on fire");
         return List.of(
                 refusal,
