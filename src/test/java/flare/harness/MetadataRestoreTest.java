@@ -98,7 +98,7 @@ class MetadataRestoreTest {
                     .hasSizeGreaterThanOrEqualTo(chunks.size() + written);
             assertThat(run("reclaim", "--admin", flare.api.admin("").toString()))
                     .isEqualTo(1);
-            assertThat(said.toString()).contains("nothing is deleted from disks since the metadata was restored");
+            assertThat(said.toString()).contains("nothing is deleted from disks because the metadata was restored");
             assertThat(Admin.post(flare.api, "/admin/fsck").path("problems").asLong())
                     .isZero();
 
