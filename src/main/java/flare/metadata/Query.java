@@ -15,7 +15,6 @@ import flare.model.ObjectKey;
 import flare.model.ObjectPart;
 import flare.model.PartInfo;
 import flare.model.Quota;
-import flare.model.Salt;
 import flare.model.UploadId;
 import flare.model.UploadInfo;
 import flare.model.UploadRef;
@@ -261,47 +260,10 @@ public sealed interface Query<R> {
      * @param part the requested part, or empty if the object has no such part
      * @param appliedIndex the log index of the snapshot that the object was read from
      */
-    record OpenedObject(ObjectInfo info, Content content, Optional<ObjectPart> part, long appliedIndex) {}
-
-    sealed interface Content {
-
-        record Inline(byte[] bytes) implements Content {}
-
-        /**
-         * Content that consists of extents. To save a query for small objects, {@code firstChunks} holds the leading
-         * chunks of the first extent's blob. Further chunks are read with {@link ListChunks}.
-         */
-        record Extents(List<? extends Extent> extents, List<ChunkRecord> firstChunks) implements Content {}
-    }
-
-    /** A contiguous range of bytes. An object's content is the concatenation of its extents. */
-    sealed interface Extent {
-        long length();
-    }
+    record OpenedObject(ObjectInfo info, StoredContent content, Optional<ObjectPart> part, long appliedIndex) {}
 
     /** A bucket's id, and whether the bucket encrypts new objects by default. */
     record WriteTarget(BucketId id, boolean encrypts) {}
-
-    /** A byte range of a blob. */
-    record Slice(BlobId blob, long offset, long length) implements Extent {}
-
-    /** Bytes that are stored in the metadata. */
-    record InlineBytes(byte[] bytes) implements Extent {
-        @Override
-        public long length() {
-            return bytes.length;
-        }
-    }
-
-    /**
-     * A plaintext range within content that was encrypted as one unit.
-     *
-     * @param stored the ciphertext of the whole unit, either an entire blob or inline bytes
-     * @param size the plaintext size of the whole unit
-     * @param offset the start of the range in the plaintext
-     */
-    record EncryptedSlice(Extent stored, WrappedKey key, Salt salt, long size, long offset, long length)
-            implements Extent {}
 
     /** The wrapped keys of a version's content, and the internal number of that version. */
     record ContentKeys(long version, List<WrappedKey> keys) {

@@ -33,7 +33,7 @@ final class InMemoryMetadataTest {
                     .toCompletableFuture()
                     .join();
             assertThat(opened.content())
-                    .isEqualTo(new Query.Content.Extents(List.of(new Query.Slice(blob, 0, 10)), List.of(chunk)));
+                    .isEqualTo(new StoredContent.Extents(List.of(new Extent.Slice(blob, 0, 10)), List.of(chunk)));
         }
         Query.ObjectPage page = metadata.read(new Query.ListObjects(BUCKET, bytes(""), bytes("/"), bytes(""), 10))
                 .toCompletableFuture()
@@ -48,7 +48,7 @@ final class InMemoryMetadataTest {
     }
 
     @Test
-    void abandonedBlobsBecomeFreedWithTheRenewal() {
+    void renewalFreesAbandonedBlobs() {
         BlobId blob = metadata.session().newBlob();
         ChunkRecord chunk = new ChunkRecord(new ChunkId(blob, 0), 10, 7, List.of(new NodeId(2)));
         metadata.session().abandon(blob, List.of(chunk));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flare.metadata.Command;
 import flare.metadata.Query;
+import flare.metadata.StoredContent;
 import flare.model.BlobId;
 import flare.model.ChunkRecord;
 import flare.model.Fault;
@@ -147,7 +148,7 @@ final class SimulatedApis {
         try {
             Query.OpenedObject opened =
                     world.ask.read(new Query.OpenObject(World.BUCKET, ObjectKey.of(key()), api.session));
-            if (opened.content() instanceof Query.Content.Extents slices) {
+            if (opened.content() instanceof StoredContent.Extents slices) {
                 pinned.chunks.addAll(slices.firstChunks());
             }
         } catch (FlareException refused) {

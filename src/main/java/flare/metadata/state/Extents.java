@@ -2,7 +2,7 @@ package flare.metadata.state;
 
 import com.google.protobuf.ByteString;
 import flare.config.ObjectSettings;
-import flare.metadata.Query;
+import flare.metadata.Extent;
 import flare.metadata.codec.KeyCodec;
 import flare.metadata.codec.ValueCodec;
 import flare.metadata.wire.ExtentsRow;
@@ -31,8 +31,8 @@ final class Extents {
     private Extents() {}
 
     /** Returns the extents in order. Must not be called for a row whose content is entirely inline. */
-    static List<Query.Extent> of(ExtentsRow row) {
-        List<Query.Extent> extents = new ArrayList<>(row.getSlicesCount());
+    static List<Extent> of(ExtentsRow row) {
+        List<Extent> extents = new ArrayList<>(row.getSlicesCount());
         List<WrappedKey> keys = keys(row);
         for (SliceRow slice : row.getSlicesList()) {
             extents.add(slice.hasSeal() ? encrypted(slice, keys) : stored(slice, slice.getOffset(), slice.getLength()));
@@ -40,15 +40,15 @@ final class Extents {
         return extents;
     }
 
-    private static Query.Extent stored(SliceRow slice, long offset, long length) {
+    private static Extent stored(SliceRow slice, long offset, long length) {
         return slice.hasInline()
-                ? new Query.InlineBytes(slice.getInline().toByteArray())
-                : new Query.Slice(new BlobId(slice.getSession(), slice.getCounter()), offset, length);
+                ? new Extent.InlineBytes(slice.getInline().toByteArray())
+                : new Extent.Slice(new BlobId(slice.getSession(), slice.getCounter()), offset, length);
     }
 
-    private static Query.Extent encrypted(SliceRow slice, List<WrappedKey> keys) {
+    private static Extent encrypted(SliceRow slice, List<WrappedKey> keys) {
         SealRow seal = slice.getSeal();
-        return new Query.EncryptedSlice(
+        return new Extent.EncryptedSlice(
                 stored(slice, 0, CiphertextSize.of(seal.getSize())),
                 keys.get(seal.getKey()),
                 KeyCodec.decode(seal.getSalt()),

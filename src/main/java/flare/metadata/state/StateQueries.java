@@ -2,7 +2,9 @@ package flare.metadata.state;
 
 import com.google.protobuf.Parser;
 import flare.metadata.ClusterState;
+import flare.metadata.Extent;
 import flare.metadata.Query;
+import flare.metadata.StoredContent;
 import flare.metadata.WorkerCursor;
 import flare.metadata.codec.CommandCheck;
 import flare.metadata.codec.ValueCodec;
@@ -185,20 +187,20 @@ final class StateQueries {
         return extents;
     }
 
-    private Query.Content content(ExtentsRow row) {
+    private StoredContent content(ExtentsRow row) {
         if (row.hasInline()) {
-            return new Query.Content.Inline(row.getInline().toByteArray());
+            return new StoredContent.Inline(row.getInline().toByteArray());
         }
-        List<Query.Extent> extents = Extents.of(row);
-        return new Query.Content.Extents(
+        List<Extent> extents = Extents.of(row);
+        return new StoredContent.Extents(
                 extents,
-                !extents.isEmpty() && stored(extents.get(0)) instanceof Query.Slice first
+                !extents.isEmpty() && stored(extents.get(0)) instanceof Extent.Slice first
                         ? firstChunks(first.blob())
                         : List.of());
     }
 
-    private static Query.Extent stored(Query.Extent extent) {
-        return extent instanceof Query.EncryptedSlice sealed ? sealed.stored() : extent;
+    private static Extent stored(Extent extent) {
+        return extent instanceof Extent.EncryptedSlice sealed ? sealed.stored() : extent;
     }
 
     /** Starts with point reads, because most objects have a single chunk and then need no iterator. */

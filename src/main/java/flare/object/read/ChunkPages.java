@@ -1,8 +1,8 @@
 package flare.object.read;
 
+import flare.metadata.Extent.Slice;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
-import flare.metadata.Query.Slice;
 import flare.model.BlobId;
 import flare.model.ByteRange;
 import flare.model.ChunkRecord;

@@ -1,8 +1,8 @@
 package flare.object.read;
 
 import flare.metadata.Query;
-import flare.metadata.Query.Content;
 import flare.metadata.Query.OpenedObject;
+import flare.metadata.StoredContent;
 import flare.model.ByteRange;
 import flare.model.ObjectInfo;
 import flare.object.CustomerKey;
@@ -103,13 +103,13 @@ public final class ReadPath {
             OpenedObject opened, Optional<ByteRange> range, ReadLease lease, Optional<CustomerKey> customerKey) {
         ObjectInfo info = opened.info();
         CustomerKey.require(info.extras().encryption(), customerKey);
-        if (opened.content() instanceof Content.Inline inline) {
+        if (opened.content() instanceof StoredContent.Inline inline) {
             lease.close();
             metrics.downloaded(range.map(ByteRange::length).orElse(info.size()));
             return CompletableFuture.completedFuture(atHand(info, range, inline));
         }
         ByteRange wanted = range.orElseGet(() -> new ByteRange(0, info.size()));
-        Content.Extents content = (Content.Extents) opened.content();
+        StoredContent.Extents content = (StoredContent.Extents) opened.content();
         long extraMemory = info.extras().encryption().isPresent() ? SegmentReader.decryptionMemory(wanted.length()) : 0;
         lease.hold(admission.admitDownload(wanted.length(), extraMemory));
         List<Segment> segments = Segment.of(content.extents(), wanted);
@@ -143,7 +143,7 @@ public final class ReadPath {
                 .scheduleOnce(environment.settings().readStallTimeout(), lease::closeUnlessBegun, system.dispatcher());
     }
 
-    private static ObjectRead atHand(ObjectInfo info, Optional<ByteRange> range, Content.Inline inline) {
+    private static ObjectRead atHand(ObjectInfo info, Optional<ByteRange> range, StoredContent.Inline inline) {
         ByteString all = ByteString.fromArrayUnsafe(inline.bytes());
         ByteString wanted = range.map(part -> all.slice((int) part.offset(), (int) part.end()))
                 .orElse(all);

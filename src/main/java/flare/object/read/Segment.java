@@ -1,8 +1,8 @@
 package flare.object.read;
 
-import flare.metadata.Query;
-import flare.metadata.Query.EncryptedSlice;
-import flare.metadata.Query.Slice;
+import flare.metadata.Extent;
+import flare.metadata.Extent.EncryptedSlice;
+import flare.metadata.Extent.Slice;
 import flare.model.ByteRange;
 import flare.model.CiphertextSize;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ public sealed interface Segment {
     /** Bytes that are stored in the metadata, and are therefore already in memory. */
     record Inline(ByteString bytes, List<EncryptedSlice> encrypted) implements Segment {
 
-        private static Inline of(Query.InlineBytes stored, ByteRange range, List<EncryptedSlice> encrypted) {
+        private static Inline of(Extent.InlineBytes stored, ByteRange range, List<EncryptedSlice> encrypted) {
             ByteString all = ByteString.fromArrayUnsafe(stored.bytes());
             return new Inline(all.slice((int) range.offset(), (int) range.end()), encrypted);
         }
@@ -46,24 +46,24 @@ public sealed interface Segment {
     }
 
     /** Splits a range of the concatenated extents into segments. Adjacent slices of the same kind form one segment. */
-    static List<Segment> of(List<? extends Query.Extent> extents, ByteRange range) {
+    static List<Segment> of(List<? extends Extent> extents, ByteRange range) {
         List<Segment> segments = new ArrayList<>();
         List<Slice> plain = new ArrayList<>();
         List<EncryptedSlice> encrypted = new ArrayList<>();
         long start = 0;
-        for (Query.Extent extent : extents) {
+        for (Extent extent : extents) {
             long from = Math.max(range.offset(), start) - start;
             long until = Math.min(range.end() - start, extent.length());
             if (from < until) {
                 if (extent instanceof Slice slice) {
                     flush(List.of(), encrypted, segments);
                     plain.add(new Slice(slice.blob(), slice.offset() + from, until - from));
-                } else if (extent instanceof Query.InlineBytes inline) {
+                } else if (extent instanceof Extent.InlineBytes inline) {
                     flush(plain, encrypted, segments);
                     segments.add(Inline.of(inline, new ByteRange(from, until - from), List.of()));
                 } else if (extent instanceof EncryptedSlice whole) {
                     EncryptedSlice slice = cut(whole, from, until);
-                    if (slice.stored() instanceof Query.InlineBytes inline) {
+                    if (slice.stored() instanceof Extent.InlineBytes inline) {
                         flush(plain, encrypted, segments);
                         segments.add(Inline.of(inline, frames(slice), List.of(slice)));
                     } else {

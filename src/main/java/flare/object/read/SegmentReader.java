@@ -1,6 +1,6 @@
 package flare.object.read;
 
-import flare.metadata.Query;
+import flare.metadata.Extent;
 import flare.model.ByteRange;
 import flare.model.ChunkRecord;
 import flare.model.CiphertextSize;
@@ -147,7 +147,7 @@ final class SegmentReader {
     }
 
     /** Unwraps each distinct key once. The ciphers are created lazily, because there may be tens of thousands. */
-    private CompletionStage<Iterable<EncryptedRange>> unwrapKeys(List<Query.EncryptedSlice> slices) {
+    private CompletionStage<Iterable<EncryptedRange>> unwrapKeys(List<Extent.EncryptedSlice> slices) {
         Set<WrappedKey> wrapped = new HashSet<>();
         slices.forEach(slice -> wrapped.add(slice.key()));
         return keys.opening(wrapped, customerKey).thenApply(unwrapper -> {
@@ -168,7 +168,7 @@ final class SegmentReader {
         }
         Flow<ByteString, ByteString, NotUsed> flow = CipherFlows.opening(ranges);
         long length = segment.encrypted().stream()
-                .mapToLong(Query.EncryptedSlice::length)
+                .mapToLong(Extent.EncryptedSlice::length)
                 .sum();
         if (length >= ASYNC_DECRYPT_BYTES) {
             flow = flow.addAttributes(Attributes.inputBuffer(BUFFERED_FRAMES / 2, BUFFERED_FRAMES))

@@ -6,10 +6,12 @@ import flare.data.DataNodeException;
 import flare.data.DataNodeException.Kind;
 import flare.data.DataNodes;
 import flare.metadata.CopyStatus;
+import flare.metadata.Extent;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
 import flare.metadata.Query.OpenedObject;
 import flare.metadata.Session.Pin;
+import flare.metadata.StoredContent;
 import flare.model.BucketName;
 import flare.model.BucketRef;
 import flare.model.ByteRange;
@@ -172,7 +174,7 @@ public final class ObjectLocator {
                     Fault.INVALID_ARGUMENT,
                     "from = " + asked.from() + " is not allowed: the object has " + size + " bytes");
         }
-        if (object.content() instanceof Query.Content.Extents content && size > 0) {
+        if (object.content() instanceof StoredContent.Extents content && size > 0) {
             List<Segment> segments = Segment.of(content.extents(), new ByteRange(asked.from(), size - asked.from()));
             return pieces(new Cut(object.info(), asked, content.firstChunks()), segments, new ArrayList<>());
         }
@@ -214,11 +216,11 @@ public final class ObjectLocator {
     }
 
     /** One after the other: only of each by itself is it known where its bytes end. */
-    private CompletionStage<List<Piece>> sealed(Cut cut, List<Query.EncryptedSlice> runs, List<Piece> found) {
+    private CompletionStage<List<Piece>> sealed(Cut cut, List<Extent.EncryptedSlice> runs, List<Piece> found) {
         if (runs.isEmpty() || found.size() >= cut.asked().limit()) {
             return done(found);
         }
-        Query.EncryptedSlice run = runs.get(0);
+        Extent.EncryptedSlice run = runs.get(0);
         ChunkPages pages =
                 ChunkPages.of(metadata, Segment.Chunks.ofEncrypted(List.of(run)).slices(), cut.known());
         return sealed(cut, run, pages, ChunkPages.start(), found)
@@ -227,7 +229,7 @@ public final class ObjectLocator {
 
     /** A chunk begins and ends with whole pieces, so the plain bytes in it are a run, too. */
     private CompletionStage<List<Piece>> sealed(
-            Cut cut, Query.EncryptedSlice run, ChunkPages pages, ChunkPages.Position at, List<Piece> found) {
+            Cut cut, Extent.EncryptedSlice run, ChunkPages pages, ChunkPages.Position at, List<Piece> found) {
         if (pages.isEnd(at) || found.size() >= cut.asked().limit()) {
             return done(found);
         }

@@ -1,6 +1,6 @@
 package flare.metadata.state;
 
-import flare.metadata.Query;
+import flare.metadata.Extent;
 import flare.model.BlobId;
 import flare.model.ChunkId;
 import flare.model.ChunkRecord;
@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The model's blobs: how many contents refer to each, and on which nodes its chunks are. */
+/** The model's blobs, with their reference counts and the locations of their chunks. */
 final class ModelBlobs {
 
     static final class Blob {
@@ -29,7 +29,7 @@ final class ModelBlobs {
     final TreeMap<BlobId, Blob> all = new TreeMap<>();
 
     void count(ModelBucket.Content content, int change) {
-        for (Query.Extent extent : content.extents()) {
+        for (Extent extent : content.extents()) {
             ModelKeys.slice(extent).ifPresent(slice -> {
                 Blob blob = get(slice.blob());
                 ModelEntry.require(blob.count > 0, Fault.INTERNAL, "a count rises from 0");
@@ -52,7 +52,7 @@ final class ModelBlobs {
         return blob == null || id.ordinal() >= blob.chunks.size() ? null : blob.chunks.get(id.ordinal());
     }
 
-    /** Whether anyone counts on the chunk. */
+    /** Returns true if the chunk's blob has references. */
     boolean isLive(ChunkId id) {
         return chunk(id) != null && get(id.blob()).count > 0;
     }

@@ -1,6 +1,6 @@
 package flare.metadata.state;
 
-import flare.metadata.Query;
+import flare.metadata.Extent;
 import flare.model.BucketId;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.Document;
@@ -25,11 +25,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A bucket of the model: of each key the list of its versions and delete markers, oldest first. */
+/** A bucket in the model. Each key has a list of its versions and delete markers, oldest first. */
 final class ModelBucket {
 
-    /** @param inline all the bytes; null: the extents say where they are */
-    record Content(byte @Nullable [] inline, List<? extends Query.Extent> extents, List<ObjectPart> parts) {
+    /** The content of a version. {@code inline} is null if the content is described by extents. */
+    record Content(byte @Nullable [] inline, List<? extends Extent> extents, List<ObjectPart> parts) {
 
         static final Content NONE = new Content(null, List.of(), List.of());
     }
@@ -63,7 +63,7 @@ final class ModelBucket {
         return keys.computeIfAbsent(key, any -> new ArrayList<>());
     }
 
-    /** All versions and markers, the newest of a key first, each saying whether it is that. */
+    /** Returns all versions and delete markers with their latest flag set, newest first within each key. */
     List<Version> all() {
         List<Version> all = new ArrayList<>();
         keys.values().forEach(versions -> {
@@ -104,7 +104,7 @@ final class ModelBucket {
                 .orElse(null);
     }
 
-    /** As a query answers it. */
+    /** Returns the version as a query would return it. */
     Version read(ObjectKey key, Optional<VersionId> id) {
         Version found = readable(key, id);
         ObjectInfo info = found.info().withRulesRevision(found.info().mark().latest() ? lifecycle.number : 0);
@@ -133,7 +133,7 @@ final class ModelBucket {
         return current;
     }
 
-    /** As the newest; answers what it took the place of. */
+    /** Adds the version as the newest, and returns the versions that it replaced. */
     List<Version> add(Version version) {
         List<Version> gone = new ArrayList<>();
         if (version.info().versionId().isNull()) {

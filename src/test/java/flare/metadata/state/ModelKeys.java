@@ -1,6 +1,7 @@
 package flare.metadata.state;
 
 import flare.metadata.Command;
+import flare.metadata.Extent;
 import flare.metadata.Query;
 import flare.model.ByteRange;
 import flare.model.CiphertextSize;
@@ -15,7 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The model's encryption: master keys, and what is said of contents that are encrypted. */
+/** The model's master keys, and helpers for encrypted content. */
 final class ModelKeys {
 
     private final ModelEntry entry;
@@ -41,17 +42,17 @@ final class ModelKeys {
         return new Query.MasterKeys(masterKeys, revision);
     }
 
-    static Query.EncryptedSlice seal(ModelBucket.Content stored, Salt salt, long size, WrappedKey key) {
+    static Extent.EncryptedSlice seal(ModelBucket.Content stored, Salt salt, long size, WrappedKey key) {
         byte[] inline = stored.inline();
-        return new Query.EncryptedSlice(
-                inline == null ? stored.extents().get(0) : new Query.InlineBytes(inline), key, salt, size, 0, size);
+        return new Extent.EncryptedSlice(
+                inline == null ? stored.extents().get(0) : new Extent.InlineBytes(inline), key, salt, size, 0, size);
     }
 
-    /** Each once, in the order in which the content needs them. */
+    /** Returns the content's distinct keys in the order of first use. */
     static List<WrappedKey> of(ModelBucket.Content content) {
         LinkedHashSet<WrappedKey> keys = new LinkedHashSet<>();
         content.extents().forEach(extent -> {
-            if (extent instanceof Query.EncryptedSlice sealed) {
+            if (extent instanceof Extent.EncryptedSlice sealed) {
                 keys.add(sealed.key());
             }
         });
@@ -65,9 +66,9 @@ final class ModelKeys {
         for (int i = 0; i < old.size(); i++) {
             anew.put(old.get(i), keys.get(i));
         }
-        List<Query.Extent> extents = content.extents().stream()
-                .map(extent -> extent instanceof Query.EncryptedSlice sealed
-                        ? new Query.EncryptedSlice(
+        List<Extent> extents = content.extents().stream()
+                .map(extent -> extent instanceof Extent.EncryptedSlice sealed
+                        ? new Extent.EncryptedSlice(
                                 sealed.stored(),
                                 Objects.requireNonNull(anew.get(sealed.key())),
                                 sealed.salt(),
@@ -75,7 +76,7 @@ final class ModelKeys {
                                 sealed.offset(),
                                 sealed.length())
                         : extent)
-                .map(Query.Extent.class::cast)
+                .map(Extent.class::cast)
                 .toList();
         return new ModelBucket.Content(content.inline(), extents, content.parts());
     }
@@ -83,16 +84,17 @@ final class ModelKeys {
     static void requireAlike(Optional<WrappedKey> ofUpload, ModelBucket.Content part) {
         byte[] inline = part.inline();
         boolean anyPlain = (inline != null && inline.length > 0)
-                || part.extents().stream().anyMatch(extent -> !(extent instanceof Query.EncryptedSlice));
+                || part.extents().stream().anyMatch(extent -> !(extent instanceof Extent.EncryptedSlice));
         ModelEntry.require(ofUpload.isEmpty() || !anyPlain, Fault.INVALID_REQUEST, "plain bytes");
     }
 
-    /** The blob that an extent is of, and the bytes of it that are needed to read it; empty for bytes that are here. */
-    static Optional<Query.Slice> slice(Query.Extent extent) {
-        if (extent instanceof Query.EncryptedSlice sealed) {
+    /** Returns the blob range that is needed to read an extent, or empty for inline bytes. */
+    static Optional<Extent.Slice> slice(Extent extent) {
+        if (extent instanceof Extent.EncryptedSlice sealed) {
             ByteRange pieces = CiphertextSize.framesOf(new ByteRange(sealed.offset(), sealed.length()), sealed.size());
-            return slice(sealed.stored()).map(whole -> new Query.Slice(whole.blob(), pieces.offset(), pieces.length()));
+            return slice(sealed.stored())
+                    .map(whole -> new Extent.Slice(whole.blob(), pieces.offset(), pieces.length()));
         }
-        return extent instanceof Query.Slice slice ? Optional.of(slice) : Optional.empty();
+        return extent instanceof Extent.Slice slice ? Optional.of(slice) : Optional.empty();
     }
 }

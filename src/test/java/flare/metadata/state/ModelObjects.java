@@ -1,7 +1,7 @@
 package flare.metadata.state;
 
 import flare.metadata.Command;
-import flare.metadata.Query;
+import flare.metadata.Extent;
 import flare.metadata.state.ModelBucket.Version;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.BucketInfo.Versioning;
@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The model's objects: how versions and delete markers come, change and go. */
+/** Adds, changes and removes the model's versions and delete markers. */
 final class ModelObjects {
 
     private final ModelEntry entry;
@@ -63,11 +63,11 @@ final class ModelObjects {
                 content(put.content(), put.size(), put.extras().encryption()));
     }
 
-    /** Its own references are not counted yet, unless it is a new blob, which begins with one. */
+    /** Converts new content. It adds no references, except that a new blob starts with one. */
     ModelBucket.Content content(Command.NewContent content, long size, Optional<WrappedKey> key) {
         if (content instanceof Command.NewContent.Encrypted sealed) {
             ModelBucket.Content stored = content(sealed.stored(), CiphertextSize.of(size), key);
-            Query.Extent all = ModelKeys.seal(stored, sealed.salt(), size, key.orElseThrow());
+            Extent all = ModelKeys.seal(stored, sealed.salt(), size, key.orElseThrow());
             return new ModelBucket.Content(null, List.of(all), List.of());
         }
         if (content instanceof Command.NewContent.Inline inline) {
@@ -75,10 +75,10 @@ final class ModelObjects {
         }
         Command.NewContent.Blob blob = (Command.NewContent.Blob) content;
         copies.create(blob, size);
-        return new ModelBucket.Content(null, List.of(new Query.Slice(blob.id(), 0, size)), List.of());
+        return new ModelBucket.Content(null, List.of(new Extent.Slice(blob.id(), 0, size)), List.of());
     }
 
-    /** As the newest version of its key; what it takes the place of is no longer counted. */
+    /** Adds the newest version of a key, and releases the references of any version that it replaces. */
     ObjectInfo add(ModelBucket bucket, ObjectInfo info, ModelBucket.Content content) {
         boolean named = bucket.versioning == Versioning.ENABLED;
         VersionId id = named ? new VersionId(info.version()) : VersionId.NULL;

@@ -1,7 +1,9 @@
 package flare.metadata.state;
 
 import flare.metadata.Command;
+import flare.metadata.Extent;
 import flare.metadata.Query;
+import flare.metadata.StoredContent;
 import flare.model.BucketInfo;
 import flare.model.BucketInfo.DocumentKind;
 import flare.model.ChunkId;
@@ -18,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Answers over {@link ModelState} by looking at everything. */
+/** Runs queries on {@link ModelState} by brute force. */
 final class ModelQueries {
 
     private static final int FIRST_CHUNKS = 64;
@@ -64,7 +66,7 @@ final class ModelQueries {
         } else if (query instanceof Query.FindBucket find) {
             return state.buckets.named(find.name()).map(bucket -> bucket.id);
         } else if (query instanceof Query.CheckQuota) {
-            // It may let all pass: the command decides.
+            // The query may accept everything, because the command makes the final check.
             return true;
         } else if (query instanceof Query.FindWriteTarget find) {
             return state.buckets
@@ -232,7 +234,7 @@ final class ModelQueries {
         return blob;
     }
 
-    /** A dead blob's chunks stay counted until they are freed: the queue is cleaned as that is done. */
+    /** Includes the chunks of dead blobs, which only leave the repair queue when they are freed. */
     private Stream<Query.RepairItem> lacking() {
         return state.blobs.all.values().stream()
                 .flatMap(blob -> blob.chunks.stream()
@@ -302,20 +304,21 @@ final class ModelQueries {
                 state.entry.index());
     }
 
-    private Query.Content content(ModelBucket.Content content) {
+    private StoredContent content(ModelBucket.Content content) {
         byte[] inline = content.inline();
         if (inline != null) {
-            return new Query.Content.Inline(inline);
+            return new StoredContent.Inline(inline);
         }
-        Optional<Query.Slice> first = content.extents().stream().findFirst().flatMap(extent -> ModelKeys.slice(extent));
+        Optional<Extent.Slice> first =
+                content.extents().stream().findFirst().flatMap(extent -> ModelKeys.slice(extent));
         if (first.isEmpty()) {
-            return new Query.Content.Extents(content.extents(), List.of());
+            return new StoredContent.Extents(content.extents(), List.of());
         }
         ModelBlobs.Blob blob = state.blobs.all.get(first.get().blob());
         if (blob == null) {
             throw new AssertionError(content);
         }
-        return new Query.Content.Extents(
+        return new StoredContent.Extents(
                 content.extents(), blob.chunks.stream().limit(FIRST_CHUNKS).toList());
     }
 }

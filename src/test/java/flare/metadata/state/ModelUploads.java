@@ -2,7 +2,7 @@ package flare.metadata.state;
 
 import flare.config.ObjectSettings;
 import flare.metadata.Command;
-import flare.metadata.Query;
+import flare.metadata.Extent;
 import flare.model.ByteRange;
 import flare.model.Fault;
 import flare.model.FlareException;
@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The model's multipart uploads, open and finished. */
+/** The model's open and completed multipart uploads. */
 final class ModelUploads {
 
     record Part(PartInfo info, ModelBucket.Content content) {}
@@ -120,7 +120,7 @@ final class ModelUploads {
         entry.fence(expire.term());
         for (UploadId id : expire.uploads()) {
             Upload upload = all.get(id);
-            // What is finished is younger here than it is kept.
+            // These tests never run long enough for the result of a completed upload to expire.
             if (upload != null && upload.completed == null && isDue(upload, expire)) {
                 abort(upload);
             }
@@ -171,23 +171,23 @@ final class ModelUploads {
             byte[] some = Arrays.copyOfRange(inline, (int) range.offset(), (int) range.end());
             return new ModelBucket.Content(some, List.of(), List.of());
         }
-        List<Query.Extent> cut = new ArrayList<>();
+        List<Extent> cut = new ArrayList<>();
         long start = 0;
-        for (Query.Extent extent : content.extents()) {
+        for (Extent extent : content.extents()) {
             long from = Math.max(range.offset(), start);
             long until = Math.min(range.end(), start + extent.length());
-            if (from < until && extent instanceof Query.Slice slice) {
-                cut.add(new Query.Slice(slice.blob(), slice.offset() + from - start, until - from));
-            } else if (from < until && extent instanceof Query.EncryptedSlice sealed) {
-                cut.add(new Query.EncryptedSlice(
+            if (from < until && extent instanceof Extent.Slice slice) {
+                cut.add(new Extent.Slice(slice.blob(), slice.offset() + from - start, until - from));
+            } else if (from < until && extent instanceof Extent.EncryptedSlice sealed) {
+                cut.add(new Extent.EncryptedSlice(
                         sealed.stored(),
                         sealed.key(),
                         sealed.salt(),
                         sealed.size(),
                         sealed.offset() + from - start,
                         until - from));
-            } else if (from < until && extent instanceof Query.InlineBytes run) {
-                cut.add(new Query.InlineBytes(
+            } else if (from < until && extent instanceof Extent.InlineBytes run) {
+                cut.add(new Extent.InlineBytes(
                         Arrays.copyOfRange(run.bytes(), (int) (from - start), (int) (until - start))));
             }
             start += extent.length();
@@ -247,7 +247,7 @@ final class ModelUploads {
     }
 
     private static ModelBucket.Content join(List<Part> parts) {
-        List<Query.Extent> extents = new ArrayList<>();
+        List<Extent> extents = new ArrayList<>();
         List<ObjectPart> sizes = new ArrayList<>();
         ByteArrayOutputStream here = new ByteArrayOutputStream();
         long offset = 0;
@@ -256,7 +256,7 @@ final class ModelUploads {
             if (inline == null) {
                 extents.addAll(part.content().extents());
             } else if (inline.length > 0) {
-                extents.add(new Query.InlineBytes(inline));
+                extents.add(new Extent.InlineBytes(inline));
                 here.writeBytes(inline);
             }
             sizes.add(new ObjectPart(

@@ -1,6 +1,8 @@
 package flare.metadata.state;
 
+import flare.metadata.Extent;
 import flare.metadata.Query;
+import flare.metadata.StoredContent;
 import flare.model.BlobId;
 import flare.model.BucketId;
 import flare.model.BucketName;
@@ -22,7 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All that can be asked of a state, as text: equal for twins. */
+/** Renders the results of all queries as text, so that two states can be compared. */
 final class StateDump {
 
     private static final int ALL = 10_000;
@@ -84,7 +86,7 @@ final class StateDump {
         return dump;
     }
 
-    /** In small pages. Which of two chunks with as many copies comes first is the store's business. */
+    /** Dumps the repair queue in small pages. The order of chunks with the same number of copies is unspecified. */
     private static void repairs(ReplicatedState state, Map<String, String> dump) {
         Optional<Query.RepairItem> after = Optional.empty();
         do {
@@ -94,7 +96,7 @@ final class StateDump {
         } while (after.isPresent());
     }
 
-    /** With their secrets, which no text of a user holds. */
+    /** Dumps the users including their secret keys, which {@code toString} omits. */
     private static void users(ReplicatedState state, Map<String, String> dump, List<Query<?>> queries) {
         for (int user = 0; user < RandomUsers.USERS; user++) {
             queries.add(new Query.GetUser(RandomUsers.id(user)));
@@ -121,7 +123,7 @@ final class StateDump {
         queries.add(new Query.ListUsers("", 2));
     }
 
-    /** All open uploads, in small pages, with their parts. */
+    /** Dumps all open uploads and their parts in small pages. */
     private static void uploads(ReplicatedState state, BucketId bucket, Map<String, String> dump) {
         byte[] none = {};
         dump.put("old uploads", answer(state, new Query.ListOldUploads(Optional.empty(), Duration.ofMillis(300), ALL)));
@@ -146,7 +148,7 @@ final class StateDump {
         }
     }
 
-    /** All versions, in small pages, each also found by its id. */
+    /** Dumps all versions in small pages, and also looks up each one by its id. */
     private static void versions(ReplicatedState state, BucketId bucket, Map<String, String> dump) {
         byte[] none = {};
         Query.@Nullable VersionsMarker after = Query.VersionsMarker.START;
@@ -183,7 +185,7 @@ final class StateDump {
         }
     }
 
-    /** Which no text of a key holds. */
+    /** Returns the bytes of the wrapped keys, which {@code toString} omits. */
     private static String keys(ReplicatedState state, BucketId bucket, ObjectKey key) {
         try {
             Query.ContentKeys keys = state.query(new Query.ListContentKeys(bucket, key, Optional.empty()));
@@ -199,19 +201,19 @@ final class StateDump {
         }
     }
 
-    private static String text(Query.Extent extent) {
-        if (extent instanceof Query.EncryptedSlice sealed) {
+    private static String text(Extent extent) {
+        if (extent instanceof Extent.EncryptedSlice sealed) {
             return text(sealed.stored()) + sealed.key() + sealed.salt() + sealed.size() + " " + sealed.offset() + " "
                     + sealed.length();
         }
-        return extent instanceof Query.InlineBytes run ? Arrays.toString(run.bytes()) : extent.toString();
+        return extent instanceof Extent.InlineBytes run ? Arrays.toString(run.bytes()) : extent.toString();
     }
 
     private static String text(Object answer) {
-        if (answer instanceof Query.OpenedObject opened && opened.content() instanceof Query.Content.Inline inline) {
+        if (answer instanceof Query.OpenedObject opened && opened.content() instanceof StoredContent.Inline inline) {
             return opened.info() + Arrays.toString(inline.bytes());
         } else if (answer instanceof Query.OpenedObject opened
-                && opened.content() instanceof Query.Content.Extents content) {
+                && opened.content() instanceof StoredContent.Extents content) {
             List<String> extents = new ArrayList<>();
             content.extents().forEach(extent -> extents.add(text(extent)));
             return opened.info() + " " + extents + content.firstChunks() + opened.part();

@@ -2,11 +2,12 @@ package flare.object.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flare.metadata.Extent.Slice;
 import flare.metadata.Metadata;
 import flare.metadata.Query;
-import flare.metadata.Query.Slice;
 import flare.metadata.RaftStatus;
 import flare.metadata.Session;
+import flare.metadata.StoredContent;
 import flare.model.BlobId;
 import flare.model.ByteRange;
 import flare.model.ChunkId;
@@ -135,7 +136,7 @@ class ChunkPagesTest {
                     blobs.of(slices.get(0).blob()).stream().limit(known).toList();
             long offset = random.nextInt((int) total);
             ByteRange range = new ByteRange(offset, 1 + random.nextInt((int) (total - offset)));
-            ChunkPages pages = pages(blobs, new Query.Content.Extents(slices, first), range);
+            ChunkPages pages = pages(blobs, new StoredContent.Extents(slices, first), range);
             assertThat(runs(all(pages), chunkBytes))
                     .as("seed %s round %s", seed, round)
                     .isEqualTo(cut(slices, range));
@@ -148,7 +149,7 @@ class ChunkPagesTest {
         BlobId blob = blobs.add(1, 100, 150);
         ChunkPages pages = pages(
                 blobs,
-                new Query.Content.Extents(List.of(new Slice(blob, 0, 150)), blobs.of(blob)),
+                new StoredContent.Extents(List.of(new Slice(blob, 0, 150)), blobs.of(blob)),
                 new ByteRange(0, 150));
         assertThat(all(pages)).hasSize(2);
         assertThat(blobs.queries).isZero();
@@ -160,14 +161,14 @@ class ChunkPagesTest {
         BlobId blob = blobs.add(1, 1, 100_000);
         ChunkPages pages = pages(
                 blobs,
-                new Query.Content.Extents(
+                new StoredContent.Extents(
                         List.of(new Slice(blob, 0, 100_000)), blobs.of(blob).subList(0, 2)),
                 new ByteRange(99_999, 1));
         assertThat(all(pages)).hasSize(1);
         assertThat(blobs.queries).isEqualTo(1);
     }
 
-    private static ChunkPages pages(Metadata metadata, Query.Content.Extents content, ByteRange range) {
+    private static ChunkPages pages(Metadata metadata, StoredContent.Extents content, ByteRange range) {
         Segment.Chunks segment =
                 (Segment.Chunks) Segment.of(content.extents(), range).get(0);
         return ChunkPages.of(metadata, segment.slices(), content.firstChunks());
