@@ -179,7 +179,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
     private void markUnhealthy(Probe probe, boolean responding, String reason) {
         consecutiveSuccesses = 0;
         consecutiveFailures = settings.failures();
-        report(new Finding(Health.UNHEALTHY, responding, probe.disk(), reason, probe.room()));
+        report(new Finding(Health.UNHEALTHY, responding, probe.disk(), reason, probe.space()));
     }
 
     private void succeeded(Probe probe) {
@@ -187,7 +187,7 @@ final class HealthActor extends AbstractBehavior<HealthActor.Command> {
         consecutiveSuccesses++;
         boolean healthy = finding.health() != Health.UNHEALTHY || consecutiveSuccesses >= settings.successes();
         String reason = !healthy ? finding.reason() : probe.disk() == Probe.Disk.FULL ? "full" : "";
-        report(new Finding(healthy ? Health.HEALTHY : Health.UNHEALTHY, true, probe.disk(), reason, probe.room()));
+        report(new Finding(healthy ? Health.HEALTHY : Health.UNHEALTHY, true, probe.disk(), reason, probe.space()));
     }
 
     private void failed(String reason) {

@@ -203,7 +203,7 @@ public final class NodeMapActor extends AbstractBehavior<NodeMapActor.Command> {
     private static String draining(NodeInfo node, HealthActor.Finding finding) {
         if (finding.responding() && finding.disk() == Probe.Disk.FAILED) {
             return finding.reason() + "; its copies are being rebuilt on other nodes; "
-                    + NodeView.replacingFailedDisk(node.id());
+                    + NodeView.failedDiskInstructions(node.id());
         }
         return finding.reason().isEmpty() ? "draining" : finding.reason();
     }

@@ -11,10 +11,10 @@ import flare.placement.Candidate;
  * @param responding true if the expected node responds, even if its disk has failed
  * @param disk the last reported disk state
  * @param reason why the node is not usable; empty if it is usable
- * @param room the last reported disk space
+ * @param space the last reported disk space
  */
 public record NodeView(
-        NodeInfo node, Health health, boolean responding, Probe.Disk disk, String reason, DiskSpace room) {
+        NodeInfo node, Health health, boolean responding, Probe.Disk disk, String reason, DiskSpace space) {
 
     public enum Health {
         /** The node has not responded to a probe yet. */
@@ -45,7 +45,7 @@ public record NodeView(
      * Returns the instructions for removing a node with a failed disk. The node must be marked LOST first, because it
      * cannot confirm pending deletions, and a node with pending deletions cannot be removed.
      */
-    public static String replacingFailedDisk(NodeId node) {
+    public static String failedDiskInstructions(NodeId node) {
         return "when it has no copies left, run 'flare node lost " + node + "', then 'flare node remove " + node
                 + "'; if copies remain, add a node that can store them";
     }

@@ -3,7 +3,7 @@ package flare.cluster;
 import java.util.UUID;
 
 /** The health-related part of a data node's response to a probe. */
-public record Probe(UUID uuid, long incarnation, DiskSpace room, Disk disk) {
+public record Probe(UUID uuid, long incarnation, DiskSpace space, Disk disk) {
 
     /** The disk state that the node reports. */
     public enum Disk {

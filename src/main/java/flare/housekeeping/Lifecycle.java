@@ -28,22 +28,22 @@ public final class Lifecycle {
     /** Number of buckets read per query. */
     private static final int PAGE = 1000;
     /** Maximum number of bucket names in a report. */
-    private static final int MAX_NAMED = 10;
+    private static final int MAX_REPORTED_BUCKETS = 10;
 
     private final Metadata metadata;
     private final LifecycleSettings settings;
     private final LifecycleDays days;
-    private final LifecycleMetrics figures;
+    private final LifecycleMetrics lifecycleMetrics;
 
-    public Lifecycle(Metadata metadata, LifecycleSettings settings, MeterRegistry metrics) {
+    public Lifecycle(Metadata metadata, LifecycleSettings settings, MeterRegistry registry) {
         this.metadata = metadata;
         this.settings = settings;
         this.days = new LifecycleDays(settings.day());
-        this.figures = new LifecycleMetrics(metrics);
+        this.lifecycleMetrics = new LifecycleMetrics(registry);
     }
 
-    public Worker worker(BlockingMetadata ask, int batch, long term) {
-        return new LifecycleWorker(ask, settings, Math.min(batch, MAX_BATCH), figures, term);
+    public Worker worker(BlockingMetadata blockingMetadata, int batch, long term) {
+        return new LifecycleWorker(blockingMetadata, settings, Math.min(batch, MAX_BATCH), lifecycleMetrics, term);
     }
 
     /** Returns the current status. Reads every bucket that has lifecycle rules. */
@@ -52,38 +52,38 @@ public final class Lifecycle {
                 .thenCombine(
                         metadata.read(new Query.GetWorker(WorkerCursor.RECLAIM)),
                         (own, deleting) -> new WorkerFlags(own, deleting.paused()))
-                .thenCompose(standing -> count(standing, Optional.empty(), 0, new ArrayList<>()));
+                .thenCompose(flags -> count(flags, Optional.empty(), 0, new ArrayList<>()));
     }
 
     private record WorkerFlags(Query.WorkerState own, boolean restored) {}
 
     private CompletionStage<LifecycleReport> count(
-            WorkerFlags standing, Optional<BucketId> after, long before, List<String> waiting) {
+            WorkerFlags flags, Optional<BucketId> after, long before, List<String> waiting) {
         return metadata.read(new Query.ListLifecycleBuckets(after, PAGE)).thenCompose(page -> {
             Instant midnight = days.midnight(page.now());
-            long ruled = page.buckets().stream()
+            long withRules = page.buckets().stream()
                     .filter(bucket -> bucket.rules() != 0)
                     .count();
             page.buckets().stream()
                     .filter(bucket -> bucket.rules() != 0
                             && bucket.processedUntil().map(midnight::isAfter).orElse(true))
-                    .limit(MAX_NAMED - waiting.size())
+                    .limit(MAX_REPORTED_BUCKETS - waiting.size())
                     .forEach(bucket -> waiting.add(bucket.name().value()));
             return page.next().isPresent()
-                    ? count(standing, page.next(), before + ruled, waiting)
+                    ? count(flags, page.next(), before + withRules, waiting)
                     : CompletableFuture.completedFuture(new LifecycleReport(
-                            state(standing, waiting),
-                            before + ruled,
+                            state(flags, waiting),
+                            before + withRules,
                             waiting,
                             days.after(page.now(), 0),
-                            LifecycleReport.Pass.of(standing.own.cursor())));
+                            LifecycleReport.Pass.of(flags.own.cursor())));
         });
     }
 
-    private static LifecycleReport.State state(WorkerFlags standing, List<String> waiting) {
-        if (standing.restored) {
+    private static LifecycleReport.State state(WorkerFlags flags, List<String> waiting) {
+        if (flags.restored) {
             return LifecycleReport.State.RESTORED;
-        } else if (standing.own.paused()) {
+        } else if (flags.own.paused()) {
             return LifecycleReport.State.PAUSED;
         }
         return waiting.isEmpty() ? LifecycleReport.State.WAITING : LifecycleReport.State.EXPIRING;
@@ -91,8 +91,8 @@ public final class Lifecycle {
 
     /** Pauses or resumes the worker. The setting is stored in the metadata, so it survives leader changes. */
     public CompletionStage<LifecycleReport> pause(boolean paused) {
-        WorkerAction order = paused ? WorkerAction.PAUSE : WorkerAction.RESUME;
-        return CommitLimit.submitAdmin(metadata, new ControlWorker(LifecycleWorker.NAME, order))
+        WorkerAction action = paused ? WorkerAction.PAUSE : WorkerAction.RESUME;
+        return CommitLimit.submitAdmin(metadata, new ControlWorker(LifecycleWorker.NAME, action))
                 .thenCompose(done -> report());
     }
 }

@@ -257,7 +257,7 @@ final class LifecycleWorker implements Worker {
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         Pass current = pass;
         String note = current == null ? "" : "bucket " + current.bucket.name();
         return new Stats(expired, -1, note, Optional.empty());

@@ -94,7 +94,7 @@ public final class SessionExpiry implements Worker {
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         return new Stats(expired, 0, live + " live sessions", Optional.empty());
     }
 }

@@ -37,7 +37,7 @@ public final class SpaceWorker implements Worker {
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         return new Stats(
                 done, more ? -1 : 0, more ? "counting the space used by existing objects" : "", Optional.empty());
     }

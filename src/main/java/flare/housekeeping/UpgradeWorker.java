@@ -145,7 +145,7 @@ public final class UpgradeWorker implements Worker {
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         return new Stats(done, 0, note, Optional.empty());
     }
 }

@@ -50,7 +50,7 @@ public final class UploadExpiry implements Worker {
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         return new Stats(expired, -1, "", Optional.empty());
     }
 }

@@ -148,7 +148,7 @@ final class KnownNodes {
     }
 
     private static NodeHealth health(NodeView view, String lags) {
-        DiskSpace space = view.room();
+        DiskSpace space = view.space();
         return new NodeHealth(
                 view.node().id(),
                 view.usable(),

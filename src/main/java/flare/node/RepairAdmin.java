@@ -38,9 +38,9 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
         return List.of(
                 new Pausable(
                         "repair",
-                        () -> repair.orders().report().thenApply(this::shown),
-                        () -> repair.orders().pause().thenApply(this::shown),
-                        () -> repair.orders().resume(false).thenApply(this::shown)),
+                        () -> repair.control().report().thenApply(this::shown),
+                        () -> repair.control().pause().thenApply(this::shown),
+                        () -> repair.control().resume(false).thenApply(this::shown)),
                 new Pausable(
                         "scrub",
                         () -> repair.scrub().report().thenApply(ScrubAnswer::of),
@@ -99,7 +99,7 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
 
     @Override
     public CompletionStage<RepairStatus> resumeWithOrphanSweep() {
-        return repair.orders().resume(true).thenApply(this::shown);
+        return repair.control().resume(true).thenApply(this::shown);
     }
 
     private RepairStatus shown(RepairControl.Report report) {
@@ -119,7 +119,7 @@ record RepairAdmin(Repair repair, ActorSystem<?> system) implements BackgroundWo
     }
 
     private CompletionStage<ScrubStatus> controlScrub(WorkerAction action) {
-        return repair.scrub().order(action).thenApply(ScrubAnswer::of);
+        return repair.scrub().control(action).thenApply(ScrubAnswer::of);
     }
 
     private static LifecycleStatus shown(LifecycleReport report) {

@@ -80,10 +80,10 @@ public final class Repair {
     private static final Duration RECLAIM_PAUSE = Duration.ofMillis(250);
 
     /** Maximum number of concurrent copy verifications per node. */
-    private static final int CHECKED_AT_ONCE = 4;
+    private static final int VERIFICATIONS_PER_NODE = 4;
 
     /** Steps mostly fail while there is no leader, so retry quickly to keep startup fast. */
-    private static final int RETRIES_AN_INTERVAL = 4;
+    private static final int RETRIES_PER_INTERVAL = 4;
 
     /**
      * The services that the workers use.
@@ -110,52 +110,58 @@ public final class Repair {
     public record WorkerSettings(
             RepairSettings repair, SessionSettings session, ScrubSettings scrub, LifecycleSettings lifecycle) {}
 
-    private final Dependencies reach;
+    private final Dependencies dependencies;
     private final NodeSources sources;
     private final RepairSettings settings;
     private final SessionSettings sessions;
     private final Scrub scrub;
     private final Lifecycle lifecycle;
     private final ProgressBoard board;
-    private final BlockingMetadata ask;
-    private final CopyPlanningLock turn;
+    private final BlockingMetadata metadata;
+    private final CopyPlanningLock planningLock;
     private final LongSupplier nanoTime = System::nanoTime;
     private volatile Set<NodeId> distrusted = Set.of();
     private @Nullable CompletionStage<ReclaimReport> reclaiming;
 
-    public Repair(Dependencies reach, NodeSources sources, WorkerSettings choices, MeterRegistry metrics) {
-        this.reach = reach;
+    public Repair(
+            Dependencies dependencies, NodeSources sources, WorkerSettings workerSettings, MeterRegistry metrics) {
+        this.dependencies = dependencies;
         this.sources = sources;
-        this.settings = choices.repair();
-        this.sessions = choices.session();
-        this.scrub =
-                new Scrub(reach.metadata(), reach.dataNodes(), reach.nodeMap(), choices.scrub(), settings, metrics);
-        this.lifecycle = new Lifecycle(reach.metadata(), choices.lifecycle(), metrics);
+        this.settings = workerSettings.repair();
+        this.sessions = workerSettings.session();
+        this.scrub = new Scrub(
+                dependencies.metadata(),
+                dependencies.dataNodes(),
+                dependencies.nodeMap(),
+                workerSettings.scrub(),
+                settings,
+                metrics);
+        this.lifecycle = new Lifecycle(dependencies.metadata(), workerSettings.lifecycle(), metrics);
         this.board = new ProgressBoard(metrics);
-        this.ask = new BlockingMetadata(reach.metadata(), settings.callTimeout());
-        this.turn = new CopyPlanningLock(settings);
+        this.metadata = new BlockingMetadata(dependencies.metadata(), settings.callTimeout());
+        this.planningLock = new CopyPlanningLock(settings);
     }
 
     /** Returns the coordinator's behavior. Each API process spawns it once. */
     public Behavior<?> coordinator() {
         return Coordinator.create(
-                reach.metadata()::status,
+                dependencies.metadata()::status,
                 new Coordinator.Workers(
-                        this::always,
-                        this::workers,
+                        this::localWorkers,
+                        this::leaderWorkers,
                         new WorkerActor.Pace(
-                                settings.rate().bytes(), settings.interval().dividedBy(RETRIES_AN_INTERVAL))),
+                                settings.rate().bytes(), settings.interval().dividedBy(RETRIES_PER_INTERVAL))),
                 board,
                 nanoTime);
     }
 
     /** Adds the data node at the URL to the node map. See {@link NodeAdmission#admit} for the errors. */
     public CompletionStage<NodeId> addNode(URI url, String zone, double weight) {
-        return new NodeAdmission(reach.metadata(), sources.identify()).admit(url, zone, weight);
+        return new NodeAdmission(dependencies.metadata(), sources.identify()).admit(url, zone, weight);
     }
 
     public Rebalance rebalance() {
-        return new Rebalance(reach.metadata());
+        return new Rebalance(dependencies.metadata());
     }
 
     public Scrub scrub() {
@@ -173,19 +179,19 @@ public final class Repair {
      */
     public DiskFsck diskCheck(boolean repairs) {
         return new DiskFsck(
-                ask,
-                reach.dataNodes(),
-                anyVerifier(),
+                metadata,
+                dependencies.dataNodes(),
+                verifier(),
                 repairs
                         ? Optional.of(
-                                new DiskRepair(new BadCopyHandler(ask, anyVerifier()), settings, ReclaimNow::sleep))
+                                new DiskRepair(new BadCopyHandler(metadata, verifier()), settings, ReclaimNow::sleep))
                         : Optional.empty(),
-                reach.metadata()::referents,
+                dependencies.metadata()::referents,
                 settings.batch());
     }
 
-    private CopyVerifier anyVerifier() {
-        return new CopyVerifier(reach.dataNodes(), node -> true, CHECKED_AT_ONCE, settings.callTimeout());
+    private CopyVerifier verifier() {
+        return new CopyVerifier(dependencies.dataNodes(), node -> true, VERIFICATIONS_PER_NODE, settings.callTimeout());
     }
 
     /** Returns the reports of all workers that have run in this process. Those of an earlier term are STOPPED. */
@@ -193,8 +199,8 @@ public final class Repair {
         return board.reports();
     }
 
-    public RepairControl orders() {
-        return new RepairControl(reach.metadata());
+    public RepairControl control() {
+        return new RepairControl(dependencies.metadata());
     }
 
     /**
@@ -206,18 +212,18 @@ public final class Repair {
         if (running != null && !running.toCompletableFuture().isDone()) {
             return running;
         }
-        OptionalLong term = reach.metadata().status().leadingTerm();
+        OptionalLong term = dependencies.metadata().status().leadingTerm();
         if (term.isEmpty()) {
             return CompletableFuture.failedStage(new FlareException(
                     Fault.UNAVAILABLE,
                     "Reclaim can only run on the Raft leader, which is "
-                            + reach.metadata().status().leader().orElse("unknown")));
+                            + dependencies.metadata().status().leader().orElse("unknown")));
         }
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         ReclaimNow now = new ReclaimNow(
-                ask,
-                reach.dataNodes(),
-                new ReclaimWorker(ask, reach.dataNodes(), settings, nanoTime, term.getAsLong()),
+                metadata,
+                dependencies.dataNodes(),
+                new ReclaimWorker(metadata, dependencies.dataNodes(), settings, nanoTime, term.getAsLong()),
                 sweep(term.getAsLong()),
                 new ReclaimNow.Timing(
                         nanoTime,
@@ -225,7 +231,7 @@ public final class Repair {
                         new WorkerActor.Pace(settings.rate().bytes(), RECLAIM_PAUSE)));
         CompletionStage<ReclaimReport> started = CompletableFuture.supplyAsync(
                 () -> {
-                    if (ask.isPaused(WorkerCursor.RECLAIM)) {
+                    if (metadata.isPaused(WorkerCursor.RECLAIM)) {
                         throw new FlareException(Fault.CONFLICT, WorkerCursor.RESTORED);
                     }
                     return now.run(limit);
@@ -235,57 +241,64 @@ public final class Repair {
         return started;
     }
 
-    private List<Worker> workers(long term) {
-        Worker expiry = lifecycle.worker(ask, settings.batch(), term);
+    private List<Worker> leaderWorkers(long term) {
+        Worker expiry = lifecycle.worker(metadata, settings.batch(), term);
         Copier copier = copier(term);
-        HealWorker heal = new HealWorker(ask, copier, sight(), settings, nanoTime);
-        RebalanceWorker.Conditions balance = new RebalanceWorker.Conditions(this::isUsable, heal::takenFromLeavers);
+        HealWorker heal = new HealWorker(metadata, copier, healNodeChecks(), settings, nanoTime);
+        RebalanceWorker.Conditions balance = new RebalanceWorker.Conditions(this::isUsable, heal::evacuatedCopies);
         return List.of(
-                new SessionExpiry(ask, sessions, nanoTime, term),
+                new SessionExpiry(metadata, sessions, nanoTime, term),
                 new NodeWatch(
-                        ask,
+                        metadata,
                         new NodeWatch.NodeChecks(
-                                this::answers, this::diskFailed, this::isHealthy, node -> !distrusted.contains(node)),
+                                this::isResponding,
+                                this::diskFailed,
+                                this::isHealthy,
+                                node -> !distrusted.contains(node)),
                         settings,
                         nanoTime,
                         term),
                 new ReturnWatch(
-                        ask, new ReturnWatch.NodeChecks(this::isUsable, this::isAway), settings.interval(), term),
+                        metadata,
+                        new ReturnWatch.NodeChecks(this::isUsable, this::isUnusable),
+                        settings.interval(),
+                        term),
                 upgrade(settings.finishUpgradeAfter()),
-                new UploadExpiry(ask, settings, term),
+                new UploadExpiry(metadata, settings, term),
                 // A restore brings back old lifecycle rules, which may have been changed since the backup.
-                deleting(pausable(expiry, Flag.resumedBy(expiry.name(), "lifecycle"))),
-                deleting(new ReclaimWorker(ask, reach.dataNodes(), settings, nanoTime, term)),
-                deleting(sweep(term)),
-                pausable(turn.first(heal), RepairControl.REPAIR_PAUSE),
+                pausedAfterRestore(pausable(expiry, Flag.resumedBy(expiry.name(), "lifecycle"))),
+                pausedAfterRestore(new ReclaimWorker(metadata, dependencies.dataNodes(), settings, nanoTime, term)),
+                pausedAfterRestore(sweep(term)),
+                pausable(planningLock.forHealing(heal), RepairControl.REPAIR_PAUSE),
                 pausable(
-                        turn.second(new RebalanceWorker(ask, copier, balance, settings, nanoTime, term)),
+                        planningLock.forRebalancing(
+                                new RebalanceWorker(metadata, copier, balance, settings, nanoTime, term)),
                         RepairControl.REPAIR_PAUSE),
-                new PolicyWorker(ask, settings.interval(), settings.batch(), term),
-                new SpaceWorker(ask, settings.batch(), term),
-                scrub.worker(ask, term),
+                new PolicyWorker(metadata, settings.interval(), settings.batch(), term),
+                new SpaceWorker(metadata, settings.batch(), term),
+                scrub.worker(metadata, term),
                 new RestartCheck(
-                        ask,
-                        reach.dataNodes(),
-                        new BadCopyHandler(ask, anyVerifier()),
+                        metadata,
+                        dependencies.dataNodes(),
+                        new BadCopyHandler(metadata, verifier()),
                         settings.interval(),
                         settings.batch(),
                         term));
     }
 
-    private List<Worker> always() {
-        return reach.founded() ? List.of(nodeSync(), upgrade(Duration.ZERO)) : List.of(nodeSync());
+    private List<Worker> localWorkers() {
+        return dependencies.founded() ? List.of(nodeSync(), upgrade(Duration.ZERO)) : List.of(nodeSync());
     }
 
     private Worker upgrade(Duration finishAfter) {
         return new UpgradeWorker(
-                ask, () -> reach.metadata().status().voters(), settings.interval(), finishAfter, nanoTime);
+                metadata, () -> dependencies.metadata().status().voters(), settings.interval(), finishAfter, nanoTime);
     }
 
     /** Runs in every API process, because each may have its own data nodes and must know which to distrust. */
     private Worker nodeSync() {
         return new NodeSync(
-                ask,
+                metadata,
                 sources.configured(),
                 sources.withCurrentScheme(),
                 sources.identify(),
@@ -294,57 +307,64 @@ public final class Repair {
     }
 
     private Worker pausable(Worker worker, Flag flag) {
-        return new PausableWorker(worker, flag, ask, settings.interval());
+        return new PausableWorker(worker, flag, metadata, settings.interval());
     }
 
-    private Worker deleting(Worker worker) {
+    private Worker pausedAfterRestore(Worker worker) {
         return pausable(worker, RepairControl.DELETION_PAUSE);
     }
 
     private Copier copier(long term) {
         return new Copier(
-                ask,
-                reach.dataNodes(),
-                reach.placement(),
-                new Copier.Sources(this::hasCopies, this::isLeaving),
+                metadata,
+                dependencies.dataNodes(),
+                dependencies.placement(),
+                new Copier.Sources(this::isCopySource, this::isLeaving),
                 settings,
                 term);
     }
 
     private OrphanSweep sweep(long term) {
         return new OrphanSweep(
-                ask, reach.dataNodes(), new UnlocatedCopies(ask, copier(term), term), settings, nanoTime, term);
+                metadata,
+                dependencies.dataNodes(),
+                new UnlocatedCopies(metadata, copier(term), term),
+                settings,
+                nanoTime,
+                term);
     }
 
-    private HealTargets.NodeChecks sight() {
-        return new HealTargets.NodeChecks(this::answers, this::isUsable);
+    private HealTargets.NodeChecks healNodeChecks() {
+        return new HealTargets.NodeChecks(this::isResponding, this::isUsable);
     }
 
-    private boolean answers(NodeId node) {
-        return reach.nodeMap().find(node).map(NodeView::responding).orElse(false);
+    private boolean isResponding(NodeId node) {
+        return dependencies.nodeMap().find(node).map(NodeView::responding).orElse(false);
     }
 
     private boolean diskFailed(NodeId node) {
-        return reach.nodeMap().find(node).map(NodeView::diskFailed).orElse(false);
+        return dependencies.nodeMap().find(node).map(NodeView::diskFailed).orElse(false);
     }
 
     /** Returns true if new writes avoid the node, which includes a full node. */
-    private boolean isAway(NodeId node) {
-        return reach.nodeMap()
+    private boolean isUnusable(NodeId node) {
+        return dependencies
+                .nodeMap()
                 .find(node)
                 .map(view -> view.health() != NodeView.Health.UNKNOWN && !view.usable())
                 .orElse(false);
     }
 
     private boolean isHealthy(NodeId node) {
-        return reach.nodeMap()
+        return dependencies
+                .nodeMap()
                 .find(node)
                 .map(view -> view.health() == NodeView.Health.HEALTHY)
                 .orElse(false);
     }
 
     /** Copies on a LOST node are treated as gone. */
-    private boolean hasCopies(NodeId node) {
+    private boolean isCopySource(NodeId node) {
         return isHealthy(node) && !is(node, NodeState.LOST);
     }
 
@@ -353,25 +373,26 @@ public final class Repair {
     }
 
     private boolean is(NodeId node, NodeState state) {
-        return reach.nodeMap()
+        return dependencies
+                .nodeMap()
                 .find(node)
                 .map(view -> view.node().state() == state)
                 .orElse(false);
     }
 
     private boolean isUsable(NodeId node) {
-        return reach.nodeMap().find(node).map(NodeView::usable).orElse(false);
+        return dependencies.nodeMap().find(node).map(NodeView::usable).orElse(false);
     }
 
     private NodeSync.Distrust distrust() {
-        Map<NodeId, String> told = new HashMap<>();
+        Map<NodeId, String> previous = new HashMap<>();
         return reasons -> {
             reasons.forEach((node, reason) -> sources.nodeMap().tell(new NodeMapActor.Distrust(node, reason)));
-            told.keySet().stream()
+            previous.keySet().stream()
                     .filter(node -> !reasons.containsKey(node))
                     .forEach(node -> sources.nodeMap().tell(new NodeMapActor.Trust(node)));
-            told.clear();
-            told.putAll(reasons);
+            previous.clear();
+            previous.putAll(reasons);
             distrusted = Set.copyOf(reasons.keySet());
         };
     }

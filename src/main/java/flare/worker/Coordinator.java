@@ -31,7 +31,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
     }
 
     /** Short, because session expiry and node monitoring wait for it after an election. A poll is cheap. */
-    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /**
      * @param always creates the workers that run whether or not this process is the leader
@@ -40,7 +40,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
     public record Workers(Supplier<List<Worker>> always, LongFunction<List<Worker>> leading, WorkerActor.Pace pace) {}
 
     private final Supplier<RaftStatus> status;
-    private final Workers duties;
+    private final Workers workers;
     private final ProgressBoard board;
     private final LongSupplier nanoTime;
     private final List<ActorRef<WorkerActor.Command>> running = new ArrayList<>();
@@ -50,50 +50,50 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Command> {
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             Supplier<RaftStatus> status,
-            Workers duties,
+            Workers workers,
             ProgressBoard board,
             LongSupplier nanoTime) {
         super(context);
         this.status = status;
-        this.duties = duties;
+        this.workers = workers;
         this.board = board;
         this.nanoTime = nanoTime;
-        duties.always().get().forEach(this::spawn);
-        timers.startTimerWithFixedDelay(Poll.NOW, Poll.NOW, Duration.ZERO, LOOK_EVERY);
+        workers.always().get().forEach(this::spawn);
+        timers.startTimerWithFixedDelay(Poll.NOW, Poll.NOW, Duration.ZERO, POLL_INTERVAL);
     }
 
     public static Behavior<Command> create(
-            Supplier<RaftStatus> status, Workers duties, ProgressBoard board, LongSupplier nanoTime) {
+            Supplier<RaftStatus> status, Workers workers, ProgressBoard board, LongSupplier nanoTime) {
         Behavior<Command> behavior = Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new Coordinator(context, timers, status, duties, board, nanoTime)));
+                Behaviors.withTimers(timers -> new Coordinator(context, timers, status, workers, board, nanoTime)));
         return Behaviors.supervise(behavior)
-                .onFailure(SupervisorStrategy.restartWithBackoff(LOOK_EVERY, LOOK_EVERY.multipliedBy(50), 0.2));
+                .onFailure(SupervisorStrategy.restartWithBackoff(POLL_INTERVAL, POLL_INTERVAL.multipliedBy(50), 0.2));
     }
 
     @Override
     public Receive<Command> createReceive() {
-        return newReceiveBuilder().onMessage(Poll.class, look -> look()).build();
+        return newReceiveBuilder().onMessage(Poll.class, message -> poll()).build();
     }
 
-    private Behavior<Command> look() {
+    private Behavior<Command> poll() {
         OptionalLong now = status.get().leadingTerm();
         if (!now.equals(term)) {
             running.forEach(getContext()::stop);
             running.clear();
             term = now;
-            now.ifPresent(this::lead);
+            now.ifPresent(this::startLeaderWorkers);
         }
         return this;
     }
 
-    private void lead(long leadingTerm) {
+    private void startLeaderWorkers(long leadingTerm) {
         getContext().getLog().info("Starting background workers as Raft leader in term {}", leadingTerm);
-        for (Worker worker : duties.leading().apply(leadingTerm)) {
+        for (Worker worker : workers.leading().apply(leadingTerm)) {
             running.add(spawn(worker));
         }
     }
 
     private ActorRef<WorkerActor.Command> spawn(Worker worker) {
-        return getContext().spawnAnonymous(WorkerActor.create(worker, duties.pace(), board, nanoTime));
+        return getContext().spawnAnonymous(WorkerActor.create(worker, workers.pace(), board, nanoTime));
     }
 }

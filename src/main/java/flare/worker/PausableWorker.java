@@ -44,8 +44,8 @@ public final class PausableWorker implements Worker {
     }
 
     @Override
-    public Stats tally() {
-        Stats stats = worker.tally();
+    public Stats stats() {
+        Stats stats = worker.stats();
         return paused ? new Stats(stats.done(), stats.left(), flag.note, flag.alarm.or(stats::alarm)) : stats;
     }
 }

@@ -33,10 +33,10 @@ public record Progress(
     }
 
     /** The smoothed rate of an idle worker never reaches zero, so rates below this are treated as zero. */
-    private static final double FADED_PER_SECOND = 1e-3;
+    private static final double MIN_RATE_PER_SECOND = 1e-3;
 
     static Progress of(String worker, State state, Worker.Stats stats, double perSecond, String note) {
-        boolean predictable = state == State.BUSY && stats.left() > 0 && perSecond > FADED_PER_SECOND;
+        boolean predictable = state == State.BUSY && stats.left() > 0 && perSecond > MIN_RATE_PER_SECOND;
         Optional<Duration> end =
                 predictable ? Optional.of(Duration.ofSeconds((long) (stats.left() / perSecond))) : Optional.empty();
         return new Progress(worker, state, stats.done(), stats.left(), perSecond, end, note, stats.alarm());

@@ -16,7 +16,7 @@ public interface Worker {
     Step step();
 
     /** Returns the worker's statistics as of the last step. */
-    Stats tally();
+    Stats stats();
 
     /** The result of a step, which determines when the next step runs. */
     sealed interface Step {

@@ -118,9 +118,9 @@ public final class WorkerActor extends AbstractBehavior<WorkerActor.Command> {
     private StepFinished stepOnce() {
         try {
             Step step = worker.step();
-            return new StepFinished(step, null, worker.tally());
+            return new StepFinished(step, null, worker.stats());
         } catch (RuntimeException e) {
-            return new StepFinished(null, e, worker.tally());
+            return new StepFinished(null, e, worker.stats());
         }
     }
 

@@ -64,7 +64,7 @@ class NodeMapActorTest {
         tick();
         assertThat(candidates()).containsExactly(candidate(ONE, true));
         assertThat(map.usableNodes()).isEqualTo(1);
-        assertThat(map.find(ONE.id()).orElseThrow().room().freeBytes()).isEqualTo(70);
+        assertThat(map.find(ONE.id()).orElseThrow().space().freeBytes()).isEqualTo(70);
     }
 
     @Test

@@ -110,7 +110,7 @@ public final class LifecycleBench {
         while (!(worker.step() instanceof Step.Idle)) {
             // Run the next step without a pause.
         }
-        print(what + ", expired " + worker.tally().done(), System.nanoTime() - start, (long)
+        print(what + ", expired " + worker.stats().done(), System.nanoTime() - start, (long)
                 meters.counter("flare.lifecycle.read").count());
     }
 

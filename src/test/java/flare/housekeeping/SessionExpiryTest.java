@@ -20,7 +20,7 @@ class SessionExpiryTest {
     private SessionExpiry expiry = expiry();
 
     private SessionExpiry expiry() {
-        return new SessionExpiry(world.ask, SETTINGS, () -> world.nowNanos, world.metadata.term());
+        return new SessionExpiry(world.blockingMetadata, SETTINGS, () -> world.nowNanos, world.metadata.term());
     }
 
     @Test
@@ -29,7 +29,7 @@ class SessionExpiryTest {
         assertThat(live()).isEqualTo(1);
         pass(3, false);
         assertThat(live()).isZero();
-        assertThat(expiry.tally().done()).isEqualTo(1);
+        assertThat(expiry.stats().done()).isEqualTo(1);
     }
 
     @Test
@@ -71,7 +71,7 @@ class SessionExpiryTest {
     void expiresSessionsWithTheLongestAllowedRenewalInterval() {
         SessionSettings rare = new SessionSettings(
                 Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofHours(6), new ByteSize(1024));
-        expiry = new SessionExpiry(world.ask, rare, () -> world.nowNanos, world.metadata.term());
+        expiry = new SessionExpiry(world.blockingMetadata, rare, () -> world.nowNanos, world.metadata.term());
         for (int seconds = 0; seconds < 60 && live() > 0; seconds += 6) {
             logMoves();
             Worker.Step.Idle idle = (Worker.Step.Idle) expiry.step();
@@ -95,7 +95,7 @@ class SessionExpiryTest {
 
     /** Advances the log with an unrelated command. */
     private void logMoves() {
-        world.ask.submit(new Command.ControlWorker("unrelated", Command.WorkerAction.START));
+        world.blockingMetadata.submit(new Command.ControlWorker("unrelated", Command.WorkerAction.START));
     }
 
     private void pass(int seconds, boolean renewing) {
@@ -112,6 +112,6 @@ class SessionExpiryTest {
     }
 
     private int live() {
-        return world.ask.read(new Query.ListSessions()).live().size();
+        return world.blockingMetadata.read(new Query.ListSessions()).live().size();
     }
 }

@@ -12,7 +12,7 @@ class SpaceWorkerTest {
     private final World world = new World(3, 2);
 
     private Query.Space space() {
-        return world.ask.read(new Query.GetSpace());
+        return world.blockingMetadata.read(new Query.GetSpace());
     }
 
     @Test
@@ -21,19 +21,19 @@ class SpaceWorkerTest {
             world.put("key" + i, 1, 2, 1, 2);
         }
         long bytes = world.records().stream().mapToLong(chunk -> chunk.length()).sum();
-        SpaceWorker worker = new SpaceWorker(world.ask, 4, world.metadata.term());
+        SpaceWorker worker = new SpaceWorker(world.blockingMetadata, 4, world.metadata.term());
         int steps = 1;
         while (worker.step() instanceof Worker.Step.Busy) {
             assertThat(space().counted()).isFalse();
-            assertThat(worker.tally().left()).isEqualTo(-1);
+            assertThat(worker.stats().left()).isEqualTo(-1);
             // A new coordinator resumes from the same position.
             world.metadata.elect();
-            worker = new SpaceWorker(world.ask, 4, world.metadata.term());
+            worker = new SpaceWorker(world.blockingMetadata, 4, world.metadata.term());
             steps++;
         }
         assertThat(steps).isGreaterThan(3);
         assertThat(worker.step()).isInstanceOf(Worker.Step.Done.class);
-        assertThat(worker.tally().left()).isZero();
+        assertThat(worker.stats().left()).isZero();
         assertThat(space().bytes()).isEqualTo(bytes).isPositive();
         world.put("late", 1, 2, 1, 2);
         assertThat(space().bytes()).isGreaterThan(bytes);

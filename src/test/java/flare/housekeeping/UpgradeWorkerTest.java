@@ -39,13 +39,13 @@ class UpgradeWorkerTest {
     void raisesTheLevelOnceAllVotersHaveSupportedItForTheSetTime() {
         pass(30);
         assertThat(level()).isEqualTo(1);
-        assertThat(worker.tally().note()).isEqualTo("1 of 2 API processes support feature level 2");
+        assertThat(worker.stats().note()).isEqualTo("1 of 2 API processes support feature level 2");
 
         join("api-2", 2);
         pass(0);
         pass(23);
         assertThat(level()).isEqualTo(1);
-        assertThat(worker.tally().note())
+        assertThat(worker.stats().note())
                 .isEqualTo("all API processes support feature level 2; the upgrade becomes irreversible in"
                         + " 60 min, or immediately with 'flare settings set feature-level=2'");
         assertThatThrownBy(() -> ask.submit(OF_LEVEL_2))
@@ -55,7 +55,7 @@ class UpgradeWorkerTest {
         assertThat(level()).isEqualTo(2);
         assertThatThrownBy(() -> ask.submit(OF_LEVEL_2)).hasMessage("node 1");
         pass(1);
-        assertThat(worker.tally())
+        assertThat(worker.stats())
                 .isEqualTo(new Worker.Stats(1, 0, "1 of 2 API processes support feature level 3", Optional.empty()));
     }
 
@@ -89,7 +89,7 @@ class UpgradeWorkerTest {
         pass(23);
         long older = join("api-3", 1);
         pass(1);
-        assertThat(worker.tally().note()).isEqualTo("2 of 3 API processes support feature level 2");
+        assertThat(worker.stats().note()).isEqualTo("2 of 3 API processes support feature level 2");
 
         ask.submit(new Command.CloseSession(older));
         pass(0);
@@ -105,7 +105,7 @@ class UpgradeWorkerTest {
         pass(0);
         pass(25);
         assertThat(level()).isEqualTo(1);
-        assertThat(worker.tally().note()).isEqualTo("2 of 3 API processes support feature level 2");
+        assertThat(worker.stats().note()).isEqualTo("2 of 3 API processes support feature level 2");
     }
 
     @Test
@@ -116,7 +116,7 @@ class UpgradeWorkerTest {
         }
         pass(0);
         pass(25);
-        assertThat(worker.tally()).isEqualTo(new Worker.Stats(0, 0, "", Optional.empty()));
+        assertThat(worker.stats()).isEqualTo(new Worker.Stats(0, 0, "", Optional.empty()));
     }
 
     @Test

@@ -54,7 +54,7 @@ final class UploadExpiryTest {
         assertThatThrownBy(() -> ask.read(new Query.StatUpload(old))).isInstanceOf(FlareException.class);
         assertThat(ask.read(new Query.StatUpload(young)).open()).isPresent();
         assertThat(ask.read(new Query.ListDeadBlobs(10))).containsExactly(blob);
-        assertThat(expiry.tally().done()).isEqualTo(1);
+        assertThat(expiry.stats().done()).isEqualTo(1);
     }
 
     private UploadRef begin() {

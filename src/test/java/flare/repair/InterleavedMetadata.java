@@ -15,10 +15,10 @@ import java.util.concurrent.CompletionStage;
 final class InterleavedMetadata implements Metadata {
 
     private final Metadata metadata;
-    private final Meddling meddling;
+    private final Interleaver meddling;
     private final LateCommands late;
 
-    InterleavedMetadata(Metadata metadata, Meddling meddling, LateCommands late) {
+    InterleavedMetadata(Metadata metadata, Interleaver meddling, LateCommands late) {
         this.metadata = metadata;
         this.meddling = meddling;
         this.late = late;

@@ -25,17 +25,17 @@ class RepairControlTest {
     @Test
     void makesNoCopiesWhilePausedAndAllOnceResumed() {
         world.put("short", 4, 2, 1);
-        RepairControl.Report paused = world.ask.await(control.pause());
+        RepairControl.Report paused = world.blockingMetadata.await(control.pause());
         assertThat(paused).isEqualTo(new RepairControl.Report(true, 4, 0, 0));
 
         World.untilIdle(heal);
-        assertThat(heal.tally().note()).contains("flare repair resume");
+        assertThat(heal.stats().note()).contains("flare repair resume");
         assertThat(world.node(2).copies).isEmpty();
 
-        assertThat(world.ask.await(control.resume(false)).paused()).isFalse();
+        assertThat(world.blockingMetadata.await(control.resume(false)).paused()).isFalse();
         World.untilIdle(heal);
-        assertThat(heal.tally().note()).isEmpty();
-        assertThat(world.ask.await(control.report())).isEqualTo(new RepairControl.Report(false, 0, 0, 0));
+        assertThat(heal.stats().note()).isEmpty();
+        assertThat(world.blockingMetadata.await(control.report())).isEqualTo(new RepairControl.Report(false, 0, 0, 0));
         assertThat(world.records())
                 .hasSize(4)
                 .allSatisfy(chunk -> assertThat(chunk.nodes()).containsExactlyInAnyOrder(new NodeId(1), new NodeId(2)));
@@ -44,7 +44,7 @@ class RepairControlTest {
     @Test
     void staysPausedAfterALeaderChange() {
         world.put("short", 1, 2, 1);
-        world.ask.await(control.pause());
+        world.blockingMetadata.await(control.pause());
         world.metadata.elect();
         Worker next = pausable(world.heal(world.metadata, world.placement()));
 
@@ -56,17 +56,17 @@ class RepairControlTest {
     @Test
     void pausesRebalancingTogetherWithHealing() {
         Worker rebalance = pausable(world.rebalance(world.metadata));
-        world.ask.await(control.pause());
+        world.blockingMetadata.await(control.pause());
         assertThat(rebalance.step()).isInstanceOf(Worker.Step.Idle.class);
-        assertThat(rebalance.tally().note()).contains("paused");
+        assertThat(rebalance.stats().note()).contains("paused");
     }
 
     @Test
     void restartsTheOrphanSweepOnlyWhenAskedTo() {
         long before = lastSweepStart();
-        world.ask.await(control.resume(false));
+        world.blockingMetadata.await(control.resume(false));
         assertThat(lastSweepStart()).isEqualTo(before);
-        world.ask.await(control.resume(true));
+        world.blockingMetadata.await(control.resume(true));
         assertThat(lastSweepStart()).isGreaterThan(before);
     }
 
@@ -78,7 +78,7 @@ class RepairControlTest {
         if (!isStillThere) {
             world.node(3).copies.remove(chunk);
         }
-        world.ask.submit(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
+        world.blockingMetadata.submit(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(1), new NodeId(2), new NodeId(3));
         assertThat(Objects.requireNonNull(world.node(3).copies.get(chunk)).generation())
@@ -111,15 +111,18 @@ class RepairControlTest {
     /** Drops a copy that only node 3 can replace. */
     private ChunkId dropCopyOnNode3() {
         ChunkId chunk = new ChunkId(world.put("key", 1, 3, 1, 2, 3), 0);
-        world.ask.submit(new Command.DropCopy(chunk, new NodeId(3), OptionalLong.empty()));
+        world.blockingMetadata.submit(new Command.DropCopy(chunk, new NodeId(3), OptionalLong.empty()));
         return chunk;
     }
 
     private Worker pausable(Worker worker) {
-        return new PausableWorker(worker, RepairControl.REPAIR_PAUSE, world.ask, World.SETTINGS.interval());
+        return new PausableWorker(
+                worker, RepairControl.REPAIR_PAUSE, world.blockingMetadata, World.SETTINGS.interval());
     }
 
     private long lastSweepStart() {
-        return world.ask.read(new Query.GetWorker(OrphanSweep.NAME)).started();
+        return world.blockingMetadata
+                .read(new Query.GetWorker(OrphanSweep.NAME))
+                .started();
     }
 }

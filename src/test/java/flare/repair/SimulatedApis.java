@@ -46,12 +46,12 @@ final class SimulatedApis {
 
     private final Random random;
     private final World world;
-    private final Meddling meddling;
+    private final Interleaver meddling;
     private final SimulatedCoordinators coordinators;
     private final List<Api> all = new ArrayList<>();
     private int started;
 
-    SimulatedApis(Random random, World world, Meddling meddling, SimulatedCoordinators coordinators) {
+    SimulatedApis(Random random, World world, Interleaver meddling, SimulatedCoordinators coordinators) {
         this.random = random;
         this.world = world;
         this.meddling = meddling;
@@ -59,7 +59,8 @@ final class SimulatedApis {
     }
 
     void start() {
-        all.add(new Api(world.ask.submit(new Command.OpenSession(new UUID(7, started++), Optional.empty()))));
+        all.add(new Api(
+                world.blockingMetadata.submit(new Command.OpenSession(new UUID(7, started++), Optional.empty()))));
     }
 
     private Api any() {
@@ -144,10 +145,10 @@ final class SimulatedApis {
         // Pinned before the question: an API process's own order.
         Reader pinned = new Reader(pin, new ArrayList<>());
         api.readers.add(pinned);
-        meddling.meddle();
+        meddling.interleave();
         try {
             Query.OpenedObject opened =
-                    world.ask.read(new Query.OpenObject(World.BUCKET, ObjectKey.of(key()), api.session));
+                    world.blockingMetadata.read(new Query.OpenObject(World.BUCKET, ObjectKey.of(key()), api.session));
             if (opened.content() instanceof StoredContent.Extents slices) {
                 pinned.chunks.addAll(slices.firstChunks());
             }
@@ -176,7 +177,8 @@ final class SimulatedApis {
         long mark = api.readers.stream().mapToLong(Reader::pin).min().orElse(applied);
         List<Command.NewContent.Blob> reported = List.copyOf(api.abandoned);
         try {
-            world.ask.submit(new Command.RenewSession(api.session, api.writeMark(), Math.min(mark, applied), reported));
+            world.blockingMetadata.submit(
+                    new Command.RenewSession(api.session, api.writeMark(), Math.min(mark, applied), reported));
             api.abandoned.removeAll(reported);
         } catch (FlareException expired) {
             all.remove(api);
@@ -201,7 +203,7 @@ final class SimulatedApis {
 
     /** Those whose session lives. */
     List<Reader> readers() {
-        List<Long> live = world.ask.read(new Query.ListSessions()).live().stream()
+        List<Long> live = world.blockingMetadata.read(new Query.ListSessions()).live().stream()
                 .map(Query.SessionInfo::id)
                 .toList();
         return all.stream()

@@ -71,7 +71,7 @@ final class SimulatedCoordinators {
             worker.step();
         } catch (FlareException badDay) {
             assertThat(badDay.fault()).isIn(Fault.CONFLICT, Fault.UNAVAILABLE);
-        } catch (Meddling.Died died) {
+        } catch (Interleaver.Died died) {
             replace();
         } finally {
             stepping.remove(worker);

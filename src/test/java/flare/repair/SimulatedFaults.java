@@ -36,7 +36,7 @@ final class SimulatedFaults {
 
     /** Loses or corrupts a copy of a chunk that has another good copy, and has readers report it. */
     void damageCopy() {
-        Set<Integer> lost = world.ask.read(new Query.ListNodes()).stream()
+        Set<Integer> lost = world.blockingMetadata.read(new Query.ListNodes()).stream()
                 .map(Query.NodeUsage::node)
                 .filter(node -> node.state() == NodeState.LOST)
                 .map(node -> node.id().value())

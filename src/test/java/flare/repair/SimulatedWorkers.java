@@ -44,7 +44,7 @@ final class SimulatedWorkers {
         this.reclaim = reclaim;
         sweep = world.sweep(through);
         heal = world.heal(through, this::place);
-        rebalance = world.rebalance(through, () -> heal.tally().done());
+        rebalance = world.rebalance(through, () -> heal.stats().done());
         watch = world.watch(through, LOST_AFTER, RETURN_AFTER);
         expiry = new SessionExpiry(
                 new BlockingMetadata(through, World.SETTINGS.callTimeout()),

@@ -25,7 +25,7 @@ final class Simulation implements MemoryNode.Hooks {
     private static final int NODES = 5;
 
     private final Random random;
-    private final Meddling meddling;
+    private final Interleaver meddling;
     private final World world;
     private final LateCommands late;
     private final SimulatedCoordinators coordinators;
@@ -39,10 +39,10 @@ final class Simulation implements MemoryNode.Hooks {
     /** @param reclaims creates the reclaim worker, so that a test can inject a bug */
     Simulation(long seed, BiFunction<World, Metadata, ReclaimWorker> reclaims) {
         random = new Random(seed);
-        meddling = new Meddling(random, this::act);
+        meddling = new Interleaver(random, this::act);
         world = new World(NODES, SimulatedApis.WANTED, this);
-        world.ask.submit(new Command.RaiseFeatureLevel(FeatureLevel.SUPPORTED));
-        late = new LateCommands(random, world.ask);
+        world.blockingMetadata.submit(new Command.RaiseFeatureLevel(FeatureLevel.SUPPORTED));
+        late = new LateCommands(random, world.blockingMetadata);
         Metadata meddled = new InterleavedMetadata(world.metadata, meddling, late);
         coordinators = new SimulatedCoordinators(
                 random, world, () -> new SimulatedWorkers(world, random, meddled, reclaims.apply(world, meddled)));
@@ -73,7 +73,7 @@ final class Simulation implements MemoryNode.Hooks {
     }
 
     private long lostNodes() {
-        return world.ask.read(new Query.ListNodes()).stream()
+        return world.blockingMetadata.read(new Query.ListNodes()).stream()
                 .filter(usage -> usage.node().state() == NodeState.LOST)
                 .count();
     }
@@ -106,7 +106,7 @@ final class Simulation implements MemoryNode.Hooks {
     }
 
     private void order(Command.WorkerAction rebalance) {
-        world.ask.submit(new Command.ControlWorker(WorkerCursor.REBALANCE, rebalance));
+        world.blockingMetadata.submit(new Command.ControlWorker(WorkerCursor.REBALANCE, rebalance));
     }
 
     private void converge() {

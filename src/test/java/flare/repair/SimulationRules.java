@@ -25,7 +25,7 @@ final class SimulationRules {
 
     /** Checks that the copy is FREED below every read mark, is in no record, and is not needed by a live reader. */
     void mayDelete(MemoryNode node, ChunkId chunk, long freedIndex) {
-        CopyStatus standing = world.ask
+        CopyStatus standing = world.blockingMetadata
                 .read(new Query.ExplainCopies(new NodeId(node.number), List.of(chunk)))
                 .get(0);
         assertThat(standing)
@@ -33,7 +33,8 @@ final class SimulationRules {
                 .isNotIn(CopyStatus.LOCATED, CopyStatus.PENDING, CopyStatus.IN_FLIGHT);
         assertThat(freedIndex)
                 .as("index of chunk %s deleted on node %d", chunk, node.number)
-                .isLessThan(world.ask.read(new Query.ListSessions()).lowestReadMark());
+                .isLessThan(
+                        world.blockingMetadata.read(new Query.ListSessions()).lowestReadMark());
         for (SimulatedApis.Reader reader : apis.readers()) {
             for (ChunkRecord record : reader.chunks()) {
                 assertThat(record.id().equals(chunk) && record.nodes().contains(new NodeId(node.number)))
@@ -65,12 +66,12 @@ final class SimulationRules {
             assertThat(record.nodes()).as("copies of %s", record.id()).hasSize(SimulatedApis.WANTED);
             assertThat(world.good(record).count()).isEqualTo(SimulatedApis.WANTED);
         }
-        assertThat(world.ask.read(new Query.ListPending(1))).isEmpty();
-        assertThat(world.ask.read(new Query.ListDeadBlobs(1))).isEmpty();
+        assertThat(world.blockingMetadata.read(new Query.ListPending(1))).isEmpty();
+        assertThat(world.blockingMetadata.read(new Query.ListDeadBlobs(1))).isEmpty();
         assertThat(leading.sweep.alarm()).isEmpty();
-        assertThat(Rebalance.isBalanced(world.ask.read(new Query.GetWorker(WorkerCursor.REBALANCE)), 0))
+        assertThat(Rebalance.isBalanced(world.blockingMetadata.read(new Query.GetWorker(WorkerCursor.REBALANCE)), 0))
                 .isTrue();
-        assertThat(world.ask.read(new Query.ListNodes()))
+        assertThat(world.blockingMetadata.read(new Query.ListNodes()))
                 .allMatch(usage -> usage.node().state() == NodeState.ACTIVE);
     }
 }

@@ -59,7 +59,7 @@ public final class World {
 
     public final InMemoryMetadata metadata;
     public final List<MemoryNode> nodes = new ArrayList<>();
-    public final BlockingMetadata ask;
+    public final BlockingMetadata blockingMetadata;
     public long nowNanos;
     /** The amount by which the leader's wall clock was set back. */
     public long setBackMillis;
@@ -79,7 +79,7 @@ public final class World {
         for (int i = 1; i <= nodeCount; i++) {
             nodes.add(new MemoryNode(i, byUuid, hooks));
         }
-        ask = new BlockingMetadata(metadata, SETTINGS.callTimeout());
+        blockingMetadata = new BlockingMetadata(metadata, SETTINGS.callTimeout());
     }
 
     private static RepairSettings settings(Duration lostAfter, Duration returnAfter) {
@@ -163,11 +163,12 @@ public final class World {
     }
 
     public RestartCheck startCheck(int batch) {
-        return new RestartCheck(ask, dataNodes(), judge(), SETTINGS.interval(), batch, metadata.term());
+        return new RestartCheck(
+                blockingMetadata, dataNodes(), badCopyHandler(), SETTINGS.interval(), batch, metadata.term());
     }
 
-    public BadCopyHandler judge() {
-        return new BadCopyHandler(ask, verifier());
+    public BadCopyHandler badCopyHandler() {
+        return new BadCopyHandler(blockingMetadata, verifier());
     }
 
     private CopyVerifier verifier() {
@@ -179,16 +180,16 @@ public final class World {
     }
 
     public DiskFsck repairingCheck(int batch) {
-        return diskCheck(Optional.of(new DiskRepair(judge(), SETTINGS, pause -> {})), batch);
+        return diskCheck(Optional.of(new DiskRepair(badCopyHandler(), SETTINGS, pause -> {})), batch);
     }
 
     private DiskFsck diskCheck(Optional<DiskRepair> repair, int batch) {
-        return new DiskFsck(ask, dataNodes(), verifier(), repair, referents, batch);
+        return new DiskFsck(blockingMetadata, dataNodes(), verifier(), repair, referents, batch);
     }
 
     /** Confirms, as an operator would, that a stopped sweep may delete the orphans that it found. */
     public void resumeSweep() {
-        ask.submit(new Command.ControlWorker(OrphanSweep.NAME, Command.WorkerAction.START));
+        blockingMetadata.submit(new Command.ControlWorker(OrphanSweep.NAME, Command.WorkerAction.START));
     }
 
     public HealWorker heal(Metadata through, Placement placement) {
@@ -205,7 +206,8 @@ public final class World {
     }
 
     private HealWorker heal(RepairSettings settings) {
-        return new HealWorker(ask, copier(ask, placement(), settings), sight(), settings, () -> nowNanos);
+        return new HealWorker(
+                blockingMetadata, copier(blockingMetadata, placement(), settings), sight(), settings, () -> nowNanos);
     }
 
     private HealTargets.NodeChecks sight() {
@@ -250,7 +252,7 @@ public final class World {
                 return;
             }
         }
-        throw new AssertionError(worker.name() + " never rests: " + worker.tally());
+        throw new AssertionError(worker.name() + " never rests: " + worker.stats());
     }
 
     /** Writes the chunks of a blob to the given nodes. */
@@ -280,7 +282,7 @@ public final class World {
     }
 
     void commit(String key, BlobId blob, int wanted, List<ChunkRecord> chunks) {
-        ask.submit(new Command.PutObject(
+        blockingMetadata.submit(new Command.PutObject(
                 BUCKET,
                 ObjectKey.of(key),
                 (long) chunks.size() * CHUNK_BYTES,
@@ -291,11 +293,11 @@ public final class World {
     }
 
     public void delete(String key) {
-        ask.submit(new Command.DeleteObject(BUCKET, ObjectKey.of(key), WriteCondition.NONE));
+        blockingMetadata.submit(new Command.DeleteObject(BUCKET, ObjectKey.of(key), WriteCondition.NONE));
     }
 
     public List<ChunkRecord> records() {
-        return ask.read(new Query.ScanChunks(Optional.empty(), 1_000_000));
+        return blockingMetadata.read(new Query.ScanChunks(Optional.empty(), 1_000_000));
     }
 
     /** Returns the nodes whose copy is recorded and intact. */
@@ -319,6 +321,6 @@ public final class World {
     }
 
     public List<Command.FreedCopy> freed(int number) {
-        return ask.read(new Query.ListFreed(new NodeId(number), Optional.empty(), 10_000));
+        return blockingMetadata.read(new Query.ListFreed(new NodeId(number), Optional.empty(), 10_000));
     }
 }

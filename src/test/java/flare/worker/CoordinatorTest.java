@@ -151,7 +151,7 @@ class CoordinatorTest {
         }
 
         @Override
-        public Stats tally() {
+        public Stats stats() {
             return new Stats(steps.get(), 10, "", Optional.of("look here"));
         }
     }

@@ -87,7 +87,7 @@ class WorkerActorTest {
             }
 
             @Override
-            public Stats tally() {
+            public Stats stats() {
                 return new Stats(0, 0, "", Optional.empty());
             }
         };

@@ -240,7 +240,7 @@ public final class NodesCheck implements Check {
                 ? "Its copies are being recreated on other nodes"
                 : "Its copies will be recreated on other nodes after flare.repair.drain-after, or "
                         + "immediately with 'flare node drain " + node.id() + "'";
-        return copies + "; " + NodeView.replacingFailedDisk(node.id()) + ". A replacement disk joins as a new node";
+        return copies + "; " + NodeView.failedDiskInstructions(node.id()) + ". A replacement disk joins as a new node";
     }
 
     private static boolean refuses(@Nullable Throwable failure) {

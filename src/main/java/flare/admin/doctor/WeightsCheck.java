@@ -48,7 +48,7 @@ public final class WeightsCheck implements Check {
     private List<Finding> findings(int wantedCopies) {
         List<NodeView> known = nodes.get().stream()
                 .filter(view -> view.node().state() == NodeState.ACTIVE
-                        && view.room().totalBytes() > 0
+                        && view.space().totalBytes() > 0
                         && view.node().weight() > 0)
                 .toList();
         Map<String, Long> onVolume = known.stream()
@@ -59,7 +59,7 @@ public final class WeightsCheck implements Check {
         List<Load> loads = known.stream()
                 .map(view -> new Load(
                         view,
-                        (double) view.room().totalBytes() / onVolume.getOrDefault(volume(view), 1L),
+                        (double) view.space().totalBytes() / onVolume.getOrDefault(volume(view), 1L),
                         holdAll ? 1 : view.node().weight()))
                 .toList();
         double average = roomForAShare(loads);
@@ -82,9 +82,9 @@ public final class WeightsCheck implements Check {
     }
 
     private static String volume(NodeView view) {
-        return view.room().volume().isEmpty()
+        return view.space().volume().isEmpty()
                 ? "of node " + view.node().id()
-                : view.room().volume();
+                : view.space().volume();
     }
 
     private static Finding tooSmall(Load load, double fair, boolean holdsAll) {

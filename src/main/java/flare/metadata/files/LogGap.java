@@ -19,7 +19,7 @@ public final class LogGap {
     private static final Logger LOG = LoggerFactory.getLogger(LogGap.class);
 
     /** The remedy for a peer that has lost acknowledged entries. */
-    public static final String WAY_OUT = "replace it with a new peer id or, if it is the only peer, import a backup";
+    public static final String REMEDY = "replace it with a new peer id or, if it is the only peer, import a backup";
 
     private LogGap() {}
 
@@ -46,10 +46,10 @@ public final class LogGap {
             // A peer applies only synced entries, so it has acknowledged entries that are now missing.
             throw new IOException("The metadata state reaches entry " + applied + ", but the Raft log ends at entry "
                     + last + ": log files are missing from " + current
-                    + ". Restore them. Otherwise this peer must not vote: " + WAY_OUT);
+                    + ". Restore them. Otherwise this peer must not vote: " + REMEDY);
         }
         Snapshots.Snapshot latest = snapshots.latest();
-        List<CheckedSegment> kept = deletePassed(segments, index(latest));
+        List<CheckedSegment> kept = deleteBeforeGap(segments, index(latest));
         for (CheckedSegment segment : kept) {
             segment.clearTorn();
         }
@@ -76,7 +76,7 @@ public final class LogGap {
      * Deletes the segments before a gap or an overlap that the snapshot covers, because Ratis would refuse to start.
      * Ratis leaves such segments behind when it cannot purge a misnamed one. Throws if the gap is not covered.
      */
-    private static List<CheckedSegment> deletePassed(List<CheckedSegment> segments, long snapshotIndex)
+    private static List<CheckedSegment> deleteBeforeGap(List<CheckedSegment> segments, long snapshotIndex)
             throws IOException {
         int passed = 0;
         for (int i = 1; i < segments.size(); i++) {
@@ -109,7 +109,7 @@ public final class LogGap {
                 : file + " and " + nextFile + " both contain entry " + next.first();
         return new IOException(
                 what + ", and no intact snapshot reaches that far. Restore the original log files. Otherwise this "
-                        + "peer must not vote: " + WAY_OUT);
+                        + "peer must not vote: " + REMEDY);
     }
 
     /**

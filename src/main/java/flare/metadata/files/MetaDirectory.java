@@ -27,7 +27,7 @@ public final class MetaDirectory implements AutoCloseable {
     public record Identity(String peer, UUID group) {}
 
     /** Instructions for joining. A founder's name cannot be reused, and the founders may all be gone. */
-    public static final String JOINING =
+    public static final String JOIN_SETTINGS =
             "with flare.raft.join = true, a new flare.raft.peer, and running peers in flare.raft.peers";
 
     public static final String IDENTITY = "identity";
@@ -78,7 +78,7 @@ public final class MetaDirectory implements AutoCloseable {
         return root.resolve("import");
     }
 
-    private void refuseHalfImport() throws IOException {
+    private void rejectUnfinishedImport() throws IOException {
         if (Files.exists(importing())) {
             throw new IOException("The metadata directory " + root
                     + " contains an unfinished import. Remove the directory and run 'flare metadata import' again.");
@@ -91,7 +91,7 @@ public final class MetaDirectory implements AutoCloseable {
     }
 
     /** Deletes the Raft groups that a failed import left behind. */
-    public void forgetGroups() throws IOException {
+    public void deleteGroups() throws IOException {
         try (Stream<Path> groups = Files.list(raft())) {
             for (Path group : groups.toList()) {
                 DurableFiles.deleteTree(group);
@@ -101,7 +101,7 @@ public final class MetaDirectory implements AutoCloseable {
 
     /** Throws {@link IOException} if the directory has ever been used. */
     public void requireUnused() throws IOException {
-        refuseHalfImport();
+        rejectUnfinishedImport();
         try (Stream<Path> groups = Files.list(raft());
                 Stream<Path> states = Files.list(state())) {
             boolean used = Files.exists(identityFile())
@@ -140,7 +140,7 @@ public final class MetaDirectory implements AutoCloseable {
      * @throws IOException if the directory belongs to another peer, or has lost its votes and log
      */
     public Optional<Identity> identity(String name) throws IOException {
-        refuseHalfImport();
+        rejectUnfinishedImport();
         Optional<Identity> found = readIdentity();
         if (found.isPresent()) {
             check(found.get(), name);
@@ -187,7 +187,7 @@ public final class MetaDirectory implements AutoCloseable {
     }
 
     /** Writes the identity file, unless it already exists. */
-    public void initialised(Identity identity) throws IOException {
+    public void writeIdentity(Identity identity) throws IOException {
         if (!Files.exists(identityFile())) {
             DurableFiles.sync(raft());
             DurableFiles.sync(root);
@@ -199,13 +199,14 @@ public final class MetaDirectory implements AutoCloseable {
     }
 
     /** Returns the instructions for rejoining after the peer was removed. */
-    public static String joinAnew() {
-        return "Start it " + JOINING + ". It joins under a new id; then run 'flare raft add NEW' to make it a voter";
+    public static String rejoinInstructions() {
+        return "Start it " + JOIN_SETTINGS
+                + ". It joins under a new id; then run 'flare raft add NEW' to make it a voter";
     }
 
     /** Returns the instructions for replacing a peer whose metadata is lost. */
-    public static String comeBack(String peer) {
-        return "Start it " + JOINING + ". It joins under a new id; then run 'flare raft add NEW --replace " + peer
+    public static String replaceInstructions(String peer) {
+        return "Start it " + JOIN_SETTINGS + ". It joins under a new id; then run 'flare raft add NEW --replace " + peer
                 + "' to replace the old voter";
     }
 
@@ -224,7 +225,7 @@ public final class MetaDirectory implements AutoCloseable {
                     + " is empty. Its votes and its log are lost, and starting it could lose committed data. "
                     + "Restore the directory. If it is gone, move " + root
                     + " away. A single server then needs a backup ('flare metadata import'), and a peer of a "
-                    + "cluster must join again. " + comeBack(identity.peer()));
+                    + "cluster must join again. " + replaceInstructions(identity.peer()));
         }
     }
 

@@ -92,7 +92,7 @@ public final class RatisProperties {
         // Both options acknowledge entries that are not on disk, the asynchronous one even after a failed sync.
         Log.setUnsafeFlushEnabled(properties, false);
         Log.setAsyncFlushEnabled(properties, false);
-        Log.setForceSyncNum(properties, TornTail.SYNCED_AT_ONCE);
+        Log.setForceSyncNum(properties, TornTail.MAX_ENTRIES_PER_SYNC);
         // With this option, a follower rejects all appends after one failure until it is restarted.
         Log.setAppendEntriesComposeEnabled(properties, false);
         Log.StateMachineData.setSync(properties, true);

@@ -70,7 +70,7 @@ public final class Snapshots implements StateMachineStorage {
     private volatile @Nullable Snapshot latest;
     private volatile @Nullable SnapshotInfo latestInfo;
     /** Transfer directories that existed at the last installation. */
-    private List<Path> ended = List.of();
+    private List<Path> staleTransfers = List.of();
 
     private String rereadUpTo = "";
 
@@ -160,14 +160,14 @@ public final class Snapshots implements StateMachineStorage {
      * restored, because the installation would delete its files.
      */
     public void syncIncoming() throws IOException {
-        refuseWhileRestoring();
-        for (Path transfer : ended) {
+        rejectIfRestoring();
+        for (Path transfer : staleTransfers) {
             DurableFiles.deleteTree(transfer);
         }
         Path transfers = Objects.requireNonNull(incoming);
         DurableFiles.syncTree(transfers);
-        refuseWhileRestoring();
-        ended = children(transfers, "");
+        rejectIfRestoring();
+        staleTransfers = children(transfers, "");
     }
 
     /** Sets whether the latest snapshot is being restored. */
@@ -176,7 +176,7 @@ public final class Snapshots implements StateMachineStorage {
     }
 
     /** Deletes the received files when rejecting, because the leader sends them again to a new directory. */
-    private void refuseWhileRestoring() throws IOException {
+    private void rejectIfRestoring() throws IOException {
         if (restoring) {
             for (Path transfer : children(Objects.requireNonNull(incoming), "")) {
                 DurableFiles.deleteTree(transfer);

@@ -34,7 +34,7 @@ final class TornTail {
 
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     /** Maximum number of entries written between two syncs. */
-    static final int SYNCED_AT_ONCE = 128;
+    static final int MAX_ENTRIES_PER_SYNC = 128;
 
     private static final int SECTOR = 512;
     private static final int MAX_LENGTH_BYTES = 5;
@@ -43,7 +43,7 @@ final class TornTail {
 
     private static final int INDEX = 0x10;
     /** A larger torn entry could match a bit flip by chance, so it is tested only if valid entries follow it. */
-    private static final int MAX_BYTES_TO_MEND = 64 << 10;
+    private static final int MAX_BIT_FLIP_TEST_BYTES = 64 << 10;
     /** The CRC-32C polynomial in reversed bit order. */
     private static final int POLYNOMIAL = 0x82f63b78;
 
@@ -78,7 +78,7 @@ final class TornTail {
         boolean begun = limit >= HEADER.length && bytes.slice(0, HEADER.length).equals(ByteBuffer.wrap(HEADER));
         int at = begun ? HEADER.length : 0;
         long index = segment.first();
-        while (isWhole(at)) {
+        while (isValid(at)) {
             at = Math.toIntExact(end(at));
             index++;
         }
@@ -92,22 +92,22 @@ final class TornTail {
         if (index <= reached) {
             throw damaged(at, index, "although entry " + reached + " was already applied");
         }
-        boolean synced = closed || wholeEntry(at, index + SYNCED_AT_ONCE) < limit;
-        int next = wholeEntry(at, index);
-        if (synced || !begun || isNearlyWhole(at, next) || !lacksSector(at, next)) {
+        boolean synced = closed || nextValidEntry(at, index + MAX_ENTRIES_PER_SYNC) < limit;
+        int next = nextValidEntry(at, index);
+        if (synced || !begun || isNearlyValid(at, next) || !lacksSector(at, next)) {
             throw damaged(at, index, "and a crash cannot explain the damage");
         }
         return new CheckedSegment(segment, index - 1, at, contentEnd());
     }
 
-    private IOException damaged(int at, long index, String why) {
+    private IOException damaged(int at, long index, String detail) {
         return new IOException("Raft log entry " + index + " at byte " + at + " of " + segment.file()
-                + " does not match its checksum, " + why
+                + " does not match its checksum, " + detail
                 + ". The file was left unchanged. Replace it with an intact copy. Otherwise this peer must not vote: "
-                + LogGap.WAY_OUT);
+                + LogGap.REMEDY);
     }
 
-    private boolean isWhole(int at) {
+    private boolean isValid(int at) {
         long end = end(at);
         return end <= limit && difference(at, (int) end) == 0;
     }
@@ -115,7 +115,7 @@ final class TornTail {
     /** Returns the offset after the entry's checksum, or an offset past the file if its length is invalid. */
     private long end(int at) {
         bytes.position(at);
-        long length = number();
+        long length = readVarint();
         return length < 0 || length > limit ? Long.MAX_VALUE : bytes.position() + length + Integer.BYTES;
     }
 
@@ -128,10 +128,10 @@ final class TornTail {
     }
 
     /** Returns the offset of the next valid entry with at least this index, or the limit if there is none. */
-    private int wholeEntry(int from, long index) {
+    private int nextValidEntry(int from, long index) {
         for (int at = from; at < limit; at++) {
             long ahead = index(at) - index;
-            if (ahead >= 0 && ahead < limit && isWhole(at)) {
+            if (ahead >= 0 && ahead < limit && isValid(at)) {
                 return at;
             }
         }
@@ -141,15 +141,15 @@ final class TornTail {
     /** Returns the index that an entry at this offset would have, or -1. Cheaper than a checksum at each offset. */
     private long index(int at) {
         bytes.position(at);
-        if (number() <= 0 || number() != TERM || number() <= 0) {
+        if (readVarint() <= 0 || readVarint() != TERM || readVarint() <= 0) {
             return -1;
         }
         // Protocol Buffers omit the field for index 0.
-        return number() == INDEX ? number() : 0;
+        return readVarint() == INDEX ? readVarint() : 0;
     }
 
     /** Reads a varint and advances the position. Returns -1 if the varint does not end. */
-    private long number() {
+    private long readVarint() {
         long number = 0;
         for (int shift = 0; shift < Long.SIZE && bytes.hasRemaining(); shift += 7) {
             byte seven = bytes.get();
@@ -161,20 +161,20 @@ final class TornTail {
         return -1;
     }
 
-    private boolean isNearlyWhole(int at, int next) {
+    private boolean isNearlyValid(int at, int next) {
         long end = end(at);
-        boolean telling = end <= limit && (end - at <= MAX_BYTES_TO_MEND || isWhole((int) end));
-        return isWholeWithAnotherLength(at, next) || (telling && isOneBit(difference(at, (int) end), end - at));
+        boolean conclusive = end <= limit && (end - at <= MAX_BIT_FLIP_TEST_BYTES || isValid((int) end));
+        return isValidWithAnotherLength(at, next) || (conclusive && isOneBit(difference(at, (int) end), end - at));
     }
 
     /** Returns true if the entry is valid when it is assumed to end at the next entry or at the end of the data. */
-    private boolean isWholeWithAnotherLength(int at, int next) {
+    private boolean isValidWithAnotherLength(int at, int next) {
         int first = next < limit ? next : contentEnd();
         // The checksum may end with zero bytes.
         int last = next < limit ? next : Math.min(limit, first + Integer.BYTES - 1);
         for (int end = first; end <= last; end++) {
             for (int lengthBytes = 1; lengthBytes <= MAX_LENGTH_BYTES; lengthBytes++) {
-                if (isWholeWithLengthOf(lengthBytes, at, end)) {
+                if (isValidWithLengthOf(lengthBytes, at, end)) {
                     return true;
                 }
             }
@@ -182,7 +182,7 @@ final class TornTail {
         return false;
     }
 
-    private boolean isWholeWithLengthOf(int lengthBytes, int at, int end) {
+    private boolean isValidWithLengthOf(int lengthBytes, int at, int end) {
         int from = at + lengthBytes;
         int checksumAt = end - Integer.BYTES;
         if (from >= checksumAt) {

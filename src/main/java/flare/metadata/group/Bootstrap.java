@@ -27,17 +27,17 @@ final class Bootstrap {
 
     private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
     private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final Duration TELL_PERIOD = Duration.ofSeconds(10);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** A founder's stage (empty if it is unreachable or in another group), and the reason to log while waiting. */
-    private record Answer(Optional<Stage> stage, String problem) {}
+    private record Response(Optional<Stage> stage, String problem) {}
 
     private final MetaDirectory directory;
     private final Identity own;
     private final List<Member> others;
     private final PeerRpc rpc;
-    private Map<Member, Answer> told = Map.of();
-    private long tellAgainAtNanos = System.nanoTime();
+    private Map<Member, Response> lastLogged = Map.of();
+    private long nextLogNanos = System.nanoTime();
 
     private Bootstrap(MetaDirectory directory, Identity own, List<Member> others, PeerRpc rpc) {
         this.directory = directory;
@@ -67,22 +67,22 @@ final class Bootstrap {
         Stage stage = directory.founding(own) ? Stage.MARKED : Stage.FRESH;
         try (BootstrapPort port = BootstrapPort.open(address, own.group(), own.peer(), stage, transport)) {
             while (true) {
-                Map<Member, Answer> answers = new LinkedHashMap<>();
-                others.forEach(other -> answers.put(other, ask(other)));
+                Map<Member, Response> responses = new LinkedHashMap<>();
+                others.forEach(other -> responses.put(other, query(other)));
                 Step step = BootstrapRule.next(
-                        stage, answers.values().stream().map(Answer::stage).toList());
+                        stage, responses.values().stream().map(Response::stage).toList());
                 switch (step) {
-                    case REFUSE -> throw forgotten(answers);
-                    case TAKE -> {
+                    case REJECT -> throw lostLogError(responses);
+                    case CREATE -> {
                         return;
                     }
                     case MARK -> {
                         directory.markFounding(own);
                         stage = Stage.MARKED;
-                        port.show(stage);
+                        port.advertise(stage);
                     }
                     case WAIT -> {
-                        tell(answers);
+                        logWaiting(responses);
                         pause();
                     }
                 }
@@ -90,41 +90,41 @@ final class Bootstrap {
         }
     }
 
-    private Answer ask(Member other) {
+    private Response query(Member other) {
         List<RaftGroupId> groups;
         try {
             groups = rpc.groups(peer(other));
         } catch (IOException | RuntimeException e) {
             LOG.debug("{} does not respond yet", other, e);
-            return new Answer(Optional.empty(), "does not respond");
+            return new Response(Optional.empty(), "does not respond");
         }
         for (Stage stage : Stage.values()) {
-            if (groups.contains(BootstrapPort.shown(own.group(), other.id(), stage))) {
-                return new Answer(Optional.of(stage), "has not reached all other peers yet");
+            if (groups.contains(BootstrapPort.advertisedId(own.group(), other.id(), stage))) {
+                return new Response(Optional.of(stage), "has not reached all other peers yet");
             }
         }
-        return new Answer(
+        return new Response(
                 Optional.empty(),
                 "has different flare.raft.peers than " + own.peer()
                         + " (use the same list everywhere, or join an existing group with flare.raft.join = true and "
                         + "a new flare.raft.peer)");
     }
 
-    private void tell(Map<Member, Answer> answers) {
+    private void logWaiting(Map<Member, Response> responses) {
         long now = System.nanoTime();
-        if (now - tellAgainAtNanos < 0 && answers.equals(told)) {
+        if (now - nextLogNanos < 0 && responses.equals(lastLogged)) {
             return;
         }
         // Don't log the first round, because peers that start together come up one after another.
-        boolean first = told.isEmpty();
-        told = Map.copyOf(answers);
-        tellAgainAtNanos = now + TELL_PERIOD.toNanos();
+        boolean first = lastLogged.isEmpty();
+        lastLogged = Map.copyOf(responses);
+        nextLogNanos = now + LOG_INTERVAL.toNanos();
         if (!first) {
             LOG.info(
                     "Peer {} is waiting to bootstrap the Raft group, which requires all of flare.raft.peers"
                             + " to be running: {}",
                     own.peer(),
-                    answers.entrySet().stream()
+                    responses.entrySet().stream()
                             .filter(entry -> entry.getValue().stage().isEmpty()
                                     || entry.getValue().stage().get() == Stage.FRESH)
                             .map(entry ->
@@ -133,8 +133,8 @@ final class Bootstrap {
         }
     }
 
-    private IOException forgotten(Map<Member, Answer> answers) {
-        Member other = answers.entrySet().stream()
+    private IOException lostLogError(Map<Member, Response> responses) {
+        Member other = responses.entrySet().stream()
                 .filter(entry -> entry.getValue().stage().equals(Optional.of(Stage.HAS)))
                 .map(Map.Entry::getKey)
                 .findFirst()
@@ -143,7 +143,7 @@ final class Bootstrap {
         return new IOException("Peer " + own.peer()
                 + (removed ? " was removed from the Raft group" : " has lost its Raft log") + ", according to "
                 + other.id() + " at " + other.address() + ". It must not vote with an empty directory. "
-                + (removed ? MetaDirectory.joinAnew() : MetaDirectory.comeBack(own.peer())));
+                + (removed ? MetaDirectory.rejoinInstructions() : MetaDirectory.replaceInstructions(own.peer())));
     }
 
     private boolean wasRemoved(Member other) {

@@ -38,7 +38,7 @@ final class BootstrapPort implements Closeable {
         this.stage = stage;
         this.server = transport
                 .secured(NettyServerBuilder.forAddress(address))
-                .addService(new Answers())
+                .addService(new GroupListService())
                 .build();
     }
 
@@ -51,14 +51,14 @@ final class BootstrapPort implements Closeable {
     }
 
     /** Returns the group id that encodes a founder's stage. A founder that has the group reports the real id. */
-    static RaftGroupId shown(UUID group, String peer, Stage stage) {
+    static RaftGroupId advertisedId(UUID group, String peer, Stage stage) {
         String text = "flare founding\n" + stage + "\n" + group + "\n" + peer;
         return RaftGroupId.valueOf(
                 stage == Stage.HAS ? group : UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Advertises a stage, which must already be durable. */
-    void show(Stage now) {
+    void advertise(Stage now) {
         stage = now;
     }
 
@@ -75,13 +75,13 @@ final class BootstrapPort implements Closeable {
         }
     }
 
-    private final class Answers extends AdminProtocolServiceImplBase {
+    private final class GroupListService extends AdminProtocolServiceImplBase {
         @Override
-        public void groupList(GroupListRequestProto request, StreamObserver<GroupListReplyProto> answer) {
+        public void groupList(GroupListRequestProto request, StreamObserver<GroupListReplyProto> response) {
             GroupListReply reply = new GroupListReply(
-                    ClientProtoUtils.toGroupListRequest(request), List.of(shown(group, peer, stage)));
-            answer.onNext(ClientProtoUtils.toGroupListReplyProto(reply));
-            answer.onCompleted();
+                    ClientProtoUtils.toGroupListRequest(request), List.of(advertisedId(group, peer, stage)));
+            response.onNext(ClientProtoUtils.toGroupListReplyProto(reply));
+            response.onCompleted();
         }
     }
 }

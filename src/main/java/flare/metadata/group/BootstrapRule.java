@@ -23,8 +23,8 @@ final class BootstrapRule {
     enum Step {
         WAIT,
         MARK,
-        TAKE,
-        REFUSE
+        CREATE,
+        REJECT
     }
 
     private BootstrapRule() {}
@@ -36,7 +36,7 @@ final class BootstrapRule {
     static Step next(Stage own, Collection<Optional<Stage>> others) {
         boolean taken = others.contains(Optional.of(Stage.HAS));
         if (own == Stage.FRESH && taken) {
-            return Step.REFUSE;
+            return Step.REJECT;
         }
         if (others.contains(Optional.<Stage>empty())) {
             return Step.WAIT;
@@ -44,6 +44,6 @@ final class BootstrapRule {
         if (own == Stage.FRESH) {
             return Step.MARK;
         }
-        return others.contains(Optional.of(Stage.FRESH)) ? Step.WAIT : Step.TAKE;
+        return others.contains(Optional.of(Stage.FRESH)) ? Step.WAIT : Step.CREATE;
     }
 }

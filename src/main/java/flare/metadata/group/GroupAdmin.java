@@ -41,20 +41,20 @@ import org.slf4j.LoggerFactory;
 public final class GroupAdmin implements RaftPeers, Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupAdmin.class);
-    private static final Duration ASK_LIMIT = Duration.ofSeconds(2);
-    private static final Duration TRANSFER_LIMIT = Duration.ofSeconds(10);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
     /** Bounds the wait for a partitioned leader. A listener that needs longer keeps catching up afterwards. */
-    private static final Duration CHANGE_LIMIT = Duration.ofSeconds(20);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
 
     /** Timeout for a leader change or a membership change in progress to finish. */
-    private static final Duration STEP_LIMIT = Duration.ofSeconds(30);
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final RaftGroupId group;
     private final Supplier<RaftConfiguration> local;
-    private final PeerRpc questions;
-    private final PeerRpc orders;
+    private final PeerRpc statusRpc;
+    private final PeerRpc changeRpc;
     private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
         Thread thread = new Thread(work, "raft-members");
         thread.setDaemon(true);
@@ -63,15 +63,15 @@ public final class GroupAdmin implements RaftPeers, Closeable {
 
     /** @param local supplies the configuration in this peer's log */
     public GroupAdmin(RaftGroupId group, Supplier<RaftConfiguration> local, RaftTransport transport) {
-        this.questions = new PeerRpc(ASK_LIMIT, transport);
-        this.orders = new PeerRpc(CHANGE_LIMIT, transport);
+        this.statusRpc = new PeerRpc(QUERY_TIMEOUT, transport);
+        this.changeRpc = new PeerRpc(CHANGE_TIMEOUT, transport);
         this.group = group;
         this.local = local;
     }
 
     @Override
     public CompletionStage<List<RaftPeerView>> list() {
-        return CompletableFuture.supplyAsync(() -> look().views(), threads);
+        return CompletableFuture.supplyAsync(() -> fetchView().views(), threads);
     }
 
     @Override
@@ -80,10 +80,10 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     }
 
     /** Transfers leadership to another voter if the given peer is the leader. */
-    CompletionStage<Void> leadElsewhere(RaftPeerId peer) {
+    CompletionStage<Void> transferAwayFrom(RaftPeerId peer) {
         return CompletableFuture.runAsync(
                 () -> {
-                    GroupView view = look();
+                    GroupView view = fetchView();
                     if (view.leader()
                             .filter(leader -> leader.getId().equals(peer))
                             .isPresent()) {
@@ -94,15 +94,15 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     }
 
     /** Sets the address that the local peer is bound to, which may differ from the one in the log. */
-    public void reachAt(RaftPeer own) {
-        questions.reachAt(own);
-        orders.reachAt(own);
+    public void setAddress(RaftPeer own) {
+        statusRpc.setAddress(own);
+        changeRpc.setAddress(own);
     }
 
-    GroupView look() {
+    GroupView fetchView() {
         RaftConfiguration conf = local.get();
-        return GroupView.look(
-                questions,
+        return GroupView.fetch(
+                statusRpc,
                 group,
                 conf.getAllPeers(RaftPeerRole.FOLLOWER),
                 conf.getAllPeers(RaftPeerRole.LISTENER),
@@ -114,7 +114,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
      * another change is in progress.
      */
     boolean joinAsListener(RaftPeer own) throws IOException {
-        GroupView view = look();
+        GroupView view = fetchView();
         List<RaftPeer> listeners = new ArrayList<>(view.listeners());
         if (!view.contains(own.getId().toString())) {
             listeners.add(own);
@@ -122,7 +122,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         try {
             // Send the request even if the leader already lists this peer, because that entry may be uncommitted and
             // the next leader may undo it. A no-op change is rejected until the commit and succeeds right after it.
-            set(view, view.voters(), listeners);
+            setMembers(view, view.voters(), listeners);
             return true;
         } catch (IOException e) {
             if (!isBusy(e)) {
@@ -145,14 +145,14 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         if (!alone || recorded.getAddress().equals(own.getAddress())) {
             return true;
         }
-        GroupView view = look();
+        GroupView view = fetchView();
         if (view.leader().isPresent()
                 && view.voterIds().equals(List.of(own.getId().toString()))) {
             // Toggle the priority, because Ratis ignores a change in which all ids and priorities stay the same.
             RaftPeer moved = RaftPeer.newBuilder(own)
                     .setPriority(recorded.getPriority() == 0 ? 1 : 0)
                     .build();
-            set(view, List.of(moved), view.listeners());
+            setMembers(view, List.of(moved), view.listeners());
             LOG.info(
                     "The address of Raft peer {} is now {} (was {})",
                     own.getId(),
@@ -172,7 +172,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
 
     /** Throws {@link IOException} if the membership has changed since the view was taken. */
     void leaveAsListener(GroupView view, RaftPeer own) throws IOException {
-        set(
+        setMembers(
                 view,
                 view.voters(),
                 view.listeners().stream()
@@ -186,7 +186,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
                     "Adding the Raft peers {}{}",
                     add.peers(),
                     add.replaced().map(old -> ", replacing " + old).orElse(""));
-            GroupView view = lookAtLeader();
+            GroupView view = fetchLeaderView();
             MembershipPlan plan = MembershipPlan.of(add, view.views());
             apply(plan, view);
             if (plan.goal().size() > 1) {
@@ -194,12 +194,12 @@ public final class GroupAdmin implements RaftPeers, Closeable {
             }
         } else if (change instanceof Remove remove) {
             LOG.info("Removing the Raft peers {}", remove.peers());
-            GroupView view = lookAtLeader();
+            GroupView view = fetchLeaderView();
             MembershipPlan plan = MembershipPlan.of(remove, view.views());
             apply(plan, view);
         } else if (change instanceof Transfer transfer) {
             LOG.info("Transferring Raft leadership to {}", transfer.to().orElse("another voter"));
-            transfer(lookAtLeader(), transfer);
+            transfer(fetchLeaderView(), transfer);
         }
     }
 
@@ -209,7 +209,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         try {
             transfer(view, to);
         } catch (IOException e) {
-            throw refused("Cannot transfer leadership to " + to.id(), e);
+            throw conflict("Cannot transfer leadership to " + to.id(), e);
         }
     }
 
@@ -219,7 +219,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
      */
     private void changeLeader() {
         try {
-            GroupView view = lookAtLeader();
+            GroupView view = fetchLeaderView();
             transfer(view, MembershipPlan.successor(new Transfer(Optional.empty()), view.views(), view.voterIds()));
         } catch (IOException | FlareException e) {
             LOG.warn(
@@ -233,16 +233,16 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         try {
             applySteps(plan, seen);
         } catch (FlareException e) {
-            throw new FlareException(e.fault(), e.getMessage() + ". " + reached(plan, seen), e);
+            throw new FlareException(e.fault(), e.getMessage() + ". " + describeProgress(plan, seen), e);
         }
     }
 
     /** Describes the state after a failed change, which may be partly applied and leave an even number of voters. */
-    private String reached(MembershipPlan plan, GroupView before) {
-        GroupView now = look();
+    private String describeProgress(MembershipPlan plan, GroupView before) {
+        GroupView now = fetchView();
         return now.leader().isEmpty()
                 ? "There is no leader now; once there is one, 'flare raft status' shows the voters"
-                : MembershipPlan.reached(before.voterIds(), now.voterIds(), plan.goal());
+                : MembershipPlan.describeProgress(before.voterIds(), now.voterIds(), plan.goal());
     }
 
     private void applySteps(MembershipPlan plan, GroupView seen) {
@@ -261,52 +261,52 @@ public final class GroupAdmin implements RaftPeers, Closeable {
 
     /** Applies one step. Retries across leader changes for as long as the membership is the one planned for. */
     private GroupView step(GroupView decidedFor, List<String> voters, List<String> listeners) {
-        long deadline = System.nanoTime() + STEP_LIMIT.toNanos();
+        long deadline = System.nanoTime() + STEP_TIMEOUT.toNanos();
         GroupView view = decidedFor;
         while (true) {
             try {
                 if (view.leader().isEmpty()) {
-                    view = lookAgain(deadline);
+                    view = pollForLeader(deadline);
                 }
                 if (!view.hasMembers(voters, listeners)) {
                     if (!view.hasMembers(decidedFor.voterIds(), decidedFor.listenerIds())) {
                         throw new FlareException(Fault.CONFLICT, "The membership was changed concurrently");
                     }
-                    view = awayFromLeaversLead(view, voters);
+                    view = transferIfLeaderLeaves(view, voters);
                     if (view.leader().isEmpty()) {
-                        view = lookAgain(deadline);
+                        view = pollForLeader(deadline);
                     }
-                    set(
+                    setMembers(
                             view,
                             voters.stream().map(view::peer).toList(),
                             listeners.stream().map(view::peer).toList());
                 }
-                return look();
+                return fetchView();
             } catch (IOException e) {
-                if (!passes(e) || System.nanoTime() > deadline) {
-                    throw refused("Cannot change the voters to " + voters, e);
+                if (!isRetryable(e) || System.nanoTime() > deadline) {
+                    throw conflict("Cannot change the voters to " + voters, e);
                 }
                 LOG.info("The Raft membership change has not succeeded yet, retrying: {}", e.toString());
-                view = lookAgain(deadline);
+                view = pollForLeader(deadline);
             }
         }
     }
 
     /** Throws {@link FlareException} if there is no leader for longer than a leadership transfer takes. */
-    private GroupView lookAtLeader() {
-        GroupView view = look();
+    private GroupView fetchLeaderView() {
+        GroupView view = fetchView();
         if (view.leader().isEmpty()) {
-            view = lookAgain(System.nanoTime() + TRANSFER_LIMIT.toNanos());
+            view = pollForLeader(System.nanoTime() + TRANSFER_TIMEOUT.toNanos());
         }
         view.requireLeader();
         return view;
     }
 
-    private GroupView lookAgain(long deadline) {
+    private GroupView pollForLeader(long deadline) {
         GroupView view;
         do {
             pauseUnchecked();
-            view = look();
+            view = fetchView();
         } while (view.leader().isEmpty() && System.nanoTime() < deadline);
         return view;
     }
@@ -320,7 +320,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         return false;
     }
 
-    private static boolean passes(IOException failure) {
+    private static boolean isRetryable(IOException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof NotLeaderException
                     || cause instanceof LeaderNotReadyException
@@ -334,36 +334,36 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     }
 
     /** Transfers leadership first if the leader is being removed, because it would fail its last requests. */
-    private GroupView awayFromLeaversLead(GroupView view, List<String> stay) throws IOException {
+    private GroupView transferIfLeaderLeaves(GroupView view, List<String> stay) throws IOException {
         RaftPeer leader = view.requireLeader();
         if (stay.contains(leader.getId().toString())) {
             return view;
         }
         transfer(view, MembershipPlan.successor(new Transfer(Optional.empty()), view.views(), stay));
-        return look();
+        return fetchView();
     }
 
     private void transfer(GroupView view, RaftPeerView to) throws IOException {
         RaftPeer leader = view.requireLeader();
         if (!leader.getId().toString().equals(to.id())) {
-            orders.transfer(leader, group, view.peer(to.id()).getId(), TRANSFER_LIMIT);
+            changeRpc.transfer(leader, group, view.peer(to.id()).getId(), TRANSFER_TIMEOUT);
             awaitLeader();
         }
     }
 
     /** Waits for the new leader, because the old one responds as soon as it has stepped down. */
     private void awaitLeader() throws IOException {
-        long deadline = System.nanoTime() + TRANSFER_LIMIT.toNanos();
-        while (look().leader().isEmpty()) {
+        long deadline = System.nanoTime() + TRANSFER_TIMEOUT.toNanos();
+        while (fetchView().leader().isEmpty()) {
             if (System.nanoTime() > deadline) {
-                throw new IOException("no leader was elected within " + TRANSFER_LIMIT.toSeconds() + " s");
+                throw new IOException("no leader was elected within " + TRANSFER_TIMEOUT.toSeconds() + " s");
             }
             pause();
         }
     }
 
-    private void set(GroupView view, List<RaftPeer> voters, List<RaftPeer> listeners) throws IOException {
-        orders.setConfiguration(
+    private void setMembers(GroupView view, List<RaftPeer> voters, List<RaftPeer> listeners) throws IOException {
+        changeRpc.setConfiguration(
                 view.requireLeader(),
                 group,
                 SetConfigurationRequest.Arguments.newBuilder()
@@ -392,7 +392,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
         }
     }
 
-    private static FlareException refused(String what, IOException cause) {
+    private static FlareException conflict(String what, IOException cause) {
         Throwable root = cause;
         while (root.getCause() != null) {
             root = root.getCause();
@@ -403,7 +403,7 @@ public final class GroupAdmin implements RaftPeers, Closeable {
     @Override
     public void close() throws IOException {
         threads.shutdownNow();
-        questions.close();
-        orders.close();
+        statusRpc.close();
+        changeRpc.close();
     }
 }

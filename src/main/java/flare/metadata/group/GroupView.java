@@ -43,15 +43,15 @@ record GroupView(
     private static final Logger LOG = LoggerFactory.getLogger(GroupView.class);
 
     /** Queries all members in parallel. */
-    static GroupView look(
+    static GroupView fetch(
             PeerRpc rpc,
             RaftGroupId group,
             Collection<RaftPeer> voters,
             Collection<RaftPeer> listeners,
             Executor executor) {
         Map<RaftPeer, GroupInfoReply> infos = new LinkedHashMap<>();
-        ask(rpc, group, voters, infos, executor);
-        ask(rpc, group, listeners, infos, executor);
+        query(rpc, group, voters, infos, executor);
+        query(rpc, group, listeners, infos, executor);
         Optional<Map.Entry<RaftPeer, GroupInfoReply>> leader = leader(infos);
         if (leader.isEmpty()) {
             // A joining process knows only its configured peers, so also ask the peers that those know.
@@ -60,7 +60,7 @@ record GroupView(
                     .flatMap(conf -> peers(conf.getPeersList(), conf.getOldPeersList()).stream())
                     .filter(peer -> !voters.contains(peer))
                     .toList();
-            ask(rpc, group, others, infos, executor);
+            query(rpc, group, others, infos, executor);
             leader = leader(infos);
         }
         Optional<RaftConfigurationProto> known =
@@ -70,8 +70,8 @@ record GroupView(
         }
         List<RaftPeer> votersNow = peers(known.get().getPeersList(), known.get().getOldPeersList());
         List<RaftPeer> listenersNow = peers(known.get().getListenersList(), List.of());
-        ask(rpc, group, votersNow, infos, executor);
-        ask(rpc, group, listenersNow, infos, executor);
+        query(rpc, group, votersNow, infos, executor);
+        query(rpc, group, listenersNow, infos, executor);
         return new GroupView(votersNow, listenersNow, infos, leader.map(Map.Entry::getKey));
     }
 
@@ -86,24 +86,25 @@ record GroupView(
         return info.getRoleInfoProto().getLeaderInfo().getTerm();
     }
 
-    private static void ask(
+    private static void query(
             PeerRpc rpc,
             RaftGroupId group,
             Collection<RaftPeer> peers,
             Map<RaftPeer, GroupInfoReply> infos,
             Executor executor) {
-        Map<RaftPeer, CompletableFuture<Optional<GroupInfoReply>>> asked = peers.stream()
+        Map<RaftPeer, CompletableFuture<Optional<GroupInfoReply>>> requested = peers.stream()
                 .filter(peer -> !infos.containsKey(peer))
                 .distinct()
                 .collect(Collectors.toMap(
                         Function.identity(),
                         peer -> CompletableFuture.supplyAsync(() -> info(rpc, group, peer), executor)));
-        asked.forEach((peer, answer) -> answer.join().ifPresent(info -> infos.put(answering(peer, info), info)));
+        requested.forEach((peer, response) ->
+                response.join().ifPresent(info -> infos.put(responder(peer, info), info)));
     }
 
     /** Uses the responder's own id, because the address may be reused and settings may omit the id's suffix. */
-    private static RaftPeer answering(RaftPeer asked, GroupInfoReply info) {
-        return RaftPeer.newBuilder(asked)
+    private static RaftPeer responder(RaftPeer requested, GroupInfoReply info) {
+        return RaftPeer.newBuilder(requested)
                 .setId(info.getRoleInfoProto().getSelf().getId())
                 .build();
     }

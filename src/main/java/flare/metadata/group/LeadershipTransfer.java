@@ -14,7 +14,7 @@ public final class LeadershipTransfer {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
     /** Maximum time that shutdown waits for the transfer. */
-    private static final Duration LIMIT = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final GroupAdmin peers;
     private final RaftPeerId own;
@@ -28,8 +28,8 @@ public final class LeadershipTransfer {
 
     /** Completes when the transfer has succeeded or failed. */
     public CompletionStage<Void> begin() {
-        return peers.leadElsewhere(own).exceptionally(refused -> {
-            LOG.warn("Cannot transfer Raft leadership to another peer: {}", FlareException.rootMessage(refused));
+        return peers.transferAwayFrom(own).exceptionally(failure -> {
+            LOG.warn("Cannot transfer Raft leadership to another peer: {}", FlareException.rootMessage(failure));
             return null;
         });
     }
@@ -39,7 +39,7 @@ public final class LeadershipTransfer {
         try {
             if (leads.getAsBoolean()) {
                 begin().toCompletableFuture()
-                        .completeOnTimeout(null, LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                        .completeOnTimeout(null, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                         .join();
             }
         } catch (FlareException e) {

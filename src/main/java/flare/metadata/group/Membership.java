@@ -23,16 +23,16 @@ import org.slf4j.LoggerFactory;
  * directory's identity does. At the first start the configured peers bootstrap a group together, or a joining process
  * finds their group and adds a random suffix to its id, so that a removed or wiped peer's id is never reused.
  *
- * @param first the initial members; ignored once Ratis has stored a configuration
+ * @param initialPeers the initial members; ignored once Ratis has stored a configuration
  * @param joins true if this peer still has to be added to the group as a listener
  */
-public record Membership(Identity identity, Member own, List<RaftPeer> first, boolean joins) {
+public record Membership(Identity identity, Member own, List<RaftPeer> initialPeers, boolean joins) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
-    private static final Duration ASK_LIMIT = Duration.ofSeconds(2);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
 
     public Membership {
-        first = List.copyOf(first);
+        initialPeers = List.copyOf(initialPeers);
     }
 
     /**
@@ -45,10 +45,10 @@ public record Membership(Identity identity, Member own, List<RaftPeer> first, bo
             throws IOException {
         Optional<Identity> known = directory.identity(members.own().id());
         if (known.isPresent()) {
-            Member own = members.own().named(known.get().peer());
+            Member own = members.own().withId(known.get().peer());
             return new Membership(known.get(), own, peers(members, own), directory.joining());
         }
-        try (PeerRpc rpc = new PeerRpc(ASK_LIMIT, transport)) {
+        try (PeerRpc rpc = new PeerRpc(QUERY_TIMEOUT, transport)) {
             if (members.joins()) {
                 return join(directory, members, rpc, limit);
             }
@@ -96,7 +96,7 @@ public record Membership(Identity identity, Member own, List<RaftPeer> first, bo
                 GroupInfoReply info = rpc.info(peer, group);
                 Optional<RaftConfigurationProto> conf = info.getConf();
                 if (conf.isPresent() && conf.get().getPeersCount() > 0) {
-                    Member own = members.own().named(members.own().id() + "-" + randomEnd());
+                    Member own = members.own().withId(members.own().id() + "-" + randomSuffix());
                     List<RaftPeer> first = new ArrayList<>();
                     // A sole voter that has just moved may not have recorded its new address yet.
                     conf.get()
@@ -122,7 +122,7 @@ public record Membership(Identity identity, Member own, List<RaftPeer> first, bo
         return Optional.empty();
     }
 
-    private static String randomEnd() {
+    private static String randomSuffix() {
         return String.format("%08x", new SecureRandom().nextInt());
     }
 

@@ -62,8 +62,8 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
                 steps.add(List.copyOf(voters));
             }
         }
-        refuseEven(voters, add.even(), "Add two voters at once, or replace an existing one (--replace)");
-        steps.forEach(step -> refuseWithoutMajority(step, members));
+        rejectEven(voters, add.even(), "Add two voters at once, or replace an existing one (--replace)");
+        steps.forEach(step -> requireMajority(step, members));
         List<String> listeners = new ArrayList<>(ids(members, false));
         listeners.removeAll(voters);
         return new MembershipPlan(steps, listeners);
@@ -80,8 +80,8 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
             throw conflict("Cannot remove all voters, because the metadata would be lost");
         }
         if (voters.size() < ids(members, true).size()) {
-            refuseEven(voters, remove.even(), "Remove two voters at once, or replace this one (raft add --replace)");
-            refuseWithoutMajority(voters, members);
+            rejectEven(voters, remove.even(), "Remove two voters at once, or replace this one (raft add --replace)");
+            requireMajority(voters, members);
         }
         return new MembershipPlan(List.of(voters), listeners);
     }
@@ -105,7 +105,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
     }
 
     /** Describes the voters after a failed or interrupted change, and how to continue or undo it. */
-    static String reached(List<String> before, List<String> now, List<String> goal) {
+    static String describeProgress(List<String> before, List<String> now, List<String> goal) {
         List<String> missing = without(goal, now);
         List<String> added = without(now, before);
         List<String> leaving = without(now, goal);
@@ -141,25 +141,25 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
                 .toList();
     }
 
-    private static void refuseEven(List<String> voters, boolean meant, String better) {
-        if (voters.size() % 2 == 0 && !meant) {
+    private static void rejectEven(List<String> voters, boolean allowEven, String advice) {
+        if (voters.size() % 2 == 0 && !allowEven) {
             throw conflict("The change would leave " + voters.size() + " voters, which need a majority of "
                     + (voters.size() / 2 + 1) + " and tolerate no more failures than " + (voters.size() - 1) + ". "
-                    + better + ", or pass --even if this is temporary");
+                    + advice + ", or pass --even if this is temporary");
         }
     }
 
-    private static void refuseWithoutMajority(List<String> voters, List<RaftPeerView> members) {
+    private static void requireMajority(List<String> voters, List<RaftPeerView> members) {
         List<RaftPeerView> unfit = members.stream()
                 .filter(peer -> voters.contains(peer.id()) && !keepsUp(peer))
                 .toList();
         int needed = voters.size() / 2 + 1;
-        int answering = voters.size() - unfit.size();
-        if (answering < needed) {
+        int available = voters.size() - unfit.size();
+        if (available < needed) {
             throw conflict("The change would block all writes: " + voters.size() + " voters need a majority of "
                     + needed + " that respond and are at most "
                     + MAX_LAG
-                    + " entries behind, but there are only " + answering + ". "
+                    + " entries behind, but there are only " + available + ". "
                     + unfit.stream()
                             .map(peer -> peer.id() + " at " + peer.address()
                                     + (peer.isReachable()
@@ -203,7 +203,7 @@ record MembershipPlan(List<List<String>> steps, List<String> listeners) {
         return found.get(0);
     }
 
-    private static FlareException conflict(String sentence) {
-        return new FlareException(Fault.CONFLICT, sentence);
+    private static FlareException conflict(String message) {
+        return new FlareException(Fault.CONFLICT, message);
     }
 }

@@ -22,10 +22,10 @@ public final class MembershipWatch implements Closeable {
     /**
      * The local peer and its state.
      *
-     * @param hasPlace true if other peers can reach this peer at its address
+     * @param routable true if other peers can reach this peer at its address
      */
     public record Own(
-            RaftPeer peer, boolean hasPlace, BooleanSupplier isMember, BooleanSupplier hasLeader, LongSupplier term) {}
+            RaftPeer peer, boolean routable, BooleanSupplier isMember, BooleanSupplier hasLeader, LongSupplier term) {}
 
     /** Callbacks for changes in the local peer's membership. */
     public interface Events {
@@ -44,7 +44,7 @@ public final class MembershipWatch implements Closeable {
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final int SILENT_PERIODS = 10;
     /** Time to wait for a leader that can tell whether the stopped peer was removed. */
-    private static final Duration ENDED_LIMIT = Duration.ofSeconds(5);
+    private static final Duration REMOVAL_CHECK_TIMEOUT = Duration.ofSeconds(5);
 
     private final Own own;
     private final GroupAdmin group;
@@ -55,7 +55,7 @@ public final class MembershipWatch implements Closeable {
         return thread;
     });
     private boolean joining;
-    private boolean placed;
+    private boolean addressRecorded;
     private int silent;
 
     public MembershipWatch(Own own, GroupAdmin group, Events events, boolean joining) {
@@ -63,23 +63,23 @@ public final class MembershipWatch implements Closeable {
         this.group = group;
         this.events = events;
         this.joining = joining;
-        this.placed = !own.hasPlace;
+        this.addressRecorded = !own.routable;
     }
 
     public void start() {
-        var unused = timer.scheduleWithFixedDelay(this::look, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        var unused = timer.scheduleWithFixedDelay(this::check, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void look() {
+    private void check() {
         try {
             if (joining) {
                 join();
             }
-            placed = placed || group.moveIfAlone(own.peer);
+            addressRecorded = addressRecorded || group.moveIfAlone(own.peer);
             silent = own.hasLeader.getAsBoolean() ? 0 : silent + 1;
             if (silent >= SILENT_PERIODS) {
                 silent = 0;
-                askWhatBecame();
+                checkMembership();
             }
         } catch (IOException | RuntimeException e) {
             LOG.warn("Cannot check the Raft group's membership, retrying: {}", e.toString());
@@ -97,22 +97,22 @@ public final class MembershipWatch implements Closeable {
         }
     }
 
-    private void askWhatBecame() throws IOException {
-        Optional<GroupView> told = leadersView();
-        if (told.isEmpty()) {
+    private void checkMembership() throws IOException {
+        Optional<GroupView> view = leadersView();
+        if (view.isEmpty()) {
             return;
         }
         String id = own.peer.getId().toString();
-        if (!told.get().contains(id)) {
+        if (!view.get().contains(id)) {
             if (!joining) {
                 events.removed();
             }
-        } else if (told.get().listenerIds().contains(id) && !told.get().leaderSendsTo(id)) {
+        } else if (view.get().listenerIds().contains(id) && !view.get().leaderSendsTo(id)) {
             // Ratis drops all listeners added in a term if one of them is lost. A listener can safely leave and rejoin.
             LOG.warn("The Raft leader has stopped replicating to listener {}. Leaving and rejoining the group.", id);
             events.joining();
             joining = true;
-            group.leaveAsListener(told.get(), own.peer);
+            group.leaveAsListener(view.get(), own.peer);
         }
     }
 
@@ -136,11 +136,11 @@ public final class MembershipWatch implements Closeable {
 
     /** Asks the leader, because a removed voter stops at its next pre-vote and may not have seen its removal. */
     private boolean wasRemoved() throws IOException {
-        long deadline = System.nanoTime() + ENDED_LIMIT.toNanos();
+        long deadline = System.nanoTime() + REMOVAL_CHECK_TIMEOUT.toNanos();
         while (true) {
-            Optional<GroupView> told = leadersView();
-            if (told.isPresent()) {
-                return !told.get().contains(own.peer.getId().toString());
+            Optional<GroupView> view = leadersView();
+            if (view.isPresent()) {
+                return !view.get().contains(own.peer.getId().toString());
             }
             if (System.nanoTime() > deadline) {
                 return false;
@@ -151,7 +151,7 @@ public final class MembershipWatch implements Closeable {
 
     /** Ignores leaders of earlier terms, because a partitioned leader may know less than this peer. */
     private Optional<GroupView> leadersView() {
-        return Optional.of(group.look())
+        return Optional.of(group.fetchView())
                 .filter(view -> view.leader().isPresent()
                         && GroupView.leaderTerm(view.requireLeaderInfo()) >= own.term.getAsLong());
     }

@@ -33,7 +33,7 @@ public final class PeerRpc implements Closeable {
     }
 
     /** Uses this address for the peer from now on, regardless of the configuration. */
-    void reachAt(RaftPeer peer) {
+    void setAddress(RaftPeer peer) {
         rpc.addRaftPeers(List.of(peer));
     }
 

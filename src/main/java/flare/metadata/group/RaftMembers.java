@@ -42,12 +42,12 @@ public record RaftMembers(Member own, List<Member> all, boolean joins) {
         }
 
         /** Returns true if other peers can connect to this address, which rules out wildcard hosts and port 0. */
-        public boolean isPlace() {
+        public boolean isRoutable() {
             return port != 0 && !ANY.contains(host);
         }
 
         /** Returns the same address with a different id. */
-        Member named(String other) {
+        Member withId(String other) {
             return new Member(other, host, port);
         }
 
@@ -93,7 +93,7 @@ public record RaftMembers(Member own, List<Member> all, boolean joins) {
                     + " is one of the initial peers in flare.raft.peers; choose a new name");
         }
         Member own = new Member(name, bind, settings.port());
-        if (!own.isPlace()) {
+        if (!own.isRoutable()) {
             throw new InvalidSettingException(
                     "flare.raft.join = true is not allowed: other peers cannot reach flare.bind = " + bind
                             + ", flare.raft.port = " + settings.port()

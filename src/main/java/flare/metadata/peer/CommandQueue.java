@@ -32,7 +32,7 @@ final class CommandQueue {
          * returns the original's outcome if it was applied and otherwise prevents it from being applied later.
          */
         private Pending current(long nowNanos) {
-            return envelope().session() == 0 || !submit.isGivenUp(nowNanos)
+            return envelope().session() == 0 || !submit.isTimedOut(nowNanos)
                     ? this
                     : new Pending(written.withoutEffect(), submit);
         }
@@ -47,14 +47,14 @@ final class CommandQueue {
         }
     }
 
-    record Refusal(Submit submit, FlareException reason) {}
+    record Rejection(Submit submit, FlareException reason) {}
 
     /** @param batch empty if no waiting command could be packed */
-    record Packed(Batch batch, List<Refusal> refused) {}
+    record Packed(Batch batch, List<Rejection> rejected) {}
 
     private final long maxEntryBytes;
     private final ArrayDeque<Submit> waiting = new ArrayDeque<>();
-    private final TreeMap<Long, Batch> unanswered = new TreeMap<>();
+    private final TreeMap<Long, Batch> inFlight = new TreeMap<>();
     private int size;
     private long nextBatch;
     private long numberedSession;
@@ -75,23 +75,23 @@ final class CommandQueue {
         size++;
     }
 
-    /** Packs the next batch of at most {@code most} commands. {@code session} is 0 if there is no live session. */
-    Packed pack(int most, long session, long nowNanos) {
+    /** Packs the next batch of at most {@code maxCommands} commands. {@code session} is 0 if there is no live session. */
+    Packed pack(int maxCommands, long session, long nowNanos) {
         if (session != 0 && session != numberedSession) {
             numberedSession = session;
             nextSequence = 1;
         }
         long lowestUnanswered = lowestUnanswered(session);
         List<Pending> commands = new ArrayList<>();
-        List<Refusal> refused = new ArrayList<>();
+        List<Rejection> rejected = new ArrayList<>();
         long bytes = 0;
-        while (!waiting.isEmpty() && commands.size() < most) {
+        while (!waiting.isEmpty() && commands.size() < maxCommands) {
             Submit next = waiting.element();
             boolean needsSession = !is(next, Trait.WITHOUT_SESSION);
-            if (next.isGivenUp(nowNanos)) {
-                refused.add(new Refusal(waiting.remove(), givenUp()));
+            if (next.isTimedOut(nowNanos)) {
+                rejected.add(new Rejection(waiting.remove(), timedOut()));
             } else if (needsSession && session == 0) {
-                refused.add(new Refusal(
+                rejected.add(new Rejection(
                         waiting.remove(), Unavailable.because("This process has no live metadata session")));
             } else if (fits(next, commands, bytes)) {
                 Envelope envelope = needsSession
@@ -103,12 +103,12 @@ final class CommandQueue {
                 break;
             }
         }
-        size -= refused.size();
+        size -= rejected.size();
         Batch batch = new Batch(nextBatch, List.copyOf(commands));
         if (!commands.isEmpty()) {
-            unanswered.put(nextBatch++, batch);
+            inFlight.put(nextBatch++, batch);
         }
-        return new Packed(batch, refused);
+        return new Packed(batch, rejected);
     }
 
     private boolean fits(Submit next, List<Pending> commands, long bytes) {
@@ -124,7 +124,7 @@ final class CommandQueue {
 
     /** Batches are numbered in sequence order, so the session's first pending command has its lowest sequence. */
     private long lowestUnanswered(long session) {
-        return unanswered.values().stream()
+        return inFlight.values().stream()
                 .flatMap(batch -> batch.commands.stream())
                 .map(Pending::envelope)
                 .filter(envelope -> envelope.session() == session)
@@ -135,19 +135,19 @@ final class CommandQueue {
 
     /** Removes a batch whose outcomes have arrived. */
     void settle(Batch batch) {
-        unanswered.remove(batch.number);
+        inFlight.remove(batch.number);
         size -= batch.commands.size();
     }
 
     Stream<Submit> all() {
         return Stream.concat(
-                unanswered.values().stream()
+                inFlight.values().stream()
                         .flatMap(batch -> batch.commands.stream())
                         .map(Pending::submit),
                 waiting.stream());
     }
 
-    static FlareException givenUp() {
+    static FlareException timedOut() {
         return new FlareException(
                 Fault.SLOW_DOWN, "The command timed out waiting for the Raft log and was not applied");
     }

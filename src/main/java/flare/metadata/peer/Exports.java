@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Exports implements Closeable {
 
     /** An export that is not read within this time is considered abandoned. */
-    private static final Duration BEGIN_LIMIT = Duration.ofSeconds(10);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
     private final LongSupplier nanoTime;
     private @Nullable BackupSource current;
@@ -45,7 +45,7 @@ final class Exports implements Closeable {
     }
 
     private boolean isAbandoned(BackupSource backup) {
-        return !backup.begun() && nanoTime.getAsLong() - handedOut > BEGIN_LIMIT.toNanos();
+        return !backup.begun() && nanoTime.getAsLong() - handedOut > START_TIMEOUT.toNanos();
     }
 
     @Override

@@ -148,13 +148,13 @@ final class LiveSession implements Session {
         synchronized (lock) {
             Registration live = live();
             List<NewContent.Blob> reported = new ArrayList<>();
-            int room = MAX_REPORTED_CHUNKS;
+            int remaining = MAX_REPORTED_CHUNKS;
             for (NewContent.Blob blob : live.abandoned.values()) {
-                if (reported.size() == maxAbandoned || blob.chunks().size() > room) {
+                if (reported.size() == maxAbandoned || blob.chunks().size() > remaining) {
                     break;
                 }
                 reported.add(blob);
-                room -= blob.chunks().size();
+                remaining -= blob.chunks().size();
             }
             boolean more = reported.size() < live.abandoned.size();
             return new Marks(live.id, live.writeMark(), readMark(), reported, more);

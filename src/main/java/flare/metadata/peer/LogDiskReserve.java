@@ -40,7 +40,7 @@ final class LogDiskReserve {
     }
 
     /** Returns the error for commands that grow the metadata, or empty if there is enough free space. */
-    synchronized Optional<FlareException> refusal() {
+    synchronized Optional<FlareException> rejection() {
         long now = nanoTime.getAsLong();
         if (now - measuredAtNanos >= MAX_AGE_NANOS) {
             measuredAtNanos = now;

@@ -62,7 +62,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
             return new Submit(command, CommandBytes.of(command), System.nanoTime() + last.toNanos(), result);
         }
 
-        boolean isGivenUp(long nowNanos) {
+        boolean isTimedOut(long nowNanos) {
             return nowNanos - lastProposalNanos > 0;
         }
     }
@@ -70,19 +70,19 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     /** Fails all commands without an outcome and stops the actor. */
     record Stop() implements Message {}
 
-    private record Answered(Batch batch, Committed committed) implements Message {}
+    private record BatchCommitted(Batch batch, Committed committed) implements Message {}
 
     private record Failed(Batch batch, Throwable cause) implements Message {}
 
     private record Retry() implements Message {}
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataActor.class);
-    private static final Duration FIRST_BACKOFF = Duration.ofMillis(20);
-    private static final Duration LAST_BACKOFF = Duration.ofMillis(500);
+    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(20);
+    private static final Duration MAX_BACKOFF = Duration.ofMillis(500);
     /** Target time to apply one entry, because reads wait while an entry is being applied. */
     private static final long ENTRY_WORK_NANOS = Duration.ofMillis(250).toNanos();
 
-    private static final int FEWEST_COMMANDS = 8;
+    private static final int MIN_BATCH_COMMANDS = 8;
 
     private final RaftSettings settings;
     private final CommandLog commandLog;
@@ -91,7 +91,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     private final CommandQueue queue;
     private final ArrayDeque<Batch> retries = new ArrayDeque<>();
     private int inFlight;
-    private Duration backoff = FIRST_BACKOFF;
+    private Duration backoff = INITIAL_BACKOFF;
     private boolean waiting;
 
     private MetadataActor(
@@ -118,7 +118,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     public Receive<Message> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Submit.class, this::onSubmit)
-                .onMessage(Answered.class, this::onAnswered)
+                .onMessage(BatchCommitted.class, this::onCommitted)
                 .onMessage(Failed.class, this::onFailed)
                 .onMessage(Retry.class, this::onRetry)
                 .onMessage(Stop.class, this::onStop)
@@ -128,7 +128,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     private Behavior<Message> onSubmit(Submit submit) {
         if (queue.size() >= settings.maxPending()
                 && !CommandSpecs.of(submit.command).is(Trait.KEEPS_SESSION)) {
-            refuse(
+            reject(
                     submit.result,
                     new FlareException(
                             Fault.SLOW_DOWN,
@@ -138,7 +138,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         }
         long limit = RatisProperties.maxCommandBytes(settings);
         if (submit.bytes.size() > limit) {
-            refuse(
+            reject(
                     submit.result,
                     new FlareException(
                             Fault.ENTITY_TOO_LARGE,
@@ -151,16 +151,16 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         return this;
     }
 
-    private Behavior<Message> onAnswered(Answered answered) {
-        List<Pending> commands = answered.batch.commands();
-        List<Outcome> outcomes = answered.committed.outcomes();
+    private Behavior<Message> onCommitted(BatchCommitted message) {
+        List<Pending> commands = message.batch.commands();
+        List<Outcome> outcomes = message.committed.outcomes();
         if (commands.size() != outcomes.size()) {
-            throw new IllegalStateException("Log entry " + answered.committed.index() + " has " + commands.size()
+            throw new IllegalStateException("Log entry " + message.committed.index() + " has " + commands.size()
                     + " commands but " + outcomes.size() + " outcomes");
         }
         inFlight--;
-        backoff = FIRST_BACKOFF;
-        queue.settle(answered.batch);
+        backoff = INITIAL_BACKOFF;
+        queue.settle(message.batch);
         getContext().getExecutionContext().execute(() -> {
             for (int i = 0; i < commands.size(); i++) {
                 complete(commands.get(i), outcomes.get(i));
@@ -177,7 +177,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         if (!waiting) {
             waiting = true;
             timers.startSingleTimer(new Retry(), backoff);
-            backoff = backoff.multipliedBy(2).compareTo(LAST_BACKOFF) > 0 ? LAST_BACKOFF : backoff.multipliedBy(2);
+            backoff = backoff.multipliedBy(2).compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : backoff.multipliedBy(2);
         }
         return this;
     }
@@ -190,7 +190,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
 
     private Behavior<Message> onStop(Stop stop) {
         FlareException stopped = Unavailable.because("The metadata actor is stopped");
-        queue.all().forEach(submit -> refuse(submit.result, stopped));
+        queue.all().forEach(submit -> reject(submit.result, stopped));
         return Behaviors.stopped();
     }
 
@@ -205,8 +205,8 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
     }
 
     private Batch pack() {
-        CommandQueue.Packed packed = queue.pack(mostCommands(), liveSession.getAsLong(), System.nanoTime());
-        packed.refused().forEach(refusal -> refuse(refusal.submit().result, refusal.reason()));
+        CommandQueue.Packed packed = queue.pack(maxBatchCommands(), liveSession.getAsLong(), System.nanoTime());
+        packed.rejected().forEach(error -> reject(error.submit().result, error.reason()));
         return packed.batch();
     }
 
@@ -218,20 +218,21 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         getContext()
                 .pipeToSelf(
                         committed,
-                        (answer, failure) -> answer != null ? new Answered(batch, answer) : new Failed(batch, failure));
+                        (entry, failure) ->
+                                entry != null ? new BatchCommitted(batch, entry) : new Failed(batch, failure));
     }
 
     /**
      * Sizes batches by the measured apply time. Some commands, such as deleting an object with 10,000 parts, cost a
      * thousand times more than others. The cost cannot be predicted, but such commands tend to come in runs.
      */
-    private int mostCommands() {
-        long fitting = ENTRY_WORK_NANOS / Math.max(1, commandLog.nanosACommand());
-        return (int) Math.min(settings.maxEntryCommands(), Math.max(FEWEST_COMMANDS, fitting));
+    private int maxBatchCommands() {
+        long fitting = ENTRY_WORK_NANOS / Math.max(1, commandLog.nanosPerCommand());
+        return (int) Math.min(settings.maxEntryCommands(), Math.max(MIN_BATCH_COMMANDS, fitting));
     }
 
-    private void refuse(CompletableFuture<Object> result, FlareException refusal) {
-        getContext().getExecutionContext().execute(() -> result.completeExceptionally(refusal));
+    private void reject(CompletableFuture<Object> result, FlareException error) {
+        getContext().getExecutionContext().execute(() -> result.completeExceptionally(error));
     }
 
     /** SLOW_DOWN from the state machine describes a limit that the client has reached, so clients may see it. */
@@ -247,7 +248,7 @@ final class MetadataActor extends AbstractBehavior<MetadataActor.Message> {
         } else if (outcome instanceof Outcome.Rejected refused) {
             boolean hadNoEffect =
                     command.envelope().command().equals(Envelope.NO_EFFECT) && refused.fault() == Fault.CONFLICT;
-            result.completeExceptionally(hadNoEffect ? CommandQueue.givenUp() : rejection(refused));
+            result.completeExceptionally(hadNoEffect ? CommandQueue.timedOut() : rejection(refused));
         }
     }
 }

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 public final class MetadataImport {
 
     /** Higher than any sustained rate of log entries. Version ids can hold the resulting indexes until 2109. */
-    private static final long ENTRIES_A_MILLI = 32;
+    private static final long ENTRIES_PER_MILLI = 32;
 
     private static final long LOST_TERMS = 1L << 20;
     private static final Store.Memory MEMORY = new Store.Memory(64L << 20, 32L << 20);
@@ -91,7 +91,7 @@ public final class MetadataImport {
         }
     }
 
-    private record Made(
+    private record Restored(
             Restore.Done restore,
             List<String> fileKeys,
             @Nullable Repaired repaired) {}
@@ -136,30 +136,30 @@ public final class MetadataImport {
         Files.createDirectory(work);
         DurableFiles.sync(directory.root());
         try {
-            return made(backup, work);
+            return restoreInto(backup, work);
         } catch (IOException | RuntimeException e) {
             if (directory.unidentified()) {
-                directory.forgetGroups();
+                directory.deleteGroups();
                 DurableFiles.deleteTree(work);
             }
             throw e;
         }
     }
 
-    private Imported made(InputStream backup, Path work) throws IOException {
+    private Imported restoreInto(InputStream backup, Path work) throws IOException {
         Path state = Files.createDirectory(work.resolve("state"));
         BackupReport report = BackupReader.read(backup, target(state));
         RocksLibrary.load(directory.root().resolve("native"));
         Path group = work.resolve("group");
-        Made made = restore(state, report.header(), group);
-        Restore.Done restored = made.restore;
+        Restored result = restore(state, report.header(), group);
+        Restore.Done restored = result.restore;
         Identity identity = new Identity(peer.id(), UUID.randomUUID());
         LogFiles.begin(
                 Files.createDirectories(group.resolve("current")), restored.position(), identity, peer.address());
         DurableFiles.syncTree(group);
 
         Files.move(group, directory.raft().resolve(identity.group().toString()));
-        directory.initialised(identity);
+        directory.writeIdentity(identity);
         DurableFiles.deleteTree(work);
         DurableFiles.sync(directory.root());
         return new Imported(
@@ -168,8 +168,8 @@ public final class MetadataImport {
                 restored.epoch(),
                 restored.position().index(),
                 restored.sessions(),
-                made.fileKeys,
-                made.repaired);
+                result.fileKeys,
+                result.repaired);
     }
 
     private BackupReader.Target target(Path state) {
@@ -178,8 +178,8 @@ public final class MetadataImport {
             public void header(BackupHeader header) throws IOException {
                 FeatureLevel.check("The backup", header.featureLevel());
                 // Fail now instead of after reading the whole backup.
-                goesOnAt(header, now);
-                refuseOtherClusters(header);
+                nextLogIndex(header, now);
+                rejectOtherClusters(header);
             }
 
             @Override
@@ -190,19 +190,19 @@ public final class MetadataImport {
     }
 
     /** Returns the new log index. Throws {@link IOException} if the clock yields one that may have been used. */
-    static long goesOnAt(BackupHeader header, Instant now) throws IOException {
+    static long nextLogIndex(BackupHeader header, Instant now) throws IOException {
         // The index is ahead of the backup's time if an earlier restore ran with a clock that was ahead.
-        Instant ofLog = Instant.ofEpochMilli(header.index() / ENTRIES_A_MILLI + 1);
+        Instant ofLog = Instant.ofEpochMilli(header.index() / ENTRIES_PER_MILLI + 1);
         Instant latest = ofLog.isAfter(header.taken()) ? ofLog : header.taken();
         if (now.isBefore(latest)) {
             throw new IOException("The system clock (" + now + ") is behind the time of the backup (" + latest
                     + "). Set the clock first, because it is used to generate version and session ids that "
                     + "were never issued.");
         }
-        return now.toEpochMilli() * ENTRIES_A_MILLI;
+        return now.toEpochMilli() * ENTRIES_PER_MILLI;
     }
 
-    private void refuseOtherClusters(BackupHeader header) throws IOException {
+    private void rejectOtherClusters(BackupHeader header) throws IOException {
         List<Path> nodes;
         try (Stream<Path> children = Files.list(dataDir)) {
             nodes = children.map(child -> child.resolve("identity"))
@@ -218,9 +218,9 @@ public final class MetadataImport {
         }
     }
 
-    private Made restore(Path directory, BackupHeader header, Path group) throws IOException {
+    private Restored restore(Path directory, BackupHeader header, Path group) throws IOException {
         Position from = new Position(header.term(), header.index());
-        Position to = new Position(header.term() + LOST_TERMS, goesOnAt(header, now));
+        Position to = new Position(header.term() + LOST_TERMS, nextLogIndex(header, now));
         Path snapshot = group.resolve("sm").resolve("snapshot." + to.term() + "_" + to.index());
         Files.createDirectories(snapshot.getParent());
         TableCheck.readAll(directory);
@@ -238,7 +238,7 @@ public final class MetadataImport {
                     .map(MasterKey::fileKey)
                     .distinct()
                     .toList();
-            return new Made(done, fileKeys, repaired);
+            return new Restored(done, fileKeys, repaired);
         }
     }
 

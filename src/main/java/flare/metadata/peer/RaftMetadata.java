@@ -83,7 +83,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftMetadata.class);
-    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final AtomicInteger INSTANCES = new AtomicInteger();
 
     /** Queries that read only a few rows, so that running them on the caller's thread is cheaper than switching. */
@@ -97,13 +97,13 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             Query.OpenObject.class);
 
     private final RatisNode node;
-    private final FullScans walks;
+    private final FullScans scans;
     private final LiveSession session;
     private final ActorRef<MetadataActor.Message> commands;
     private final ActorRef<ReadActor.Message> reads;
     private final ActorRef<SessionKeeper.Message> keeper;
     private final ExecutorService readers = QueryThreads.start();
-    private final LogDiskReserve room;
+    private final LogDiskReserve diskReserve;
     private final AtomicBoolean checking = new AtomicBoolean();
     private final Exports exports = new Exports(System::nanoTime);
     private final Clock clock;
@@ -112,9 +112,10 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     private RaftMetadata(ActorSystem<?> system, Options options, RatisNode node, Clock clock) {
         this.node = node;
-        this.walks = new FullScans(node.live(), node.directory());
+        this.scans = new FullScans(node.live(), node.directory());
         this.clock = clock;
-        this.room = new LogDiskReserve(options.raft.reserve(), () -> freeShare(options.directory), System::nanoTime);
+        this.diskReserve =
+                new LogDiskReserve(options.raft.reserve(), () -> freeShare(options.directory), System::nanoTime);
         this.session = new LiveSession(node::appliedIndex);
         String suffix = "-" + INSTANCES.incrementAndGet();
         this.commands = system.systemActorOf(
@@ -202,11 +203,11 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         boolean mustBeDurable = !CommandSpecs.of(command).is(Trait.KEEPS_SESSION);
         try {
             if (mustBeDurable) {
-                refuseAfterLoss();
+                rejectIfFilesLost();
             }
             Command<R> allowed = allowed(command);
             if (CommandSpecs.of(allowed).is(Trait.GROWS)) {
-                refuseWithoutRoom();
+                rejectIfDiskFull();
             }
             commands.tell(MetadataActor.Submit.within(limit, allowed, result));
         } catch (FlareException e) {
@@ -230,7 +231,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         return acknowledged;
     }
 
-    private void refuseAfterLoss() {
+    private void rejectIfFilesLost() {
         if (lostFiles().isPresent()) {
             throw readOnly();
         }
@@ -265,13 +266,13 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
             // There may be no directory to measure.
             return Optional.empty();
         }
-        return room.refusal().map(refusal -> String.valueOf(refusal.getMessage()));
+        return diskReserve.rejection().map(rejection -> String.valueOf(rejection.getMessage()));
     }
 
-    private void refuseWithoutRoom() {
-        Optional<FlareException> refusal = room.refusal();
-        if (refusal.isPresent()) {
-            throw refusal.get();
+    private void rejectIfDiskFull() {
+        Optional<FlareException> rejection = diskReserve.rejection();
+        if (rejection.isPresent()) {
+            throw rejection.get();
         }
     }
 
@@ -282,7 +283,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         }
         if (node.confirmed()) {
             return LOOKUPS.contains(query.getClass())
-                    ? answer(query)
+                    ? queryInline(query)
                     : CompletableFuture.supplyAsync(() -> query(query), readers);
         }
         CompletableFuture<Void> confirmed = new CompletableFuture<>();
@@ -312,14 +313,14 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
 
     @Override
     public CompletionStage<FsckReport> fsck() {
-        return checking(this::checked);
+        return checking(this::runFsck);
     }
 
     @Override
     public CompletionStage<List<Referent>> referents(Set<ChunkId> chunks, int limit) {
         return checking(() -> {
             try {
-                return walks.referents(chunks, limit);
+                return scans.referents(chunks, limit);
             } catch (IOException | UncheckedIOException e) {
                 throw unchecked(e);
             }
@@ -342,12 +343,12 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
     @Override
     public CompletionStage<BackupSource> export() {
         // After this linearizable read, the local state contains everything that was committed before the call.
-        return read(new Query.GetCluster()).thenApplyAsync(cluster -> exports.begin(this::exported), readers);
+        return read(new Query.GetCluster()).thenApplyAsync(cluster -> exports.begin(this::runExport), readers);
     }
 
-    private BackupSource exported() {
+    private BackupSource runExport() {
         try {
-            BackupSource backup = walks.export(clock.instant());
+            BackupSource backup = scans.export(clock.instant());
             LOG.info("Exported the metadata up to log entry {}", backup.header().index());
             return backup;
         } catch (IOException | UncheckedIOException e) {
@@ -355,9 +356,9 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         }
     }
 
-    private FsckReport checked() {
+    private FsckReport runFsck() {
         try {
-            FsckReport report = walks.fsck();
+            FsckReport report = scans.fsck();
             LOG.info(
                     "Checked {} metadata rows up to log entry {}: {} problems",
                     report.rows(),
@@ -416,9 +417,10 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         keeper.tell(new SessionKeeper.Close(closed));
         try {
-            closed.get(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            closed.get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            LOG.warn("Could not close the metadata session within {}. It will expire.", Durations.format(CLOSE_LIMIT));
+            LOG.warn(
+                    "Could not close the metadata session within {}. It will expire.", Durations.format(CLOSE_TIMEOUT));
         } catch (ExecutionException e) {
             LOG.warn("Could not close the metadata session. It will expire.", e);
         } catch (InterruptedException e) {
@@ -426,7 +428,7 @@ public final class RaftMetadata implements Metadata, AutoCloseable {
         }
     }
 
-    private <R> CompletionStage<R> answer(Query<R> query) {
+    private <R> CompletionStage<R> queryInline(Query<R> query) {
         try {
             return CompletableFuture.completedFuture(query(query));
         } catch (RuntimeException e) {

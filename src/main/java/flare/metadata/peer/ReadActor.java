@@ -45,7 +45,7 @@ final class ReadActor extends AbstractBehavior<ReadActor.Message> {
     private final Duration timeout;
     private final LongSupplier nanoTime;
     private List<Waiting> waiting = new ArrayList<>();
-    private List<Waiting> asked = List.of();
+    private List<Waiting> confirming = List.of();
 
     private ReadActor(ActorContext<Message> context, CommandLog commandLog, Duration timeout, LongSupplier nanoTime) {
         super(context);
@@ -74,44 +74,44 @@ final class ReadActor extends AbstractBehavior<ReadActor.Message> {
 
     private Behavior<Message> onConfirm(Confirm read) {
         waiting.add(new Waiting(read.confirmed, nanoTime.getAsLong() + timeout.toNanos()));
-        ask();
+        requestConfirmation();
         return this;
     }
 
     private Behavior<Message> onConfirmed(Confirmed message) {
-        List<Waiting> reads = asked;
-        asked = List.of();
+        List<Waiting> reads = confirming;
+        confirming = List.of();
         getContext().getExecutionContext().execute(() -> reads.forEach(read -> read.confirmed.complete(null)));
-        ask();
+        requestConfirmation();
         return this;
     }
 
     private Behavior<Message> onFailed(Failed failed) {
-        List<Waiting> all = new ArrayList<>(asked);
+        List<Waiting> all = new ArrayList<>(confirming);
         all.addAll(waiting);
         waiting = all;
-        asked = List.of();
-        refuseLate(failed.cause);
+        confirming = List.of();
+        failTimedOut(failed.cause);
         return this;
     }
 
     private Behavior<Message> onTick(Tick tick) {
-        ask();
+        requestConfirmation();
         return this;
     }
 
     private Behavior<Message> onStop(Stop stop) {
-        List<Waiting> all = new ArrayList<>(asked);
+        List<Waiting> all = new ArrayList<>(confirming);
         all.addAll(waiting);
-        refuse(all, Unavailable.because("The metadata service is stopped"));
+        fail(all, Unavailable.because("The metadata service is stopped"));
         return Behaviors.stopped();
     }
 
-    private void ask() {
-        if (!asked.isEmpty() || waiting.isEmpty()) {
+    private void requestConfirmation() {
+        if (!confirming.isEmpty() || waiting.isEmpty()) {
             return;
         }
-        asked = waiting;
+        confirming = waiting;
         waiting = new ArrayList<>();
         getContext()
                 .pipeToSelf(confirmation(), (done, failure) -> failure == null ? new Confirmed() : new Failed(failure));
@@ -129,20 +129,20 @@ final class ReadActor extends AbstractBehavior<ReadActor.Message> {
         }
     }
 
-    private void refuseLate(Throwable cause) {
+    private void failTimedOut(Throwable cause) {
         long now = nanoTime.getAsLong();
         List<Waiting> late =
                 waiting.stream().filter(read -> read.deadlineNanos - now <= 0).toList();
         waiting.removeAll(late);
-        refuse(
+        fail(
                 late,
                 Unavailable.because(
                         "The Raft leader did not confirm the read within " + Durations.format(timeout), cause));
     }
 
-    private void refuse(List<Waiting> reads, FlareException refusal) {
+    private void fail(List<Waiting> reads, FlareException error) {
         getContext()
                 .getExecutionContext()
-                .execute(() -> reads.forEach(read -> read.confirmed.completeExceptionally(refusal)));
+                .execute(() -> reads.forEach(read -> read.confirmed.completeExceptionally(error)));
     }
 }

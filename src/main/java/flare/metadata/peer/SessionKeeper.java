@@ -63,7 +63,7 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
     private boolean busy;
     private Optional<CompletableFuture<Void>> closing = Optional.empty();
     private Optional<CompletableFuture<Void>> afterNext = Optional.empty();
-    private Optional<CompletableFuture<Void>> underWay = Optional.empty();
+    private Optional<CompletableFuture<Void>> inFlight = Optional.empty();
 
     private SessionKeeper(
             ActorContext<Message> context, LiveSession session, Submitter submitter, OpenSession opening) {
@@ -115,17 +115,17 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
     private Behavior<Message> onRenewed(Renewed renewed) {
         busy = false;
         session.renewed(renewed.marks);
-        underWay.ifPresent(future -> future.complete(null));
-        underWay = Optional.empty();
+        inFlight.ifPresent(future -> future.complete(null));
+        inFlight = Optional.empty();
         return renewed.marks.more() || afterNext.isPresent() || closing.isPresent() ? step() : this;
     }
 
     private Behavior<Message> onFailed(Failed failed) {
         busy = false;
         if (afterNext.isEmpty()) {
-            afterNext = underWay;
+            afterNext = inFlight;
         }
-        underWay = Optional.empty();
+        inFlight = Optional.empty();
         if (closing.isPresent()) {
             return step();
         }
@@ -172,7 +172,7 @@ final class SessionKeeper extends AbstractBehavior<SessionKeeper.Message> {
 
     private void renew() {
         busy = true;
-        underWay = afterNext;
+        inFlight = afterNext;
         afterNext = Optional.empty();
         Marks marks = session.marks(MAX_ABANDONED);
         RenewSession renewal =

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 final class CatchUp {
 
     /** A follower that is silent for this long is considered down. It gets a snapshot when it returns. */
-    private static final Duration AWAY = Duration.ofSeconds(30);
+    private static final Duration DOWN_AFTER = Duration.ofSeconds(30);
 
     private CatchUp() {}
 
     /** @param snapshotIndex the log index of the last snapshot */
-    static boolean isUnderWay(DivisionInfo own, long snapshotIndex) {
+    static boolean isInProgress(DivisionInfo own, long snapshotIndex) {
         if (!own.isLeader()) {
             return false;
         }
@@ -27,14 +27,14 @@ final class CatchUp {
                 .toArray();
         // Null if this peer has just lost leadership.
         long @Nullable [] next = own.getFollowerNextIndices();
-        return next != null && isUnderWay(next, silentMillis, snapshotIndex, own.getLastAppliedIndex());
+        return next != null && isInProgress(next, silentMillis, snapshotIndex, own.getLastAppliedIndex());
     }
 
     /** A follower is catching up if it lacks more than half of the entries since the last snapshot. */
-    static boolean isUnderWay(long[] next, long[] silentMillis, long snapshotIndex, long appliedIndex) {
+    static boolean isInProgress(long[] next, long[] silentMillis, long snapshotIndex, long appliedIndex) {
         long half = snapshotIndex + (appliedIndex - snapshotIndex) / 2;
         for (int i = 0; i < Math.min(next.length, silentMillis.length); i++) {
-            if (next[i] <= half && silentMillis[i] < AWAY.toMillis()) {
+            if (next[i] <= half && silentMillis[i] < DOWN_AFTER.toMillis()) {
                 return true;
             }
         }

@@ -15,7 +15,7 @@ public interface CommandLog {
     CompletionStage<Committed> propose(List<EncodedEnvelope> commands);
 
     /** Returns the recent average time to apply one command locally, excluding replication. */
-    long nanosACommand();
+    long nanosPerCommand();
 
     /**
      * Completes when the local state contains everything that was committed before the call. Fails if no leader

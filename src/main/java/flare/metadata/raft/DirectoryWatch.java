@@ -45,7 +45,7 @@ final class DirectoryWatch implements Closeable {
 
     private final MetaDirectory directory;
     private final OpenPeerFiles files;
-    private final OwnDivision division;
+    private final LocalDivision division;
     private final MetadataStateMachine stateMachine;
     private final PeerFailure failure;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(work -> {
@@ -62,7 +62,7 @@ final class DirectoryWatch implements Closeable {
     DirectoryWatch(
             MetaDirectory directory,
             OpenPeerFiles files,
-            OwnDivision division,
+            LocalDivision division,
             MetadataStateMachine stateMachine,
             PeerFailure failure) {
         this.directory = directory;
@@ -121,7 +121,7 @@ final class DirectoryWatch implements Closeable {
             cause = segmentLoss();
         }
         if (cause.isEmpty()) {
-            cause = files.segmentReplacement(division.isAlone());
+            cause = files.segmentReplacement(division.isSoleVoter());
         }
         return cause.isPresent()
                 ? Optional.of(new Loss(cause.get(), false))
@@ -139,7 +139,7 @@ final class DirectoryWatch implements Closeable {
     }
 
     private void react(Optional<Loss> found) throws IOException {
-        if (found.isPresent() && !division.isAlone()) {
+        if (found.isPresent() && !division.isSoleVoter()) {
             failure.lostFiles(found.get().cause(), found.get().stateOnly());
             return;
         }

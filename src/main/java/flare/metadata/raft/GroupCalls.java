@@ -34,7 +34,7 @@ final class GroupCalls {
     private final ClientId client;
     private final LeaderClient others;
     private final Supplier<RaftConfiguration> conf;
-    private final CallNumbers numbers = new CallNumbers(System::nanoTime);
+    private final CallIds callIds = new CallIds(System::nanoTime);
 
     GroupCalls(
             RaftServer own, RaftGroupId group, ClientId client, LeaderClient others, Supplier<RaftConfiguration> conf) {
@@ -51,8 +51,8 @@ final class GroupCalls {
     }
 
     /** Queries another peer's state machine with a stale read. */
-    CompletionStage<Message> ask(RaftPeer peer, Message question) {
-        RaftClientRequest request = request(peer.getId(), question, RaftClientRequest.staleReadRequestType(0));
+    CompletionStage<Message> query(RaftPeer peer, Message query) {
+        RaftClientRequest request = request(peer.getId(), query, RaftClientRequest.staleReadRequestType(0));
         return others.send(request, peer).thenApply(reply -> {
             if (!reply.isSuccess()) {
                 throw Unavailable.because("Raft peer " + peer.getId() + " does not respond", reply.getException());
@@ -73,7 +73,7 @@ final class GroupCalls {
 
     void takeSnapshot() {
         SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
-                client, own.getId(), group, numbers.next(), RatisProperties.REQUEST_TIMEOUT.toMillis());
+                client, own.getId(), group, callIds.next(), RatisProperties.REQUEST_TIMEOUT.toMillis());
         var unused = own.snapshotManagementAsync(request).whenComplete((reply, failure) -> {
             if (failure != null) {
                 LOG.debug("Snapshot request failed; the state machine logs the cause and retries later", failure);
@@ -86,7 +86,7 @@ final class GroupCalls {
                 .setClientId(client)
                 .setServerId(peer)
                 .setGroupId(group)
-                .setCallId(numbers.next())
+                .setCallId(callIds.next())
                 .setMessage(message)
                 .setType(type)
                 .build();

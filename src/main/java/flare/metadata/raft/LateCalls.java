@@ -18,7 +18,7 @@ final class LateCalls {
     /** Clocks drift apart by less than 1/DRIFT, even while both are being slewed (chrony slews by up to 1/12). */
     private static final long DRIFT = 5;
     /** If all of a caller's calls look late for this long, its clock is assumed to have stopped (as in a suspend). */
-    static final Duration DOUBT = Duration.ofSeconds(10);
+    static final Duration RESYNC_AFTER = Duration.ofSeconds(10);
 
     private final long limitMicros;
     private final LongSupplier nanoTime;
@@ -31,21 +31,21 @@ final class LateCalls {
         }
     };
 
-    /** @param limit the callers' timeout */
-    LateCalls(Duration limit, LongSupplier nanoTime) {
+    /** @param timeout the callers' timeout */
+    LateCalls(Duration timeout, LongSupplier nanoTime) {
         // Reduce the limit by the drift allowance, so that no call older than the timeout is accepted.
-        this.limitMicros = micros(limit.toNanos()) * DRIFT / (DRIFT + 1);
+        this.limitMicros = micros(timeout.toNanos()) * DRIFT / (DRIFT + 1);
         this.nanoTime = nanoTime;
     }
 
-    /** Never true for a caller's first call, or for older versions whose call ids are not {@link CallNumbers}. */
-    synchronized boolean isLate(ClientId caller, long number) {
-        if (number < CallNumbers.FIRST) {
+    /** Never true for a caller's first call, or for older versions whose call ids are not {@link CallIds}. */
+    synchronized boolean isLate(ClientId caller, long callId) {
+        if (callId < CallIds.FIRST) {
             return false;
         }
         long now = micros(nanoTime.getAsLong());
-        return callers.computeIfAbsent(caller, id -> new Caller(number - now, now))
-                .isLate(number - now, now);
+        return callers.computeIfAbsent(caller, id -> new Caller(callId - now, now))
+                .isLate(callId - now, now);
     }
 
     private static long micros(long nanos) {
@@ -54,38 +54,38 @@ final class LateCalls {
 
     /** Tracks a caller's clock offset (call id minus local time, in microseconds). A delay reduces the offset. */
     private final class Caller {
-        private long mostLead;
+        private long maxOffset;
         private long driftedUntil;
-        private boolean doubted;
-        private long doubtedSince;
-        private long mostDoubtedLead;
+        private boolean suspect;
+        private long suspectSince;
+        private long maxSuspectOffset;
 
-        Caller(long lead, long now) {
-            this.mostLead = lead;
+        Caller(long offset, long now) {
+            this.maxOffset = offset;
             this.driftedUntil = now;
         }
 
-        boolean isLate(long lead, long now) {
+        boolean isLate(long offset, long now) {
             // Cap the drift, because delayed calls arrive first after a partition and must not look recent.
             long drift = Math.min(now - driftedUntil, limitMicros) / DRIFT;
             driftedUntil = now;
-            mostLead = Math.max(lead, mostLead - drift);
-            if (lead >= mostLead - limitMicros) {
-                doubted = false;
+            maxOffset = Math.max(offset, maxOffset - drift);
+            if (offset >= maxOffset - limitMicros) {
+                suspect = false;
                 return false;
             }
-            if (!doubted) {
-                doubted = true;
-                doubtedSince = now;
-                mostDoubtedLead = lead;
+            if (!suspect) {
+                suspect = true;
+                suspectSince = now;
+                maxSuspectOffset = offset;
             }
-            mostDoubtedLead = Math.max(lead, mostDoubtedLead);
-            if (now - doubtedSince < micros(DOUBT.toNanos())) {
+            maxSuspectOffset = Math.max(offset, maxSuspectOffset);
+            if (now - suspectSince < micros(RESYNC_AFTER.toNanos())) {
                 return true;
             }
-            doubted = false;
-            mostLead = mostDoubtedLead;
-            return lead < mostLead - limitMicros;
+            suspect = false;
+            maxOffset = maxSuspectOffset;
+            return offset < maxOffset - limitMicros;
         }
     }
 }

@@ -30,7 +30,7 @@ final class LeaderClient implements Closeable {
 
     private final RaftClientRpc rpc;
     /** Requests in flight, by peer and call id. */
-    private final Map<RaftPeerId, Map<Long, CompletableFuture<RaftClientReply>>> underWay = new ConcurrentHashMap<>();
+    private final Map<RaftPeerId, Map<Long, CompletableFuture<RaftClientReply>>> inFlight = new ConcurrentHashMap<>();
 
     private final Set<RaftPeerId> reconnecting = ConcurrentHashMap.newKeySet();
 
@@ -46,11 +46,11 @@ final class LeaderClient implements Closeable {
     CompletableFuture<RaftClientReply> send(RaftClientRequest request, RaftPeer peer) {
         rpc.addRaftPeers(List.of(peer));
         Map<Long, CompletableFuture<RaftClientReply>> toPeer =
-                underWay.computeIfAbsent(peer.getId(), id -> new ConcurrentHashMap<>());
+                inFlight.computeIfAbsent(peer.getId(), id -> new ConcurrentHashMap<>());
         CompletableFuture<RaftClientReply> reply = rpc.sendRequestAsyncUnordered(request)
                 .orTimeout(RatisProperties.REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         toPeer.put(request.getCallId(), reply);
-        return reply.whenComplete((answer, failure) -> {
+        return reply.whenComplete((response, failure) -> {
             toPeer.remove(request.getCallId());
             if (failure != null) {
                 reconnect(peer.getId(), failure);
@@ -84,11 +84,11 @@ final class LeaderClient implements Closeable {
      * Fails the requests in flight to any peer other than the new leader. A partitioned leader never responds, and all
      * later requests would wait behind them.
      */
-    void ledBy(RaftPeerId leader) {
-        underWay.forEach((peer, replies) -> {
+    void leaderChanged(RaftPeerId leader) {
+        inFlight.forEach((peer, replies) -> {
             if (!peer.equals(leader)) {
-                IOException over = new IOException("The Raft leader changed from " + peer + " to " + leader);
-                replies.values().forEach(reply -> reply.completeExceptionally(over));
+                IOException error = new IOException("The Raft leader changed from " + peer + " to " + leader);
+                replies.values().forEach(reply -> reply.completeExceptionally(error));
             }
         });
     }

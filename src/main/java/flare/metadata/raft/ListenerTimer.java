@@ -13,9 +13,9 @@ import java.util.List;
 final class ListenerTimer {
 
     /** Suffix of the timer thread's name in Ratis. */
-    private static final String NAME_END = "-FollowerState";
+    private static final String NAME_SUFFIX = "-FollowerState";
 
-    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private ListenerTimer() {}
 
@@ -25,7 +25,7 @@ final class ListenerTimer {
      * @param threads the peer's thread group
      * @throws IOException if there is no timer or it does not stop
      */
-    static void end(ThreadGroup threads) throws IOException {
+    static void stop(ThreadGroup threads) throws IOException {
         List<Thread> timers = of(threads);
         if (timers.isEmpty()) {
             throw new IOException("Cannot find the Raft listener's election timer among the threads " + names(threads));
@@ -33,13 +33,14 @@ final class ListenerTimer {
         for (Thread timer : timers) {
             timer.interrupt();
             try {
-                timer.join(LIMIT.toMillis());
+                timer.join(STOP_TIMEOUT.toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted", e);
             }
             if (timer.isAlive()) {
-                throw new IOException("Thread " + timer.getName() + " did not stop within " + LIMIT.toSeconds() + " s");
+                throw new IOException(
+                        "Thread " + timer.getName() + " did not stop within " + STOP_TIMEOUT.toSeconds() + " s");
             }
         }
     }
@@ -47,7 +48,7 @@ final class ListenerTimer {
     /** Returns the running timer threads. */
     static List<Thread> of(ThreadGroup threads) {
         return threads(threads).stream()
-                .filter(thread -> thread.getName().endsWith(NAME_END))
+                .filter(thread -> thread.getName().endsWith(NAME_SUFFIX))
                 .toList();
     }
 
@@ -57,10 +58,10 @@ final class ListenerTimer {
 
     private static List<Thread> threads(ThreadGroup group) {
         // Grow the array until it has unused slots, because enumerate() silently omits threads that don't fit.
-        for (int room = 64; ; room *= 2) {
-            Thread[] found = new Thread[room];
+        for (int capacity = 64; ; capacity *= 2) {
+            Thread[] found = new Thread[capacity];
             int count = group.enumerate(found, true);
-            if (count < room) {
+            if (count < capacity) {
                 return List.of(Arrays.copyOf(found, count));
             }
         }

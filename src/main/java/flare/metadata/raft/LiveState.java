@@ -40,7 +40,7 @@ public final class LiveState implements AutoCloseable {
     private final Path root;
     private final Opener opener;
     private volatile @Nullable Handle current;
-    private volatile long nanosACommand;
+    private volatile long nanosPerCommand;
 
     LiveState(Path root, Opener opener) {
         this.root = root;
@@ -89,13 +89,13 @@ public final class LiveState implements AutoCloseable {
     List<Outcome> apply(Position position, LogTime time, List<Envelope> commands) throws IOException {
         long began = System.nanoTime();
         List<Outcome> outcomes = state().apply(position, time, commands);
-        nanosACommand = (System.nanoTime() - began) / Math.max(1, commands.size());
+        nanosPerCommand = (System.nanoTime() - began) / Math.max(1, commands.size());
         return outcomes;
     }
 
     /** Returns the average time per command of the last applied entry. */
-    long nanosACommand() {
-        return nanosACommand;
+    long nanosPerCommand() {
+        return nanosPerCommand;
     }
 
     /** Runs the reader on the current generation, which stays open until the reader returns. */

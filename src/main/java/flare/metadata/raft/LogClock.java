@@ -31,25 +31,25 @@ final class LogClock {
     private static final Logger LOG = LoggerFactory.getLogger(LogClock.class);
 
     /** Clock adjustments up to this size are considered normal. */
-    private static final long ADJUSTED_MILLIS = Command.ResetTime.TOLERANCE.toMillis();
+    private static final long TOLERANCE_MILLIS = Command.ResetTime.TOLERANCE.toMillis();
 
-    private static final long TOLD_MILLIS = Duration.ofHours(1).toMillis();
+    private static final long WARN_JUMP_MILLIS = Duration.ofHours(1).toMillis();
 
     private final long own;
     private final Clock clock;
     private final LongSupplier nanoTime;
     /** Offset of the local wall clock from the monotonic clock at startup. */
-    private final long startedAheadMillis;
+    private final long startOffsetMillis;
 
-    private final AtomicBoolean told = new AtomicBoolean();
+    private final AtomicBoolean warned = new AtomicBoolean();
     /** Last known offset of each other member's wall clock from the local monotonic clock. */
-    private final Map<Long, Long> aheadMillis = new ConcurrentHashMap<>();
+    private final Map<Long, Long> offsetMillis = new ConcurrentHashMap<>();
 
     LogClock(long own, Clock clock, LongSupplier nanoTime) {
         this.own = own;
         this.clock = clock;
         this.nanoTime = nanoTime;
-        this.startedAheadMillis = clock.millis() - monotonicMillis();
+        this.startOffsetMillis = clock.millis() - monotonicMillis();
     }
 
     /** Returns the local wall-clock time, which this process includes in its proposals. */
@@ -61,22 +61,22 @@ final class LogClock {
      * Records a member's clock from a proposal that has just arrived.
      *
      * @param member the member's {@link ProposerId}
-     * @param theirMillis the proposer's wall-clock time, or 0 if the proposer does not send it
+     * @param proposerMillis the proposer's wall-clock time, or 0 if the proposer does not send it
      */
-    void heard(long member, long theirMillis) {
-        if (theirMillis != 0) {
-            aheadMillis.put(member, theirMillis - monotonicMillis());
+    void observe(long member, long proposerMillis) {
+        if (proposerMillis != 0) {
+            offsetMillis.put(member, proposerMillis - monotonicMillis());
         }
     }
 
     /** Returns the time for the next log entry. The arguments are those of {@link #stampMillis}. */
     LogTime now(Collection<Long> members, long logMillis) {
         long stampMillis = stampMillis(members, logMillis);
-        long surelyMillis = stampMillis;
+        long earliestMillis = stampMillis;
         if (members.size() == 1 && members.contains(own)) {
-            long steadyMillis = monotonicMillis() + startedAheadMillis;
-            surelyMillis = Math.min(stampMillis, steadyMillis + ADJUSTED_MILLIS);
-            if (stampMillis - surelyMillis > TOLD_MILLIS && told.compareAndSet(false, true)) {
+            long steadyMillis = monotonicMillis() + startOffsetMillis;
+            earliestMillis = Math.min(stampMillis, steadyMillis + TOLERANCE_MILLIS);
+            if (stampMillis - earliestMillis > WARN_JUMP_MILLIS && warned.compareAndSet(false, true)) {
                 LOG.warn(
                         "The system clock jumped forward by {} while Flare was running. Object locks expire"
                                 + " according to the time before the jump until this process is restarted. Check the "
@@ -84,8 +84,8 @@ final class LogClock {
                         Durations.format(Duration.ofMillis(clock.millis() - steadyMillis)));
             }
         }
-        return Math.max(stampMillis, logMillis) - surelyMillis > ADJUSTED_MILLIS
-                ? new LogTime(stampMillis, surelyMillis)
+        return Math.max(stampMillis, logMillis) - earliestMillis > TOLERANCE_MILLIS
+                ? new LogTime(stampMillis, earliestMillis)
                 : LogTime.of(stampMillis);
     }
 
@@ -109,7 +109,7 @@ final class LogClock {
     }
 
     private LongStream ahead(long member) {
-        Long ahead = aheadMillis.get(member);
+        Long ahead = offsetMillis.get(member);
         return ahead == null ? LongStream.empty() : LongStream.of(ahead);
     }
 

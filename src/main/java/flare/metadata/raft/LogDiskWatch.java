@@ -33,7 +33,7 @@ final class LogDiskWatch implements Closeable {
     }
 
     private final Log own;
-    private final Runnable giveUpLead;
+    private final Runnable transferLeadership;
     private final LongSupplier nanoTime;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(work -> {
         Thread thread = new Thread(work, "raft-log-disk");
@@ -41,34 +41,34 @@ final class LogDiskWatch implements Closeable {
         return thread;
     });
     private long lastFlushed = -1;
-    private long movedNanos;
+    private long progressNanos;
 
-    /** @param giveUpLead called after each {@link #LIMIT} for as long as this peer is leader and its disk hangs */
-    LogDiskWatch(Log own, Runnable giveUpLead, LongSupplier nanoTime) {
+    /** @param transferLeadership called after each {@link #LIMIT} for as long as this peer is leader and its disk hangs */
+    LogDiskWatch(Log own, Runnable transferLeadership, LongSupplier nanoTime) {
         this.own = own;
-        this.giveUpLead = giveUpLead;
+        this.transferLeadership = transferLeadership;
         this.nanoTime = nanoTime;
     }
 
     void start() {
-        var unused = timer.scheduleWithFixedDelay(this::look, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        var unused = timer.scheduleWithFixedDelay(this::check, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    void look() {
+    void check() {
         try {
             long now = nanoTime.getAsLong();
             long flushed = own.flushed();
             if (!own.leads() || flushed != lastFlushed || flushed >= own.appended()) {
                 lastFlushed = flushed;
-                movedNanos = now;
-            } else if (now - movedNanos >= LIMIT.toNanos()) {
-                movedNanos = now;
+                progressNanos = now;
+            } else if (now - progressNanos >= LIMIT.toNanos()) {
+                progressNanos = now;
                 LOG.error(
                         "The Raft log disk has made no progress for {}: entry {} is still not synced. "
                                 + "Transferring leadership to another peer. Check this server's metadata disk.",
                         Durations.format(LIMIT),
                         flushed + 1);
-                giveUpLead.run();
+                transferLeadership.run();
             }
         } catch (RuntimeException e) {
             LOG.debug("Cannot check the progress of the Raft log", e);

@@ -61,7 +61,7 @@ final class MetadataStateMachine extends BaseStateMachine {
          * @param current the Ratis directory that contains the log
          * @param last the index of the last entry
          */
-        void reaches(Path current, long last) throws IOException;
+        void logRecovered(Path current, long last) throws IOException;
 
         /** Called when enough entries have been applied since the last snapshot to slow down the next start. */
         void snapshotDue();
@@ -70,10 +70,10 @@ final class MetadataStateMachine extends BaseStateMachine {
         boolean allowsSnapshot() throws IOException;
 
         /** Returns true if a follower still needs log entries that a snapshot would purge. */
-        boolean isBringingUpAPeer();
+        boolean isFollowerCatchingUp();
 
         /** Called when the leader changes. */
-        void ledBy(RaftPeerId leader);
+        void leaderChanged(RaftPeerId leader);
 
         /** Returns the {@link ProposerId} of each current voter. */
         List<Long> voters();
@@ -82,7 +82,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         void closed();
 
         /** Handles a request from another peer. */
-        CompletableFuture<Message> asked(Message question);
+        CompletableFuture<Message> handleQuery(Message request);
 
         /** Called when the state can no longer be trusted. */
         void failed(Throwable cause);
@@ -134,12 +134,12 @@ final class MetadataStateMachine extends BaseStateMachine {
             snapshots.init(storage);
             live.open(snapshots.latest());
             Path current = storage.getStorageDir().getCurrentDir().toPath();
-            host.reaches(current, LogGap.close(current, live.state(), snapshots));
+            host.logRecovered(current, LogGap.close(current, live.state(), snapshots));
             Snapshots.Snapshot latest = snapshots.latest();
             if (latest != null) {
                 setLastAppliedTermIndex(termIndex(latest.position()));
             }
-            appliedIndexIs(live.state().applied());
+            advanceAppliedIndex(live.state().applied());
         });
     }
 
@@ -149,7 +149,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     /** Returns the number of failed snapshots since the last successful one. */
     int snapshotFailures() {
-        return pace.failuresInARow();
+        return pace.consecutiveFailures();
     }
 
     /** Returns the index of the last snapshot, or -1 if there is none. Earlier log entries may be purged. */
@@ -186,19 +186,19 @@ final class MetadataStateMachine extends BaseStateMachine {
             throw fail(e);
         } catch (UncheckedIOException e) {
             // Ratis would stop the peer on an unchecked exception.
-            throw notTaken(position, new IOException(e.getMessage(), e));
+            throw snapshotFailed(position, new IOException(e.getMessage(), e));
         } catch (IOException e) {
-            throw notTaken(position, e);
+            throw snapshotFailed(position, e);
         }
     }
 
-    private IOException notTaken(Position position, IOException failure) {
+    private IOException snapshotFailed(Position position, IOException failure) {
         Duration pause = pace.failed();
         LOG.warn(
                 "Cannot take a snapshot at index {} ({} consecutive failures). The Raft log grows until a "
                         + "snapshot succeeds. Retrying in {}.",
                 position.index(),
-                pace.failuresInARow(),
+                pace.consecutiveFailures(),
                 Durations.format(pause),
                 failure);
         return failure;
@@ -231,7 +231,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                 live.replaceBy(installed);
             }
             setLastAppliedTermIndex(termIndex(installed.position()));
-            appliedIndexIs(live.state().applied());
+            advanceAppliedIndex(live.state().applied());
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
         } catch (IOException | RuntimeException e) {
@@ -245,7 +245,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         super.notifyLeaderChanged(member, leader);
         if (leader != null) {
-            host.ledBy(leader);
+            host.leaderChanged(leader);
         }
     }
 
@@ -267,14 +267,14 @@ final class MetadataStateMachine extends BaseStateMachine {
     /** Handles the read index requests between peers. They never read the state. */
     @Override
     public CompletableFuture<Message> queryStale(Message request, long minIndex) {
-        return host.asked(request);
+        return host.handleQuery(request);
     }
 
     /** Replaces the proposer's timestamp with the log time, and rejects proposals that have already timed out. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         byte[] proposed = request.getMessage().getContent().toByteArray();
-        clock.heard(ProposerId.of(request.getClientId()), EntryCodec.stampOf(proposed));
+        clock.observe(ProposerId.of(request.getClientId()), EntryCodec.stampOf(proposed));
         byte[] stamped =
                 EntryCodec.stamp(proposed, clock.now(host.voters(), live.state().stampMillis()));
         TransactionContext transaction = TransactionContext.newBuilder()
@@ -292,29 +292,29 @@ final class MetadataStateMachine extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = Objects.requireNonNull(transaction.getLogEntry());
         Position position = new Position(entry.getTerm(), entry.getIndex());
-        Message answer = Message.EMPTY;
+        Message reply = Message.EMPTY;
         ByteString data = entry.getStateMachineLogEntry().getLogData();
         if (position.index() > appliedIndex) {
-            answer = apply(position, data);
+            reply = apply(position, data);
         }
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        if (pace.isDueAfter(data.size()) && (pace.isOverdue() || !host.isBringingUpAPeer())) {
+        if (pace.isDueAfter(data.size()) && (pace.isOverdue() || !host.isFollowerCatchingUp())) {
             host.snapshotDue();
         }
-        return CompletableFuture.completedFuture(answer);
+        return CompletableFuture.completedFuture(reply);
     }
 
     /** Handles entries without commands: a new leader's first entry and configuration changes. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         if (index > appliedIndex) {
-            refuseIfFailed();
+            requireNotFailed();
             try {
                 live.state().skip(new Position(term, index));
             } catch (IOException | RuntimeException e) {
                 throw fail(e);
             }
-            appliedIndexIs(new Position(term, index));
+            advanceAppliedIndex(new Position(term, index));
         }
         updateLastAppliedTermIndex(term, index);
     }
@@ -329,19 +329,19 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     private Message apply(Position position, ByteString data) {
-        refuseIfFailed();
+        requireNotFailed();
         try {
             EntryCodec.Entry entry = EntryCodec.decode(data.asReadOnlyByteBuffer());
             List<Outcome> outcomes = live.apply(position, entry.time(), entry.commands());
             CrashPoint.ENTRY_APPLIED.reached();
-            appliedIndexIs(position);
-            return new Answer(new Committed(position.index(), outcomes));
+            advanceAppliedIndex(position);
+            return new Reply(new Committed(position.index(), outcomes));
         } catch (IOException | RuntimeException e) {
             throw fail(e);
         }
     }
 
-    private void refuseIfFailed() {
+    private void requireNotFailed() {
         if (failed) {
             throw new IllegalStateException("The metadata state machine has failed and applies no more entries");
         }
@@ -366,7 +366,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                 future -> future.completeExceptionally(Unavailable.because("The metadata state machine is closed")));
     }
 
-    private void appliedIndexIs(Position position) {
+    private void advanceAppliedIndex(Position position) {
         List<CompletableFuture<Void>> reached;
         synchronized (waiting) {
             appliedIndex = position.index();
@@ -382,10 +382,10 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     /** The outcomes of an entry. They are serialized only if the proposer is another process. */
-    static final class Answer implements Message {
+    static final class Reply implements Message {
         private final Committed committed;
 
-        private Answer(Committed committed) {
+        private Reply(Committed committed) {
             this.committed = committed;
         }
 

@@ -11,7 +11,7 @@ final class PeerFailure {
     private final String peer;
     private final Path directory;
     private final Consumer<Throwable> onFailure;
-    private final AtomicBoolean told = new AtomicBoolean();
+    private final AtomicBoolean reported = new AtomicBoolean();
     private volatile boolean happened;
 
     PeerFailure(String peer, Path directory, Consumer<Throwable> onFailure) {
@@ -25,28 +25,29 @@ final class PeerFailure {
     }
 
     void removed() {
-        tell(new IllegalStateException(
+        report(new IllegalStateException(
                 "Peer " + peer + " was removed from the Raft group, so this process is stopping. If it has data nodes, "
                         + "restart it with flare.roles = [data]. To rejoin under a new id, empty " + directory
-                        + " and start it " + MetaDirectory.JOINING));
+                        + " and start it " + MetaDirectory.JOIN_SETTINGS));
     }
 
     void broken() {
-        tell(new IllegalStateException("Raft peer " + peer
+        report(new IllegalStateException("Raft peer " + peer
                 + " stopped unexpectedly; see the earlier log messages for the cause. Restart this process. "
                 + "Do not change " + directory + ", because the peer is still a member."));
     }
 
     void lostFiles(String cause, boolean stateOnly) {
-        tell(new IllegalStateException("Peer " + peer + " stops because its metadata directory is incomplete: " + cause
-                + (stateOnly
-                        ? ". Start it again: it rebuilds the state from its snapshot and log."
-                        : ". Move the original files back and start it again. If they are gone, empty " + directory
-                                + ". " + MetaDirectory.comeBack(peer))));
+        report(new IllegalStateException(
+                "Peer " + peer + " stops because its metadata directory is incomplete: " + cause
+                        + (stateOnly
+                                ? ". Start it again: it rebuilds the state from its snapshot and log."
+                                : ". Move the original files back and start it again. If they are gone, empty "
+                                        + directory + ". " + MetaDirectory.replaceInstructions(peer))));
     }
 
-    void tell(Throwable cause) {
-        if (told.compareAndSet(false, true)) {
+    void report(Throwable cause) {
+        if (reported.compareAndSet(false, true)) {
             happened = true;
             onFailure.accept(cause);
         }

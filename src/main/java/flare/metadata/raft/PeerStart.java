@@ -21,7 +21,7 @@ import org.apache.ratis.conf.RaftProperties;
 public final class PeerStart {
 
     /** Timeout for finding the group when joining. */
-    private static final Duration JOIN_LIMIT = Duration.ofSeconds(60);
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
 
     private final RaftSettings settings;
     private final String bind;
@@ -50,13 +50,14 @@ public final class PeerStart {
             Consumer<Throwable> onFailure)
             throws IOException {
         if (!replicated.transport().isSecured()) {
-            refuseInsecure(settings, bind);
+            rejectInsecure(settings, bind);
         }
         RaftMembers members = RaftMembers.of(settings, bind);
         MetaDirectory directory = MetaDirectory.open(metaDir);
         try {
-            Membership membership = Membership.of(directory, members, bind, JOIN_LIMIT, replicated.transport());
-            return new PeerStart(settings, bind, replicated, onFailure).shielded(directory, members, membership);
+            Membership membership = Membership.of(directory, members, bind, JOIN_TIMEOUT, replicated.transport());
+            return new PeerStart(settings, bind, replicated, onFailure)
+                    .openUninterruptibly(directory, members, membership);
         } catch (IOException | RuntimeException | Error e) {
             directory.close();
             throw e;
@@ -64,7 +65,8 @@ public final class PeerStart {
     }
 
     /** Opens the peer on a separate thread, because an interrupt would close files that Ratis has locked. */
-    private RatisNode shielded(MetaDirectory directory, RaftMembers members, Membership membership) throws IOException {
+    private RatisNode openUninterruptibly(MetaDirectory directory, RaftMembers members, Membership membership)
+            throws IOException {
         CompletableFuture<RatisNode> opened = new CompletableFuture<>();
         Runnable work = () -> {
             try {
@@ -114,7 +116,7 @@ public final class PeerStart {
         }
     }
 
-    private static void refuseInsecure(RaftSettings settings, String bind) throws IOException {
+    private static void rejectInsecure(RaftSettings settings, String bind) throws IOException {
         if (!settings.insecure() && !InetAddress.getByName(bind).isLoopbackAddress()) {
             throw new InvalidSettingException("flare.bind = " + bind
                     + " is not allowed for the Raft port without flare.nodes-tls, because anyone who can "

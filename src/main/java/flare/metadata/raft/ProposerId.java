@@ -17,7 +17,7 @@ final class ProposerId {
     private ProposerId() {}
 
     /** Returns a new, unique client id for the peer. */
-    static ClientId draw(RaftPeerId peer) {
+    static ClientId newClientId(RaftPeerId peer) {
         return ClientId.valueOf(new UUID(of(peer), UUID.randomUUID().getLeastSignificantBits()));
     }
 

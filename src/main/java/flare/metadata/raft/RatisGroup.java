@@ -17,15 +17,15 @@ final class RatisGroup implements ReadIndex.Group {
 
     private final RaftPeerId own;
     private final Supplier<RaftServer.Division> division;
-    private final BiFunction<RaftPeer, Message, CompletionStage<Message>> asking;
+    private final BiFunction<RaftPeer, Message, CompletionStage<Message>> sender;
 
     RatisGroup(
             RaftPeerId own,
             Supplier<RaftServer.Division> division,
-            BiFunction<RaftPeer, Message, CompletionStage<Message>> asking) {
+            BiFunction<RaftPeer, Message, CompletionStage<Message>> sender) {
         this.own = own;
         this.division = division;
-        this.asking = asking;
+        this.sender = sender;
     }
 
     @Override
@@ -64,7 +64,7 @@ final class RatisGroup implements ReadIndex.Group {
     }
 
     @Override
-    public CompletionStage<Message> ask(RaftPeer peer, Message question) {
-        return asking.apply(peer, question);
+    public CompletionStage<Message> query(RaftPeer peer, Message request) {
+        return sender.apply(peer, request);
     }
 }

@@ -61,7 +61,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     private final RaftServer server;
     private final PeerFailure failure;
     private final RollbackCheck rollback;
-    private final OwnDivision division;
+    private final LocalDivision division;
     private final LeaderClient leaderClient;
     private final ReadIndex readIndex;
     private final GroupAdmin peers;
@@ -87,10 +87,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         this.live = new LiveState(directory.state(), replicated.opener());
         RaftGroupId groupId = membership.group();
         RaftPeerId own = membership.peer().getId();
-        ClientId clientId = ProposerId.draw(own);
+        ClientId clientId = ProposerId.newClientId(own);
         this.clock = new LogClock(ProposerId.of(own), replicated.clock(), System::nanoTime);
         this.failure = new PeerFailure(membership.id(), directory.root(), onFailure);
-        this.rollback = new RollbackCheck(groupId, own, membership.first(), replicated.transport());
+        this.rollback = new RollbackCheck(groupId, own, membership.initialPeers(), replicated.transport());
         StateMachineHost host = new StateMachineHost();
         this.stateMachine = new MetadataStateMachine(
                 live,
@@ -102,24 +102,24 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         this.server = RaftServer.newBuilder()
                 .setThreadGroup(threads)
                 .setServerId(membership.peer().getId())
-                .setGroup(RaftGroup.valueOf(groupId, membership.first()))
+                .setGroup(RaftGroup.valueOf(groupId, membership.initialPeers()))
                 .setProperties(properties)
                 .setParameters(replicated.transport().parameters(own))
                 // Format only a new directory. The builder's default would always format.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)
                 .build();
-        this.division = new OwnDivision(server, groupId);
+        this.division = new LocalDivision(server, groupId);
         this.leaderClient = new LeaderClient(clientId, properties, replicated.transport());
         this.calls = new GroupCalls(server, groupId, clientId, leaderClient, division::conf);
-        this.readIndex = new ReadIndex(new RatisGroup(own, division::get, calls::ask), ReadIndex.LIMIT);
+        this.readIndex = new ReadIndex(new RatisGroup(own, division::get, calls::query), ReadIndex.TIMEOUT);
         this.peers = new GroupAdmin(groupId, division::conf, replicated.transport());
         this.watch = new MembershipWatch(
                 new MembershipWatch.Own(
                         membership.peer(),
-                        membership.own().isPlace(),
+                        membership.own().isRoutable(),
                         division::isMember,
-                        division::hearsLeader,
+                        division::hasActiveLeader,
                         () -> division.info().getCurrentTerm()),
                 peers,
                 host,
@@ -131,36 +131,36 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     /** Starts the peer, which may not have a leader yet. If this throws, the caller must call {@link #abandon}. */
     void open(RaftMembers members) throws IOException {
         server.start();
-        endListenersTimer();
+        stopListenerTimer();
         OpenPeerFiles files = new OpenPeerFiles(directory, membership.identity());
         directoryWatch = Optional.of(new DirectoryWatch(directory, files, division, stateMachine, failure));
         directoryWatch.get().start();
         begin(members);
     }
 
-    private void endListenersTimer() throws IOException {
+    private void stopListenerTimer() throws IOException {
         if (division.info().isListener()) {
-            ListenerTimer.end(threads);
+            ListenerTimer.stop(threads);
         }
     }
 
     private void begin(RaftMembers members) {
         // Use the bound port, because the configured port may be 0.
-        peers.reachAt(RaftPeer.newBuilder(membership.peer())
+        peers.setAddress(RaftPeer.newBuilder(membership.peer())
                 .setAddress(membership.own().host() + ":" + address().getPort())
                 .build());
         watch.start();
         diskWatch.start();
         // A lone voter can only vote for itself. The doctor warns when it gets other voters.
-        if (!division.isAlone()) {
+        if (!division.isSoleVoter()) {
             directory.voteWarning().ifPresent(LOG::warn);
         }
-        boolean asSet = members.joins()
+        boolean matchesSettings = members.joins()
                 || division.conf().getAllPeers().stream()
                         .allMatch(peer -> members.all().stream()
                                 .anyMatch(member ->
                                         member.id().equals(peer.getId().toString())));
-        if (!asSet) {
+        if (!matchesSettings) {
             LOG.info(
                     "The Raft group's members are {}. flare.raft.peers ({}) was only used to bootstrap the group.",
                     division.conf().getAllPeers(),
@@ -204,7 +204,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     /** Reports an unreadable state. The peer stops proposing, confirming and leading, and the process must stop. */
     public void stateFailed(Throwable cause) {
         LOG.error("Cannot read the metadata state. Stopping this process.", cause);
-        failure.tell(cause);
+        failure.report(cause);
     }
 
     /** Describes lost metadata files and the remedy. No write may be acknowledged while files are lost. */
@@ -262,15 +262,15 @@ public final class RatisNode implements CommandLog, AutoCloseable {
     }
 
     @Override
-    public long nanosACommand() {
-        return live.nanosACommand();
+    public long nanosPerCommand() {
+        return live.nanosPerCommand();
     }
 
     @Override
     public boolean confirmed() {
         // Only a sole voter can commit. Check the applied index, because a listener may already expose newer data.
         return !failure.happened()
-                && division.isAlone()
+                && division.isSoleVoter()
                 && division.info().isLeaderReady()
                 && stateMachine.appliedIndex() >= division.get().getRaftLog().getLastCommittedIndex();
     }
@@ -309,8 +309,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         if (!reply.isSuccess()) {
             throw Unavailable.because("The Raft leader did not accept the entry", reply.getException());
         }
-        if (reply.getMessage() instanceof MetadataStateMachine.Answer answer) {
-            return answer.committed();
+        if (reply.getMessage() instanceof MetadataStateMachine.Reply local) {
+            return local.committed();
         }
         try {
             ByteString outcomes = reply.getMessage().getContent();
@@ -335,11 +335,11 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
         @Override
         public void storageReady() throws IOException {
-            directory.initialised(membership.identity());
+            directory.writeIdentity(membership.identity());
         }
 
         @Override
-        public void reaches(Path current, long last) throws IOException {
+        public void logRecovered(Path current, long last) throws IOException {
             directory.requireExpectedIndex(last);
             rollback.check(current, last);
         }
@@ -354,8 +354,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         }
 
         @Override
-        public void ledBy(RaftPeerId leader) {
-            leaderClient.ledBy(leader);
+        public void leaderChanged(RaftPeerId leader) {
+            leaderClient.leaderChanged(leader);
         }
 
         @Override
@@ -364,10 +364,10 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<Message> asked(Message question) {
+        public CompletableFuture<Message> handleQuery(Message request) {
             return failure.happened() || closing
                     ? CompletableFuture.completedFuture(Message.EMPTY)
-                    : readIndex.answer(question);
+                    : readIndex.handle(request);
         }
 
         @Override
@@ -376,8 +376,8 @@ public final class RatisNode implements CommandLog, AutoCloseable {
         }
 
         @Override
-        public boolean isBringingUpAPeer() {
-            return CatchUp.isUnderWay(division.info(), snapshotIndex());
+        public boolean isFollowerCatchingUp() {
+            return CatchUp.isInProgress(division.info(), snapshotIndex());
         }
 
         @Override
@@ -409,7 +409,7 @@ public final class RatisNode implements CommandLog, AutoCloseable {
 
         @Override
         public void failed(Throwable cause) {
-            failure.tell(cause);
+            failure.report(cause);
         }
     }
 }

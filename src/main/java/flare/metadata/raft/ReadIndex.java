@@ -23,7 +23,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 final class ReadIndex {
 
     /** After this timeout an empty entry is used instead, so that one silent peer cannot block reads. */
-    static final Duration LIMIT = Duration.ofMillis(500);
+    static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private static final Message TERM = Message.valueOf("term");
     private static final Message INDEX = Message.valueOf("read index");
@@ -41,8 +41,8 @@ final class ReadIndex {
         /** Returns the leader, if it is known and is another peer. */
         Optional<RaftPeer> leader();
 
-        /** Sends a request, which the peer handles in {@link ReadIndex#answer}. */
-        CompletionStage<Message> ask(RaftPeer peer, Message question);
+        /** Sends a request, which the peer handles in {@link ReadIndex#handle}. */
+        CompletionStage<Message> query(RaftPeer peer, Message request);
     }
 
     /** @param others the other voters */
@@ -53,12 +53,12 @@ final class ReadIndex {
     }
 
     private final Group group;
-    private final Duration limit;
+    private final Duration timeout;
 
-    /** @param limit timeout for the other voters' responses */
-    ReadIndex(Group group, Duration limit) {
+    /** @param timeout timeout for the other voters' responses */
+    ReadIndex(Group group, Duration timeout) {
         this.group = group;
-        this.limit = limit;
+        this.timeout = timeout;
     }
 
     /** Fails if no leader is known, too few voters confirm it in time, or they run an older version. */
@@ -68,18 +68,18 @@ final class ReadIndex {
             return confirmed(leading.get());
         }
         return group.leader()
-                .map(leader -> ask(leader, INDEX))
+                .map(leader -> query(leader, INDEX))
                 .orElseGet(() -> CompletableFuture.failedStage(
                         Unavailable.because("No Raft leader is known to ask for the read index")));
     }
 
     /** Handles another peer's request. Returns an empty message on failure, which keeps the connection open. */
-    CompletableFuture<Message> answer(Message question) {
-        if (question.getContent().equals(TERM.getContent())) {
+    CompletableFuture<Message> handle(Message request) {
+        if (request.getContent().equals(TERM.getContent())) {
             return CompletableFuture.completedFuture(message(group.term()));
         }
         Optional<Leading> leading =
-                question.getContent().equals(INDEX.getContent()) ? group.leading() : Optional.empty();
+                request.getContent().equals(INDEX.getContent()) ? group.leading() : Optional.empty();
         return leading.map(this::confirmed)
                 .map(index -> index.thenApply(this::message)
                         .exceptionally(failure -> Message.EMPTY)
@@ -106,7 +106,7 @@ final class ReadIndex {
             reached.complete(null);
         }
         for (RaftPeer peer : leading.others()) {
-            var unused = ask(peer, TERM).whenComplete((known, failure) -> {
+            var unused = query(peer, TERM).whenComplete((known, failure) -> {
                 if (failure == null && known <= leading.term()) {
                     if (missing.decrementAndGet() == 0) {
                         reached.complete(null);
@@ -117,11 +117,11 @@ final class ReadIndex {
                 }
             });
         }
-        return reached.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
+        return reached.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private CompletionStage<Long> ask(RaftPeer peer, Message question) {
-        return group.ask(peer, question).thenApply(answer -> number(answer, peer.getId()));
+    private CompletionStage<Long> query(RaftPeer peer, Message request) {
+        return group.query(peer, request).thenApply(response -> number(response, peer.getId()));
     }
 
     /** Includes this peer's id, because a different peer may now be running at the same address. */
@@ -132,11 +132,11 @@ final class ReadIndex {
     }
 
     /** Decodes a response. Older versions respond to every request with an empty message. */
-    private static long number(Message answer, RaftPeerId asked) {
-        ByteString bytes = answer.getContent();
+    private static long number(Message response, RaftPeerId peerId) {
+        ByteString bytes = response.getContent();
         if (bytes.size() < Long.BYTES
-                || !bytes.substring(Long.BYTES).toStringUtf8().equals(asked.toString())) {
-            throw Unavailable.because("Peer " + asked
+                || !bytes.substring(Long.BYTES).toStringUtf8().equals(peerId.toString())) {
+            throw Unavailable.because("Peer " + peerId
                     + " sent no valid response; it may be unable to confirm, run an older version, or have "
                     + "been replaced");
         }

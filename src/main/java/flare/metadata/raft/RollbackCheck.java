@@ -26,16 +26,16 @@ final class RollbackCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(RollbackCheck.class);
     /** Maximum startup delay caused by unreachable peers. */
-    private static final Duration LIMIT = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final RaftGroupId group;
     private final RaftPeerId own;
-    private final List<RaftPeer> named;
+    private final List<RaftPeer> configured;
     private final RaftTransport transport;
 
-    /** @param named the configured peers, because a copy from a single-peer group lists no others */
-    RollbackCheck(RaftGroupId group, RaftPeerId own, List<RaftPeer> named, RaftTransport transport) {
-        this.named = List.copyOf(named);
+    /** @param configured the configured peers, because a copy from a single-peer group lists no others */
+    RollbackCheck(RaftGroupId group, RaftPeerId own, List<RaftPeer> configured, RaftTransport transport) {
+        this.configured = List.copyOf(configured);
         this.group = group;
         this.own = own;
         this.transport = transport;
@@ -48,27 +48,27 @@ final class RollbackCheck {
      * @param last the index of the last entry in the log or a snapshot
      */
     void check(Path current, long last) throws IOException {
-        List<RaftPeer> others = Stream.concat(LogFiles.recordedPeers(current).stream(), named.stream())
+        List<RaftPeer> others = Stream.concat(LogFiles.recordedPeers(current).stream(), configured.stream())
                 .filter(peer -> !peer.getId().equals(own))
                 .distinct()
                 .toList();
-        List<CompletableFuture<OptionalLong>> answers = others.stream()
+        List<CompletableFuture<OptionalLong>> responses = others.stream()
                 .map(other -> CompletableFuture.supplyAsync(
-                        () -> committed(other), asking -> new Thread(asking, "raft-memory").start()))
+                        () -> committed(other), task -> new Thread(task, "raft-memory").start()))
                 .toList();
         for (int i = 0; i < others.size(); i++) {
-            OptionalLong known = answers.get(i).join();
+            OptionalLong known = responses.get(i).join();
             if (known.isPresent() && known.getAsLong() > last) {
                 throw new IOException("The Raft log ends at entry " + last + ", but peer "
                         + others.get(i).getId() + " knows that this peer had entry " + known.getAsLong() + ", so "
                         + current + " was restored from an older copy. Restore the newest copy. Otherwise this peer "
-                        + "must not vote: " + LogGap.WAY_OUT);
+                        + "must not vote: " + LogGap.REMEDY);
             }
         }
     }
 
     private OptionalLong committed(RaftPeer other) {
-        try (PeerRpc rpc = new PeerRpc(LIMIT, transport)) {
+        try (PeerRpc rpc = new PeerRpc(TIMEOUT, transport)) {
             return rpc.info(other, group).getCommitInfos().stream()
                     .filter(info -> RaftPeerId.valueOf(info.getServer().getId()).equals(own))
                     .mapToLong(info -> info.getCommitIndex())

@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
  */
 final class SnapshotPace {
 
-    static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
-    static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+    static final Duration INITIAL_BACKOFF = Duration.ofSeconds(5);
+    static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
     /** A snapshot is no longer postponed once the log has reached this multiple of the threshold. */
     static final int OVERDUE = 4;
 
@@ -21,8 +21,8 @@ final class SnapshotPace {
     private long entries;
     private long bytes;
     private long notBeforeNanos;
-    private Duration pause = FIRST_PAUSE;
-    private final AtomicInteger failuresInARow = new AtomicInteger();
+    private Duration backoff = INITIAL_BACKOFF;
+    private final AtomicInteger consecutiveFailures = new AtomicInteger();
 
     SnapshotPace(long maxEntries, long maxBytes, LongSupplier nanoTime) {
         this.maxEntries = maxEntries;
@@ -42,7 +42,7 @@ final class SnapshotPace {
         if (now - notBeforeNanos < 0) {
             return false;
         }
-        notBeforeNanos = now + pause.toNanos();
+        notBeforeNanos = now + backoff.toNanos();
         return true;
     }
 
@@ -54,22 +54,22 @@ final class SnapshotPace {
     void taken() {
         entries = 0;
         bytes = 0;
-        failuresInARow.set(0);
-        pause = FIRST_PAUSE;
+        consecutiveFailures.set(0);
+        backoff = INITIAL_BACKOFF;
         notBeforeNanos = nanoTime.getAsLong();
     }
 
     /** Records a failure and returns the backoff before the next attempt. */
     Duration failed() {
-        failuresInARow.incrementAndGet();
-        Duration now = pause;
+        consecutiveFailures.incrementAndGet();
+        Duration now = backoff;
         notBeforeNanos = nanoTime.getAsLong() + now.toNanos();
         Duration doubled = now.multipliedBy(2);
-        pause = doubled.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : doubled;
+        backoff = doubled.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : doubled;
         return now;
     }
 
-    int failuresInARow() {
-        return failuresInARow.get();
+    int consecutiveFailures() {
+        return consecutiveFailures.get();
     }
 }

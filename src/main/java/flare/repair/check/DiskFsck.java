@@ -226,7 +226,7 @@ public final class DiskFsck {
             switch (verdict) {
                 case GOOD -> observed.seen++;
                 case MISSING, CORRUPT -> gone.add(observed);
-                case UNKNOWN, SILENT -> unanswered++;
+                case UNKNOWN, NO_RESPONSE -> unanswered++;
             }
         });
         if (gone.isEmpty()) {

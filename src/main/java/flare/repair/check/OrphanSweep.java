@@ -362,7 +362,7 @@ public final class OrphanSweep implements Worker {
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         String note = alarm.map(reason -> "stopped")
                 .orElseGet(() -> node == null ? lastPass.map(Findings::summary).orElse("") : "node " + node.node());
         return new Stats(freed, nodesLeft.size() + (node == null ? 0 : 1), note, alarm);

@@ -58,7 +58,7 @@ public final class ReclaimNow {
             boolean stopped = sweep.alarm().isPresent();
             // Don't start a round that would time out immediately, because its report would replace this one.
             if (remains.isEmpty() || stopped || timing.isOver(end - pause.toNanos())) {
-                return new ReclaimReport(reclaim.tally().done(), orphans, remains);
+                return new ReclaimReport(reclaim.stats().done(), orphans, remains);
             }
             timing.sleep.accept(pause);
         }
@@ -166,7 +166,7 @@ public final class ReclaimNow {
             return copy + ": session " + oldest.id() + " may still be reading it (read mark " + oldest.readMark() + ")";
         }
         return copy + ": the node has not confirmed the deletion. "
-                + reclaim.tally().note();
+                + reclaim.stats().note();
     }
 
     /** The production implementation of {@link Timing#sleep}. */

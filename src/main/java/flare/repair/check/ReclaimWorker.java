@@ -319,7 +319,7 @@ public class ReclaimWorker implements Worker {
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         long left = waiting.values().stream().mapToLong(Integer::intValue).sum();
         return new Stats(done, left, note, Optional.empty());
     }

@@ -180,7 +180,7 @@ public final class RestartCheck implements Worker {
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         RestartScan now = walk;
         String note = "";
         if (now != null) {

@@ -27,7 +27,7 @@ public final class Scrub {
     private final NodeMap nodeMap;
     private final ScrubSettings settings;
     private final ScrubPace pace;
-    private final ScrubMetrics figures;
+    private final ScrubMetrics scrubMetrics;
     private final Duration callTimeout;
     private final Clock clock = Clock.systemUTC();
 
@@ -37,23 +37,23 @@ public final class Scrub {
             NodeMap nodeMap,
             ScrubSettings settings,
             RepairSettings repair,
-            MeterRegistry metrics) {
+            MeterRegistry registry) {
         this.metadata = metadata;
         this.dataNodes = dataNodes;
         this.nodeMap = nodeMap;
         this.settings = settings;
         this.pace = new ScrubPace(settings, repair);
-        this.figures = new ScrubMetrics(metrics);
+        this.scrubMetrics = new ScrubMetrics(registry);
         this.callTimeout = repair.callTimeout();
     }
 
-    public Worker worker(BlockingMetadata ask, long term) {
+    public Worker worker(BlockingMetadata blockingMetadata, long term) {
         CopyVerifier verifier = new CopyVerifier(dataNodes, node -> !isDown(node), settings.perNode(), callTimeout);
         return new ScrubWorker(
-                ask,
-                new BadCopyHandler(ask, verifier),
+                blockingMetadata,
+                new BadCopyHandler(blockingMetadata, verifier),
                 pace,
-                figures,
+                scrubMetrics,
                 new ScrubWorker.Clocks(System::nanoTime, clock::millis),
                 term);
     }
@@ -70,12 +70,12 @@ public final class Scrub {
         return metadata.read(new Query.GetWorker(ScrubWorker.NAME))
                 .thenCombine(
                         metadata.read(new Query.ListNodes()),
-                        (kept, nodes) -> ScrubReport.of(kept, nodes, pace, clock.millis()));
+                        (stored, nodes) -> ScrubReport.of(stored, nodes, pace, clock.millis()));
     }
 
     /** Starts, pauses or resumes scrubbing. The command is stored in the metadata and survives leader changes. */
-    public CompletionStage<ScrubReport> order(Command.WorkerAction order) {
-        return CommitLimit.submitAdmin(metadata, new Command.ControlWorker(ScrubWorker.NAME, order))
+    public CompletionStage<ScrubReport> control(Command.WorkerAction action) {
+        return CommitLimit.submitAdmin(metadata, new Command.ControlWorker(ScrubWorker.NAME, action))
                 .thenCompose(done -> report());
     }
 }

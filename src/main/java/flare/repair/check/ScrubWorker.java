@@ -253,7 +253,7 @@ final class ScrubWorker implements Worker {
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         return new Stats(done, left, note, alarm);
     }
 }

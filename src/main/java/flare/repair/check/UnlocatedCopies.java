@@ -88,7 +88,7 @@ public final class UnlocatedCopies {
             return false;
         }
         Verdict found = copier.verifyCopy(chunk, node);
-        if (found == Verdict.SILENT) {
+        if (found == Verdict.NO_RESPONSE) {
             silent.add(node);
         }
         return found == Verdict.GOOD;

@@ -36,17 +36,17 @@ public final class CopyVerifier {
         /** The node responded but could not check this copy, because it was busy or could not read the file. */
         UNKNOWN,
         /** The node did not respond, so its other copies cannot be checked either. */
-        SILENT;
+        NO_RESPONSE;
 
         public boolean isKnown() {
-            return this != UNKNOWN && this != SILENT;
+            return this != UNKNOWN && this != NO_RESPONSE;
         }
 
         public static Verdict of(DataNodeException error) {
             return switch (error.kind()) {
                 case CORRUPT -> CORRUPT;
                 case NOT_FOUND -> MISSING;
-                case UNREACHABLE -> SILENT;
+                case UNREACHABLE -> NO_RESPONSE;
                 default -> UNKNOWN;
             };
         }
@@ -102,14 +102,14 @@ public final class CopyVerifier {
     private CompletableFuture<Verdict> verify(ChunkRecord chunk, NodeId id, Set<NodeId> unreachable) {
         Optional<DataNode> node = dataNodes.find(id);
         if (node.isEmpty() || unreachable.contains(id) || !mayRespond.test(id)) {
-            return CompletableFuture.completedFuture(Verdict.SILENT);
+            return CompletableFuture.completedFuture(Verdict.NO_RESPONSE);
         }
         return CompletableFuture.completedFuture(node.get())
                 .thenCompose(dataNode -> dataNode.verify(chunk.id()))
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((receipt, failure) -> {
                     Verdict verdict = verdict(chunk, receipt, failure);
-                    if (verdict == Verdict.SILENT) {
+                    if (verdict == Verdict.NO_RESPONSE) {
                         unreachable.add(id);
                     }
                     return verdict;
@@ -124,6 +124,6 @@ public final class CopyVerifier {
         if (cause instanceof DataNodeException error) {
             return Verdict.of(error);
         }
-        return cause instanceof TimeoutException ? Verdict.SILENT : Verdict.UNKNOWN;
+        return cause instanceof TimeoutException ? Verdict.NO_RESPONSE : Verdict.UNKNOWN;
     }
 }

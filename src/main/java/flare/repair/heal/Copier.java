@@ -305,7 +305,7 @@ public final class Copier {
      * the last one, and abandoning the plan would delete it.
      */
     Settled settle(ChunkRecord chunk, NodeId target, long generation) {
-        Verdict found = pullTargets.isHung(target) ? Verdict.SILENT : verifyCopy(chunk, target);
+        Verdict found = pullTargets.isHung(target) ? Verdict.NO_RESPONSE : verifyCopy(chunk, target);
         if (!found.isKnown()) {
             return Settled.PENDING;
         }
@@ -351,7 +351,7 @@ public final class Copier {
     public Verdict verifyCopy(ChunkRecord chunk, NodeId id) {
         Optional<DataNode> node = dataNodes.find(id);
         if (node.isEmpty()) {
-            return Verdict.SILENT;
+            return Verdict.NO_RESPONSE;
         }
         try {
             return metadata.await(node.get().verify(chunk.id())).isOf(chunk) ? Verdict.GOOD : Verdict.CORRUPT;
@@ -359,7 +359,7 @@ public final class Copier {
             LOG.info("Cannot verify the copy of chunk {} on node {}: {}", chunk.id(), id, e.getMessage());
             return Verdict.of(e);
         } catch (FlareException e) {
-            return Verdict.SILENT;
+            return Verdict.NO_RESPONSE;
         }
     }
 

@@ -17,7 +17,7 @@ public final class CopyPlanningLock {
         this.settings = settings;
     }
 
-    public Worker first(Worker heal) {
+    public Worker forHealing(Worker heal) {
         return new Delegate(heal) {
             @Override
             public Step step() {
@@ -30,7 +30,7 @@ public final class CopyPlanningLock {
         };
     }
 
-    public Worker second(Worker rebalance) {
+    public Worker forRebalancing(Worker rebalance) {
         return new Delegate(rebalance) {
             private boolean waits;
 
@@ -43,8 +43,8 @@ public final class CopyPlanningLock {
             }
 
             @Override
-            public Stats tally() {
-                Stats stats = worker.tally();
+            public Stats stats() {
+                Stats stats = worker.stats();
                 return waits ? new Stats(stats.done(), stats.left(), "waiting for healing", Optional.empty()) : stats;
             }
         };
@@ -63,8 +63,8 @@ public final class CopyPlanningLock {
         }
 
         @Override
-        public Stats tally() {
-            return worker.tally();
+        public Stats stats() {
+            return worker.stats();
         }
     }
 }

@@ -58,7 +58,7 @@ public final class HealWorker implements Worker {
     private long aheadNanos;
 
     private long done;
-    private long takenFromLeavers;
+    private long evacuatedCopies;
     private long copiesOnLeavingNodes;
     private Optional<String> alarm = Optional.empty();
 
@@ -138,7 +138,7 @@ public final class HealWorker implements Worker {
         evacuated = true;
         Evacuation.Moved moved = evacuation.step(usages, targets, !queue.isAtEnd());
         done += moved.changed();
-        takenFromLeavers += moved.changed();
+        evacuatedCopies += moved.changed();
         return moved.more() || moved.bytes() > 0 ? Optional.of(new Step.Busy(moved.bytes())) : Optional.empty();
     }
 
@@ -262,12 +262,12 @@ public final class HealWorker implements Worker {
     }
 
     /** Returns the number of copies that were moved off leaving nodes in this term. */
-    public long takenFromLeavers() {
-        return takenFromLeavers;
+    public long evacuatedCopies() {
+        return evacuatedCopies;
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         String staying = evacuation.obstacle().isEmpty()
                 ? ""
                 : "cannot move some copies off LOST or DRAINING nodes: " + evacuation.obstacle();

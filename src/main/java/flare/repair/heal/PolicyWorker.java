@@ -86,7 +86,7 @@ public final class PolicyWorker implements Worker {
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         return new Stats(done, left, note, Optional.empty());
     }
 }

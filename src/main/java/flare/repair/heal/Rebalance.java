@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 /** Reports on rebalancing, and starts or cancels it. */
 public final class Rebalance {
 
-    /** Cursor keys that hold the request ({@link #wanted}) of the last started and the last completed scan. */
+    /** Cursor keys that hold the request ({@link #latestRequest}) of the last started and the last completed scan. */
     static final String WALKED = "walked";
 
     static final String BALANCED = "balanced";
@@ -38,7 +38,7 @@ public final class Rebalance {
     }
 
     public CompletionStage<RebalanceReport> report() {
-        CompletableFuture<Query.WorkerState> standing =
+        CompletableFuture<Query.WorkerState> stored =
                 metadata.read(new Query.GetWorker(WorkerCursor.REBALANCE)).toCompletableFuture();
         CompletableFuture<Long> returns = metadata.read(new Query.GetWorker(ReturnWatch.NAME))
                 .thenApply(ReturnWatch::returns)
@@ -47,41 +47,40 @@ public final class Rebalance {
                 metadata.read(new Query.GetCluster()).toCompletableFuture();
         CompletableFuture<List<Query.NodeUsage>> usages =
                 metadata.read(new Query.ListNodes()).toCompletableFuture();
-        return CompletableFuture.allOf(standing, returns, cluster, usages)
-                .thenApply(all -> report(standing.join(), returns.join(), strategy(cluster.join()), usages.join()));
+        return CompletableFuture.allOf(stored, returns, cluster, usages)
+                .thenApply(all -> report(stored.join(), returns.join(), strategy(cluster.join()), usages.join()));
     }
 
     /** Requests a rebalance, even if nothing has changed since the last one. Does not wait for it. */
     public CompletionStage<RebalanceReport> start() {
-        return order(Command.WorkerAction.START);
+        return control(Command.WorkerAction.START);
     }
 
     /** Stops rebalancing after the copies in flight. Nothing more is moved until {@link #start} is called. */
     public CompletionStage<RebalanceReport> cancel() {
-        return order(Command.WorkerAction.PAUSE);
+        return control(Command.WorkerAction.PAUSE);
     }
 
-    private CompletionStage<RebalanceReport> order(Command.WorkerAction order) {
-        return CommitLimit.submitAdmin(metadata, new Command.ControlWorker(WorkerCursor.REBALANCE, order))
+    private CompletionStage<RebalanceReport> control(Command.WorkerAction action) {
+        return CommitLimit.submitAdmin(metadata, new Command.ControlWorker(WorkerCursor.REBALANCE, action))
                 .thenCompose(done -> report());
     }
 
     /** Returns the number of the latest request, which grows with each start or node change and is never 0. */
-    static long wanted(Query.WorkerState standing) {
-        return standing.started() + 1;
+    static long latestRequest(Query.WorkerState stored) {
+        return stored.started() + 1;
     }
 
     /** @param returns the number of times that a node has become usable again */
-    public static boolean isBalanced(Query.WorkerState standing, long returns) {
-        return standing.cursor().number(BALANCED) == wanted(standing)
-                && standing.cursor().number(RETURNS) == returns;
+    public static boolean isBalanced(Query.WorkerState stored, long returns) {
+        return stored.cursor().number(BALANCED) == latestRequest(stored)
+                && stored.cursor().number(RETURNS) == returns;
     }
 
     private static RebalanceReport report(
-            Query.WorkerState standing, long returns, Optional<Strategy> strategy, List<Query.NodeUsage> usages) {
+            Query.WorkerState stored, long returns, Optional<Strategy> strategy, List<Query.NodeUsage> usages) {
         RebalancePlan plan = plan(strategy.orElse(Strategy.ROUND_ROBIN), usages, node -> true);
-        State state =
-                standing.paused() ? State.CALLED_OFF : isBalanced(standing, returns) ? State.BALANCED : State.MOVING;
+        State state = stored.paused() ? State.CALLED_OFF : isBalanced(stored, returns) ? State.BALANCED : State.MOVING;
         List<NodeFill> nodes = usages.stream()
                 .filter(usage -> usage.node().state() == NodeState.ACTIVE)
                 .map(usage -> new NodeFill(

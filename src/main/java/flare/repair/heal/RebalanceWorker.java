@@ -124,7 +124,7 @@ public final class RebalanceWorker implements Worker {
                 .map(usage -> usage.node().id())
                 .filter(conditions.usable())
                 .collect(Collectors.toSet());
-        long wanted = Rebalance.wanted(stored);
+        long wanted = Rebalance.latestRequest(stored);
         if (walkedFor != wanted) {
             // Save before scanning, so that a node change during the scan counts as a new request.
             save(Map.of(Rebalance.WALKED, wanted));
@@ -273,7 +273,7 @@ public final class RebalanceWorker implements Worker {
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         return new Stats(done, left, note, Optional.empty());
     }
 }

@@ -97,7 +97,7 @@ public final class ReturnWatch implements Worker {
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         return new Stats(0, 0, "", Optional.empty());
     }
 }

@@ -284,7 +284,7 @@ public final class NodeSync implements Worker {
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         Optional<String> alarm = distrusted.entrySet().stream()
                 .map(entry -> "node " + entry.getKey() + ": " + entry.getValue())
                 .sorted()

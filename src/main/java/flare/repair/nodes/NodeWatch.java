@@ -266,7 +266,7 @@ public final class NodeWatch implements Worker {
     }
 
     @Override
-    public Stats tally() {
+    public Stats stats() {
         List<String> notes = new ArrayList<>();
         partitionNote.ifPresent(notes::add);
         silentNanos.forEach((node, nanos) -> notes.add("node " + node + " has not responded for "

@@ -110,7 +110,7 @@ class MetaDirectoryTest {
             Path current = root.resolve("raft").resolve(GROUP.toString()).resolve("current");
             Files.createDirectories(current);
             Files.createFile(current.resolve("raft-meta"));
-            directory.initialised(identity);
+            directory.writeIdentity(identity);
         }
     }
 }

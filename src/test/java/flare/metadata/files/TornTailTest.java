@@ -96,7 +96,7 @@ class TornTailTest {
     void discardsEntriesFromTheSameSyncAsATornEntry() throws Exception {
         byte[] synced = segment(random(40));
         byte[] torn = append(synced, random(3 * SECTOR));
-        for (int i = 0; i < TornTail.SYNCED_AT_ONCE; i++) {
+        for (int i = 0; i < TornTail.MAX_ENTRIES_PER_SYNC; i++) {
             Arrays.fill(torn, SECTOR, 2 * SECTOR, (byte) 0);
             Files.write(open(), Arrays.copyOf(torn, 8 * ALLOCATED));
             clear();

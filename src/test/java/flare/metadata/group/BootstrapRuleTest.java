@@ -48,21 +48,21 @@ class BootstrapRuleTest {
     @Test
     void aFounderThatIsAloneWaitsForNobody() {
         assertThat(BootstrapRule.next(Stage.FRESH, List.of())).isEqualTo(Step.MARK);
-        assertThat(BootstrapRule.next(Stage.MARKED, List.of())).isEqualTo(Step.TAKE);
+        assertThat(BootstrapRule.next(Stage.MARKED, List.of())).isEqualTo(Step.CREATE);
     }
 
     /** Negative control: the model checker must find the flaws in incorrect rules. */
     @Test
     void detectsARuleThatIgnoresUnreachableFounders() {
-        Rule absence = (own, others) -> others.contains(Optional.of(Stage.HAS)) ? Step.REFUSE : Step.TAKE;
+        Rule absence = (own, others) -> others.contains(Optional.of(Stage.HAS)) ? Step.REJECT : Step.CREATE;
         assertThat(new Exploration(absence, true).lost).isNotEmpty();
     }
 
     @Test
     void detectsThatASingleRoundRejectsASlowFounder() {
         Rule oneRound = (own, others) -> others.contains(Optional.of(Stage.HAS))
-                ? Step.REFUSE
-                : others.contains(Optional.<Stage>empty()) ? Step.WAIT : Step.TAKE;
+                ? Step.REJECT
+                : others.contains(Optional.<Stage>empty()) ? Step.WAIT : Step.CREATE;
         assertThat(new Exploration(oneRound, false).refused).isNotEmpty();
     }
 
@@ -118,10 +118,10 @@ class BootstrapRuleTest {
                 }
             }
             Step step = rule.next(founder.stage, founder.othersSeen(i));
-            if (step == Step.TAKE && founder.forgot) {
+            if (step == Step.CREATE && founder.forgot) {
                 lost.add(state + ": " + i);
             }
-            if (step == Step.REFUSE) {
+            if (step == Step.REJECT) {
                 refused.add(state + ": " + i);
             }
             reach(state.decided(i, step));
@@ -155,8 +155,8 @@ class BootstrapRuleTest {
             return switch (step) {
                 case WAIT -> this;
                 case MARK -> with(i, founder.at(Stage.MARKED));
-                case TAKE -> with(i, founder.at(Stage.HAS));
-                case REFUSE -> with(i, founder.crashed());
+                case CREATE -> with(i, founder.at(Stage.HAS));
+                case REJECT -> with(i, founder.crashed());
             };
         }
 

@@ -113,7 +113,7 @@ class LonePeerTest {
         Membership known =
                 new Membership(new MetaDirectory.Identity("a", settings.group()), settings.own(), List.of(), false);
         try (PeerRpc rpc = new PeerRpc(Duration.ofSeconds(2), RaftTransport.plain())) {
-            GroupView view = GroupView.look(rpc, known.group(), List.of(known.peer()), List.of(), Runnable::run);
+            GroupView view = GroupView.fetch(rpc, known.group(), List.of(known.peer()), List.of(), Runnable::run);
             assertThat(view.leader()).isPresent();
             assertThat(view.voters()).hasSize(3);
         }

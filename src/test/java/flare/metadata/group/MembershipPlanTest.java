@@ -110,19 +110,20 @@ class MembershipPlanTest {
 
     @Test
     void explainsHowToContinueAPartialChange() {
-        assertThat(MembershipPlan.reached(List.of("a"), List.of("a", "b"), List.of("a", "b", "c")))
+        assertThat(MembershipPlan.describeProgress(List.of("a"), List.of("a", "b"), List.of("a", "b", "c")))
                 .isEqualTo(
                         "The voters are now: a, b. To continue, run 'flare raft add c'; to undo, run 'flare raft remove b'."
                                 + " Until then, the group tolerates no more failures than with one voter fewer");
-        assertThat(MembershipPlan.reached(List.of("a", "b", "c"), List.of("a", "b", "d"), List.of("a", "b", "d", "e")))
+        assertThat(MembershipPlan.describeProgress(
+                        List.of("a", "b", "c"), List.of("a", "b", "d"), List.of("a", "b", "d", "e")))
                 .isEqualTo("The voters are now: a, b, d. To continue, run 'flare raft add e --even'");
-        assertThat(MembershipPlan.reached(List.of("a"), List.of("a", "b"), List.of("b")))
+        assertThat(MembershipPlan.describeProgress(List.of("a"), List.of("a", "b"), List.of("b")))
                 .isEqualTo("The voters are now: a, b. To continue, run 'flare raft remove a'");
-        assertThat(MembershipPlan.reached(List.of("a"), List.of("a"), List.of("a", "b", "c")))
+        assertThat(MembershipPlan.describeProgress(List.of("a"), List.of("a"), List.of("a", "b", "c")))
                 .isEqualTo("The voters are now: a");
-        assertThat(MembershipPlan.reached(List.of("a", "b"), List.of("b", "x"), List.of("a", "b", "c")))
+        assertThat(MembershipPlan.describeProgress(List.of("a", "b"), List.of("b", "x"), List.of("a", "b", "c")))
                 .isEqualTo("The voters are now: b, x");
-        assertThat(MembershipPlan.reached(List.of("a"), List.of("a", "b", "c"), List.of("a", "c", "b")))
+        assertThat(MembershipPlan.describeProgress(List.of("a"), List.of("a", "b", "c"), List.of("a", "c", "b")))
                 .isEqualTo("The voters are now: a, b, c, as requested");
     }
 

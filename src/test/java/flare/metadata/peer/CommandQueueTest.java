@@ -75,9 +75,9 @@ class CommandQueueTest {
         Submit opening = add(new Command.OpenSession(new UUID(1, 2), Optional.empty()));
         Packed packed = queue.pack(MOST, 0, NOW);
         assertThat(submits(packed.batch())).containsExactly(opening);
-        assertThat(packed.refused()).hasSize(1);
-        assertThat(packed.refused().get(0).submit()).isEqualTo(refused);
-        assertThat(packed.refused().get(0).reason().fault()).isEqualTo(Fault.UNAVAILABLE);
+        assertThat(packed.rejected()).hasSize(1);
+        assertThat(packed.rejected().get(0).submit()).isEqualTo(refused);
+        assertThat(packed.rejected().get(0).reason().fault()).isEqualTo(Fault.UNAVAILABLE);
         assertThat(queue.size()).isEqualTo(1);
     }
 
@@ -88,7 +88,7 @@ class CommandQueueTest {
         }
         Submit inTime = add(bucket(5), NOW);
         Packed packed = queue.pack(MOST, SESSION, NOW);
-        assertThat(packed.refused())
+        assertThat(packed.rejected())
                 .hasSize(4)
                 .allSatisfy(refusal -> assertThat(refusal.reason().fault()).isEqualTo(Fault.SLOW_DOWN));
         assertThat(submits(packed.batch())).containsExactly(inTime);
@@ -119,7 +119,7 @@ class CommandQueueTest {
 
     private Batch pack(long session) {
         Packed packed = queue.pack(MOST, session, NOW);
-        assertThat(packed.refused()).isEmpty();
+        assertThat(packed.rejected()).isEmpty();
         return packed.batch();
     }
 

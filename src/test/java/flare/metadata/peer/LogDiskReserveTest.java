@@ -25,7 +25,7 @@ class LogDiskReserveTest {
     @Test
     void rejectsBelowTheReserveAndNamesTheSetting() {
         free = 0.049;
-        assertThat(room.refusal()).hasValueSatisfying(refusal -> {
+        assertThat(room.rejection()).hasValueSatisfying(refusal -> {
             assertThat(refusal.fault()).isEqualTo(Fault.INSUFFICIENT_STORAGE);
             assertThat(refusal)
                     .hasMessageContaining("4.9 %")
@@ -36,19 +36,19 @@ class LogDiskReserveTest {
     @Test
     void acceptsAtTheReserveAndWhenSpaceIsFreeAgain() {
         free = RESERVE;
-        assertThat(room.refusal()).isEmpty();
+        assertThat(room.rejection()).isEmpty();
         free = 0;
         nanos.addAndGet(LogDiskReserve.MAX_AGE_NANOS);
-        assertThat(room.refusal()).isPresent();
+        assertThat(room.rejection()).isPresent();
         free = 0.5;
         nanos.addAndGet(LogDiskReserve.MAX_AGE_NANOS);
-        assertThat(room.refusal()).isEmpty();
+        assertThat(room.rejection()).isEmpty();
     }
 
     @Test
     void measuresAtMostOncePerInterval() {
         for (int i = 0; i < 10; i++) {
-            room.refusal();
+            room.rejection();
             nanos.addAndGet(LogDiskReserve.MAX_AGE_NANOS / 5);
         }
         assertThat(measured).isEqualTo(2);
@@ -57,10 +57,10 @@ class LogDiskReserveTest {
     @Test
     void keepsTheLastResultIfTheMeasurementFails() {
         free = 0;
-        assertThat(room.refusal()).isPresent();
+        assertThat(room.rejection()).isPresent();
         broken = true;
         nanos.addAndGet(LogDiskReserve.MAX_AGE_NANOS);
-        assertThat(room.refusal()).isPresent();
+        assertThat(room.rejection()).isPresent();
     }
 
     @Test

@@ -206,7 +206,7 @@ class MetadataActorTest extends MetadataActorFixture {
         }
 
         @Override
-        public long nanosACommand() {
+        public long nanosPerCommand() {
             return 0;
         }
 

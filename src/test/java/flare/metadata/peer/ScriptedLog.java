@@ -67,7 +67,7 @@ final class ScriptedLog implements CommandLog {
     }
 
     @Override
-    public long nanosACommand() {
+    public long nanosPerCommand() {
         return nanosACommand;
     }
 

@@ -10,7 +10,7 @@ class CatchUpTest {
     private static final long APPLIED = 2_000;
 
     private static boolean isUnderWay(long next, long silentMillis) {
-        return CatchUp.isUnderWay(new long[] {APPLIED + 1, next}, new long[] {5, silentMillis}, SNAPSHOT, APPLIED);
+        return CatchUp.isInProgress(new long[] {APPLIED + 1, next}, new long[] {5, silentMillis}, SNAPSHOT, APPLIED);
     }
 
     @Test

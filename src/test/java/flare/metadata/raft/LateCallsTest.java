@@ -14,7 +14,7 @@ class LateCallsTest {
 
     private final AtomicLong callersNanos = new AtomicLong(TimeUnit.DAYS.toNanos(3));
     private final AtomicLong nanos = new AtomicLong(-5);
-    private final CallNumbers numbers = new CallNumbers(callersNanos::get);
+    private final CallIds numbers = new CallIds(callersNanos::get);
     private final LateCalls calls = new LateCalls(Duration.ofSeconds(3), nanos::get);
 
     private void pass(Duration time) {
@@ -81,7 +81,7 @@ class LateCallsTest {
         nanos.addAndGet(TimeUnit.DAYS.toNanos(1));
         pass(Duration.ofSeconds(1));
         assertThat(calls.isLate(CALLER, numbers.next())).isTrue();
-        pass(LateCalls.DOUBT.minusMillis(1));
+        pass(LateCalls.RESYNC_AFTER.minusMillis(1));
         assertThat(calls.isLate(CALLER, numbers.next())).isTrue();
         pass(Duration.ofMillis(1));
         assertThat(calls.isLate(CALLER, numbers.next())).isFalse();

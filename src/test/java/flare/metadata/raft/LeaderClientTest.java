@@ -70,9 +70,9 @@ class LeaderClientTest {
     void failsRequestsInFlightWhenTheLeaderChanges() {
         CompletableFuture<RaftClientReply> request = send(1);
 
-        client.ledBy(peer.getId());
+        client.leaderChanged(peer.getId());
         assertThat(request).isNotDone();
-        client.ledBy(RaftPeerId.valueOf("another"));
+        client.leaderChanged(RaftPeerId.valueOf("another"));
 
         assertThatThrownBy(() -> request.get(SOON.toMillis(), TimeUnit.MILLISECONDS))
                 .hasMessageContaining("The Raft leader changed from silent to another");

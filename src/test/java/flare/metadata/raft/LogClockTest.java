@@ -47,8 +47,8 @@ class LogClockTest {
 
     @Test
     void theMedianIsTrustedWhenOtherVotersAgree() {
-        clock.heard(2, NOW);
-        clock.heard(3, NOW);
+        clock.observe(2, NOW);
+        clock.observe(3, NOW);
         own.move(Duration.ofDays(3650));
         assertThat(clock.now(List.of(1L, 2L, 3L), LOG)).isEqualTo(LogTime.of(NOW));
     }
@@ -57,10 +57,10 @@ class LogClockTest {
     void timeDoesNotAdvanceUntilTheClocksOfAMajorityAreKnown() {
         assertThat(clock.stampMillis(List.of(1L, 2L), LOG)).isEqualTo(LOG);
         assertThat(clock.stampMillis(List.of(1L, 2L, 3L), LOG)).isEqualTo(LOG);
-        clock.heard(9, NOW);
-        clock.heard(2, 0);
+        clock.observe(9, NOW);
+        clock.observe(2, 0);
         assertThat(clock.stampMillis(List.of(1L, 2L, 3L), LOG)).isEqualTo(LOG);
-        clock.heard(2, NOW + 5);
+        clock.observe(2, NOW + 5);
         assertThat(clock.stampMillis(List.of(1L, 2L, 3L), LOG)).isEqualTo(NOW);
         assertThat(clock.stampMillis(List.of(1L, 2L, 3L, 4L), LOG)).isEqualTo(LOG);
     }
@@ -77,21 +77,21 @@ class LogClockTest {
 
     @Test
     void anySingleWrongClockOfThreeHasNoEffect() {
-        clock.heard(2, NOW + 10);
-        clock.heard(3, NOW + 20);
+        clock.observe(2, NOW + 10);
+        clock.observe(3, NOW + 20);
         for (long wrong : List.of(DAY, -DAY, 900_000L, -900_000L)) {
             own.set(Instant.ofEpochMilli(NOW + wrong));
             assertThat(clock.stampMillis(List.of(1L, 2L, 3L), LOG)).isBetween(NOW + 10, NOW + 20);
             own.set(SetClock.START);
-            clock.heard(2, NOW + wrong);
+            clock.observe(2, NOW + wrong);
             assertThat(clock.stampMillis(List.of(1L, 2L, 3L), LOG)).isBetween(NOW, NOW + 20);
-            clock.heard(2, NOW + 10);
+            clock.observe(2, NOW + 10);
         }
     }
 
     @Test
     void usesTheEarlierOfTwoClocks() {
-        clock.heard(2, NOW + 10);
+        clock.observe(2, NOW + 10);
         own.set(Instant.ofEpochMilli(NOW + DAY));
         assertThat(clock.stampMillis(List.of(1L, 2L, 3L), LOG)).isEqualTo(NOW + 10);
         own.set(Instant.ofEpochMilli(NOW - DAY));
@@ -100,8 +100,8 @@ class LogClockTest {
 
     @Test
     void reportedClocksAdvanceWithMonotonicTimeNotTheLocalWallClock() {
-        clock.heard(2, NOW);
-        clock.heard(3, NOW);
+        clock.observe(2, NOW);
+        clock.observe(3, NOW);
         pass(60_000);
         assertThat(clock.stampMillis(List.of(1L, 2L, 3L), LOG)).isEqualTo(NOW + 60_000);
         own.move(Duration.ofMillis(DAY));
@@ -119,7 +119,7 @@ class LogClockTest {
             int wrong = random.nextInt(members / 2 + 1);
             own.set(Instant.ofEpochMilli(wrong > 0 ? NOW + random.nextInt() : NOW));
             for (int other = 2; other <= members; other++) {
-                fresh.heard(other, other <= wrong ? NOW + random.nextInt() : NOW);
+                fresh.observe(other, other <= wrong ? NOW + random.nextInt() : NOW);
             }
             assertThat(fresh.stampMillis(all, LOG))
                     .as("%d of %d wrong", wrong, members)

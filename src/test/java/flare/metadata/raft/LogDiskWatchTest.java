@@ -37,7 +37,7 @@ class LogDiskWatchTest {
         int before = givenUp;
         for (int i = 0; i < more; i++) {
             seconds++;
-            watch.look();
+            watch.check();
         }
         return givenUp - before;
     }

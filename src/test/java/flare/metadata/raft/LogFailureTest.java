@@ -37,10 +37,10 @@ class LogFailureTest {
                     }
 
                     @Override
-                    public void reaches(Path current, long last) {}
+                    public void logRecovered(Path current, long last) {}
 
                     @Override
-                    public void ledBy(RaftPeerId leader) {}
+                    public void leaderChanged(RaftPeerId leader) {}
 
                     @Override
                     public void storageReady() {}
@@ -49,7 +49,7 @@ class LogFailureTest {
                     public void snapshotDue() {}
 
                     @Override
-                    public boolean isBringingUpAPeer() {
+                    public boolean isFollowerCatchingUp() {
                         return false;
                     }
 
@@ -59,7 +59,7 @@ class LogFailureTest {
                     }
 
                     @Override
-                    public CompletableFuture<Message> asked(Message question) {
+                    public CompletableFuture<Message> handleQuery(Message request) {
                         return CompletableFuture.completedFuture(Message.EMPTY);
                     }
 

@@ -32,8 +32,8 @@ class ProposerIdTest {
     @Test
     void halfOfEachClientIdIdentifiesThePeer() {
         RaftPeerId peer = RaftPeerId.valueOf("a");
-        assertThat(ProposerId.of(ProposerId.draw(peer))).isEqualTo(ProposerId.of(peer));
-        assertThat(ProposerId.draw(peer)).isNotEqualTo(ProposerId.draw(peer));
+        assertThat(ProposerId.of(ProposerId.newClientId(peer))).isEqualTo(ProposerId.of(peer));
+        assertThat(ProposerId.newClientId(peer)).isNotEqualTo(ProposerId.newClientId(peer));
         assertThat(ProposerId.of(peer)).isNotEqualTo(ProposerId.of(RaftPeerId.valueOf("b")));
     }
 

@@ -56,12 +56,12 @@ class ReadIndexTest {
         }
 
         @Override
-        public CompletionStage<Message> ask(RaftPeer peer, Message question) {
+        public CompletionStage<Message> query(RaftPeer peer, Message request) {
             String to = peer.getId().toString();
             CompletableFuture<Void> arrives = new CompletableFuture<>();
             sent.put(to, arrives);
             return arrives.thenCompose(
-                    now -> Objects.requireNonNull(peers.get(to)).index.answer(question));
+                    now -> Objects.requireNonNull(peers.get(to)).index.handle(request));
         }
 
         void arrives(String at) {
@@ -175,7 +175,7 @@ class ReadIndexTest {
 
     @Test
     void respondsToAnUnknownRequestWithAnEmptyMessage() {
-        assertThat(group(3).index.answer(Message.valueOf("?"))).isCompletedWithValue(Message.EMPTY);
+        assertThat(group(3).index.handle(Message.valueOf("?"))).isCompletedWithValue(Message.EMPTY);
     }
 
     @Test

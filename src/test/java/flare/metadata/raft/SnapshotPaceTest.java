@@ -25,7 +25,7 @@ class SnapshotPaceTest {
     void requestsOnceAndAgainIfNoSnapshotWasTaken() {
         assertThat(pace.isDueAfter(1000)).isTrue();
         assertThat(pace.isDueAfter(1000)).isFalse();
-        nowNanos += SnapshotPace.FIRST_PAUSE.toNanos();
+        nowNanos += SnapshotPace.INITIAL_BACKOFF.toNanos();
         assertThat(pace.isDueAfter(1)).isTrue();
     }
 
@@ -39,21 +39,21 @@ class SnapshotPaceTest {
 
     @Test
     void doublesTheBackoffAfterEachFailureUpToALimit() {
-        Duration expected = SnapshotPace.FIRST_PAUSE;
+        Duration expected = SnapshotPace.INITIAL_BACKOFF;
         for (int failures = 1; failures < 20; failures++) {
             assertThat(pace.failed()).isEqualTo(expected);
-            assertThat(pace.failuresInARow()).isEqualTo(failures);
+            assertThat(pace.consecutiveFailures()).isEqualTo(failures);
             nowNanos += expected.toNanos() - 1;
             assertThat(pace.isDueAfter(1000)).isFalse();
             nowNanos++;
             assertThat(pace.isDueAfter(1000)).isTrue();
             expected = expected.multipliedBy(2);
-            if (expected.compareTo(SnapshotPace.LONGEST_PAUSE) > 0) {
-                expected = SnapshotPace.LONGEST_PAUSE;
+            if (expected.compareTo(SnapshotPace.MAX_BACKOFF) > 0) {
+                expected = SnapshotPace.MAX_BACKOFF;
             }
         }
         pace.taken();
-        assertThat(pace.failuresInARow()).isZero();
+        assertThat(pace.consecutiveFailures()).isZero();
         assertThat(pace.isDueAfter(1000)).isTrue();
     }
 }

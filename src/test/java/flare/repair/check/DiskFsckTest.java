@@ -152,7 +152,7 @@ class DiskFsckTest {
         assertThat(report.doubtful()).isEqualTo(2);
 
         world.node(2).up = true;
-        world.ask.submit(new Command.MarkLost(new NodeId(2), OptionalLong.empty()));
+        world.blockingMetadata.submit(new Command.MarkLost(new NodeId(2), OptionalLong.empty()));
         assertThat(compare().onDisks())
                 .as("asked all the same in a world that finds it")
                 .isEqualTo(10);

@@ -58,12 +58,12 @@ class OrphanSweepTest {
         World.untilIdle(sweep);
         assertThat(sweep.adopted()).isEqualTo(3);
         assertThat(world.freed(3)).isEmpty();
-        assertThat(world.ask.read(new Query.ListChunks(moved, 0, 3)))
+        assertThat(world.blockingMetadata.read(new Query.ListChunks(moved, 0, 3)))
                 .allSatisfy(chunk ->
                         assertThat(chunk.nodes()).containsExactly(new NodeId(1), new NodeId(2), new NodeId(3)));
         // ExcessCopies removes the location whose copy is missing.
         World.untilIdle(world.heal(world.metadata, world.placement()));
-        assertThat(world.ask.read(new Query.ListChunks(moved, 0, 3)))
+        assertThat(world.blockingMetadata.read(new Query.ListChunks(moved, 0, 3)))
                 .allSatisfy(chunk -> assertThat(chunk.nodes()).containsExactly(new NodeId(2), new NodeId(3)));
     }
 
@@ -171,7 +171,7 @@ class OrphanSweepTest {
         world.metadata.renew();
         World.untilIdle(sweep);
         assertThat(sweep.alarm().orElseThrow()).contains("unknown session").contains("node 1");
-        assertThat(sweep.tally().alarm()).isPresent();
+        assertThat(sweep.stats().alarm()).isPresent();
         assertThat(world.freed(1)).isEmpty();
         world.nowNanos += World.SETTINGS.orphanInterval().toNanos() * 2;
         World.untilIdle(sweep);
@@ -246,7 +246,7 @@ class OrphanSweepTest {
         World.untilIdle(sweep);
         assertThat(sweep.alarm()).isEmpty();
         assertThat(world.freed(1)).hasSize(tooMany);
-        assertThat(world.ask.read(new Query.ListNodes())).allMatch(usage -> usage.leftBehind() == 0);
+        assertThat(world.blockingMetadata.read(new Query.ListNodes())).allMatch(usage -> usage.leftBehind() == 0);
     }
 
     @Test
@@ -266,7 +266,7 @@ class OrphanSweepTest {
     private void loseWithAllDeleted(int chunks) {
         ReclaimWorker reclaim = world.reclaim(world.metadata);
         world.put("key", chunks, 2, 1, 2);
-        world.ask.submit(new Command.MarkLost(new NodeId(1), OptionalLong.of(world.metadata.term())));
+        world.blockingMetadata.submit(new Command.MarkLost(new NodeId(1), OptionalLong.of(world.metadata.term())));
         world.delete("key");
         World.untilIdle(reclaim);
         world.metadata.renew();
@@ -274,8 +274,9 @@ class OrphanSweepTest {
         World.untilIdle(reclaim);
         assertThat(world.freed(1)).isEmpty();
         assertThat(world.node(1).copies).hasSize(chunks);
-        assertThat(world.ask.read(new Query.ListNodes()).get(0).leftBehind()).isEqualTo(chunks);
-        world.ask.submit(new Command.ReturnNode(new NodeId(1), 9, world.metadata.term()));
+        assertThat(world.blockingMetadata.read(new Query.ListNodes()).get(0).leftBehind())
+                .isEqualTo(chunks);
+        world.blockingMetadata.submit(new Command.ReturnNode(new NodeId(1), 9, world.metadata.term()));
     }
 
     @Test

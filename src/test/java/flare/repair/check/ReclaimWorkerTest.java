@@ -37,14 +37,14 @@ class ReclaimWorkerTest {
         World.untilIdle(reclaim);
         assertThat(world.freed(1)).hasSize(9);
         assertThat(world.node(1).copies).hasSize(9);
-        assertThat(reclaim.tally().left()).isEqualTo(18);
+        assertThat(reclaim.stats().left()).isEqualTo(18);
         renewTwice();
         World.untilIdle(reclaim);
         assertThat(world.node(1).copies).isEmpty();
         assertThat(world.node(2).copies).isEmpty();
         assertThat(world.freed(1)).isEmpty();
         assertThat(world.records()).isEmpty();
-        assertThat(reclaim.tally()).isEqualTo(new Worker.Stats(18, 0, "", java.util.Optional.empty()));
+        assertThat(reclaim.stats()).isEqualTo(new Worker.Stats(18, 0, "", java.util.Optional.empty()));
     }
 
     /** The commands share one log entry, which every peer applies as a unit. */
@@ -70,7 +70,7 @@ class ReclaimWorkerTest {
         }
         reclaim.step();
         assertThat(world.freed(1)).hasSize(batch);
-        assertThat(world.ask.read(new Query.ListDeadBlobs(1))).isEmpty();
+        assertThat(world.blockingMetadata.read(new Query.ListDeadBlobs(1))).isEmpty();
     }
 
     @Test
@@ -100,7 +100,7 @@ class ReclaimWorkerTest {
         World.untilIdle(reclaim);
         assertThat(world.freed(1)).hasSize(3);
         assertThat(world.freed(2)).isEmpty();
-        assertThat(reclaim.tally().note()).contains("node 1 is down");
+        assertThat(reclaim.stats().note()).contains("node 1 is down");
         world.node(1).up = true;
         World.untilIdle(reclaim);
         assertThat(world.node(1).copies).isEmpty();
@@ -167,7 +167,7 @@ class ReclaimWorkerTest {
         World.untilIdle(reclaim);
         renewTwice();
         world.node(1).up = false;
-        world.ask.submit(new Command.SetNodeState(new NodeId(1), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(1), NodeState.LOST));
         World.untilIdle(reclaim);
         assertThat(world.freed(1)).isEmpty();
         assertThat(world.records()).isEmpty();
@@ -325,7 +325,7 @@ class ReclaimWorkerTest {
     /** Creates a ReclaimNow whose pauses advance the clock and renew the sessions. */
     private static ReclaimNow reclaimNow(World world, long bytesPerSecond, List<Duration> pauses) {
         return new ReclaimNow(
-                world.ask,
+                world.blockingMetadata,
                 world.dataNodes(),
                 world.reclaim(world.metadata),
                 world.sweep(world.metadata),
@@ -347,7 +347,7 @@ class ReclaimWorkerTest {
         world.delete("b");
         World.untilIdle(reclaim);
         World.untilIdle(reclaim);
-        assertThat(reclaim.tally().left()).isEqualTo(36);
-        assertThat(world.ask.read(new Query.ListDeadBlobs(1))).isEmpty();
+        assertThat(reclaim.stats().left()).isEqualTo(36);
+        assertThat(world.blockingMetadata.read(new Query.ListDeadBlobs(1))).isEmpty();
     }
 }

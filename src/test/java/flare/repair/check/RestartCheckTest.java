@@ -35,7 +35,7 @@ class RestartCheckTest {
         restart();
         World.untilIdle(check);
         assertThat(onSecond()).isEqualTo(CHUNKS);
-        assertThat(check.tally().alarm()).isEmpty();
+        assertThat(check.stats().alarm()).isEmpty();
         World.untilIdle(world.heal(world.metadata, world.placement()));
         assertThat(world.records()).allMatch(chunk -> world.good(chunk).count() == 2);
     }
@@ -67,7 +67,7 @@ class RestartCheckTest {
         restart();
         World.untilIdle(check);
         assertThat(onSecond()).isEqualTo(2 * CHUNKS);
-        assertThat(check.tally().alarm())
+        assertThat(check.stats().alarm())
                 .hasValueSatisfying(alarm -> assertThat(alarm).startsWith(CHUNKS + " chunks have no good copy"));
     }
 
@@ -94,11 +94,11 @@ class RestartCheckTest {
         world.node(3).up = false;
         World.untilIdle(check);
         assertThat(onSecond()).isEqualTo(2 * CHUNKS);
-        assertThat(check.tally().left()).isEqualTo(1);
+        assertThat(check.stats().left()).isEqualTo(1);
         world.node(3).up = true;
         waitOnce();
         assertThat(onSecond()).isEqualTo(CHUNKS);
-        assertThat(check.tally().left()).isZero();
+        assertThat(check.stats().left()).isZero();
     }
 
     /** The other node's copies are valid again when it returns, so the missing copy can then be dropped. */
@@ -107,13 +107,13 @@ class RestartCheckTest {
         world.put("since", CHUNKS, 2, 2, 3);
         loseSince();
         restart();
-        world.ask.submit(new Command.SetNodeState(new NodeId(3), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(3), NodeState.LOST));
         World.untilIdle(check);
         assertThat(onSecond()).isEqualTo(2 * CHUNKS);
-        world.ask.submit(new Command.SetNodeState(new NodeId(3), NodeState.ACTIVE));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(3), NodeState.ACTIVE));
         waitOnce();
         assertThat(onSecond()).isEqualTo(CHUNKS);
-        assertThat(check.tally().alarm()).isEmpty();
+        assertThat(check.stats().alarm()).isEmpty();
     }
 
     private void waitOnce() {

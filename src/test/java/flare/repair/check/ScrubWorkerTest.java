@@ -40,8 +40,8 @@ class ScrubWorkerTest {
 
     private ScrubWorker worker(ScrubSettings settings) {
         return new ScrubWorker(
-                world.ask,
-                world.judge(),
+                world.blockingMetadata,
+                world.badCopyHandler(),
                 new ScrubPace(settings, World.SETTINGS),
                 metrics,
                 new ScrubWorker.Clocks(() -> world.nowNanos, () -> START + world.nowNanos / 1_000_000),
@@ -55,7 +55,7 @@ class ScrubWorkerTest {
                 return;
             }
         }
-        throw new AssertionError("never rests: " + scrub.tally());
+        throw new AssertionError("never rests: " + scrub.stats());
     }
 
     /** Runs one step and returns true if more work remains. */
@@ -73,12 +73,13 @@ class ScrubWorkerTest {
     }
 
     private ScrubState kept() {
-        return ScrubState.of(
-                world.ask.read(new Query.GetWorker(ScrubWorker.NAME)).cursor());
+        return ScrubState.of(world.blockingMetadata
+                .read(new Query.GetWorker(ScrubWorker.NAME))
+                .cursor());
     }
 
     private void order(WorkerAction order) {
-        world.ask.submit(new Command.ControlWorker(ScrubWorker.NAME, order));
+        world.blockingMetadata.submit(new Command.ControlWorker(ScrubWorker.NAME, order));
     }
 
     private ChunkId chunk(int number) {
@@ -104,8 +105,8 @@ class ScrubWorkerTest {
         assertThat(last.bytes()).isEqualTo(70L * CHUNK_BYTES);
         assertThat(last.corrupt() + last.missing() + last.damaged() + last.unanswered())
                 .isZero();
-        assertThat(scrub.tally().alarm()).isEmpty();
-        assertThat(scrub.tally().left()).isZero();
+        assertThat(scrub.stats().alarm()).isEmpty();
+        assertThat(scrub.stats().left()).isZero();
         assertThat(counted("flare.scrub.copies")).isEqualTo(70);
         assertThat(registry.get("flare.scrub.last.pass.end").gauge().value()).isEqualTo(last.endedMillis() / 1e3);
         untilIdle();
@@ -157,17 +158,17 @@ class ScrubWorkerTest {
         untilIdle();
         assertThat(world.records().get(1).nodes()).containsExactly(new NodeId(1));
         assertThat(world.freed(1)).isEmpty();
-        assertThat(scrub.tally().alarm().orElseThrow())
+        assertThat(scrub.stats().alarm().orElseThrow())
                 .isEqualTo("1 chunks have no good copy (for example [" + chunk(1) + "])");
         assertThat(counted("flare.scrub.found", "kind", "damaged")).isEqualTo(1);
         elect();
         scrub.step();
-        assertThat(scrub.tally().alarm().orElseThrow())
+        assertThat(scrub.stats().alarm().orElseThrow())
                 .contains("1 chunks have no good copy (see the log for their ids)");
         world.node(1).copies.put(chunk(1), new MemoryNode.Copy(0, CHUNK_BYTES, World.crc(chunk(1))));
         order(WorkerAction.START);
         untilIdle();
-        assertThat(scrub.tally().alarm()).isEmpty();
+        assertThat(scrub.stats().alarm()).isEmpty();
     }
 
     @Test
@@ -191,7 +192,7 @@ class ScrubWorkerTest {
         assertThat(kept().last().kept()).isEqualTo(1);
         assertThat(kept().last().unanswered()).isEqualTo(1);
         assertThat(kept().last().damaged()).isZero();
-        assertThat(scrub.tally().alarm()).isEmpty();
+        assertThat(scrub.stats().alarm()).isEmpty();
         world.node(2).up = true;
         world.nowNanos += PERIOD.dividedBy(8).toNanos();
         untilIdle();
@@ -201,7 +202,7 @@ class ScrubWorkerTest {
     @Test
     void skipsLostNodes() {
         world.put("key", 4, 2, 1, 2);
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
         world.node(2).up = false;
         untilIdle();
         assertThat(kept().last().copies()).isEqualTo(4);
@@ -282,7 +283,7 @@ class ScrubWorkerTest {
         go();
         order(WorkerAction.PAUSE);
         assertThat(go()).isFalse();
-        assertThat(scrub.tally().note()).isEqualTo("paused");
+        assertThat(scrub.stats().note()).isEqualTo("paused");
         calls.clear();
         order(WorkerAction.RESUME);
         untilIdle();
@@ -312,11 +313,11 @@ class ScrubWorkerTest {
         world.put("key", 20, 1, 1);
         corrupt(1, chunk(0));
         go();
-        assertThat(scrub.tally().alarm()).isPresent();
+        assertThat(scrub.stats().alarm()).isPresent();
         world.node(1).up = false;
         order(WorkerAction.START);
         go();
-        assertThat(scrub.tally().alarm().orElseThrow()).startsWith("1 chunks have no good copy");
+        assertThat(scrub.stats().alarm().orElseThrow()).startsWith("1 chunks have no good copy");
     }
 
     @Test
@@ -325,7 +326,7 @@ class ScrubWorkerTest {
         scrub = worker(new ScrubSettings(false, PERIOD, ByteSize.mebibytes(1), 1));
         assertThat(go()).isFalse();
         assertThat(calls).isEmpty();
-        assertThat(scrub.tally().note()).contains("flare.scrub.enabled");
+        assertThat(scrub.stats().note()).contains("flare.scrub.enabled");
         order(WorkerAction.START);
         untilIdle();
         assertThat(calls).hasSize(4);
@@ -352,14 +353,14 @@ class ScrubWorkerTest {
         go();
         order(WorkerAction.PAUSE);
         go();
-        assertThat(scrub.tally().alarm()).isEmpty();
+        assertThat(scrub.stats().alarm()).isEmpty();
         world.nowNanos += PERIOD.plusSeconds(1).toNanos();
         go();
-        assertThat(scrub.tally().alarm().orElseThrow())
+        assertThat(scrub.stats().alarm().orElseThrow())
                 .isEqualTo("not all copies were scrubbed within 7 d: scrubbing is paused");
         order(WorkerAction.RESUME);
         untilIdle();
-        assertThat(scrub.tally().alarm()).isEmpty();
+        assertThat(scrub.stats().alarm()).isEmpty();
     }
 
     @Test
@@ -387,8 +388,8 @@ class ScrubWorkerTest {
 
     private ScrubReport report(ScrubPace pace) {
         return ScrubReport.of(
-                world.ask.read(new Query.GetWorker(ScrubWorker.NAME)),
-                world.ask.read(new Query.ListNodes()),
+                world.blockingMetadata.read(new Query.GetWorker(ScrubWorker.NAME)),
+                world.blockingMetadata.read(new Query.ListNodes()),
                 pace,
                 START + world.nowNanos / 1_000_000);
     }

@@ -22,7 +22,7 @@ class BadCopyHandlerTest {
     void doesNotReportAChunkAsDamagedIfItsGoodCopyHasMoved() {
         world.put("key", 1, 2, 1, 2);
         List<ChunkRecord> read = world.records();
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
         World.untilIdle(world.heal(
                 world.metadata, (chunk, copies, barred) -> CompletableFuture.completedStage(List.of(new NodeId(3)))));
         world.metadata.renew();
@@ -31,7 +31,7 @@ class BadCopyHandlerTest {
         assertThat(world.node(2).copies).isEmpty();
         world.node(1).copies.put(read.get(0).id(), new MemoryNode.Copy(0, World.CHUNK_BYTES, 0));
 
-        ScrubPass found = world.judge().check(read, Set.of()).get(0).found();
+        ScrubPass found = world.badCopyHandler().check(read, Set.of()).get(0).found();
 
         assertThat(found.corrupt()).isEqualTo(1);
         assertThat(found.missing()).isZero();

@@ -96,8 +96,8 @@ class CopyVerifierTest {
                                 new NodeId(5), Verdict.MISSING,
                                 new NodeId(6), Verdict.UNKNOWN,
                                 new NodeId(7), Verdict.UNKNOWN,
-                                new NodeId(8), Verdict.SILENT,
-                                new NodeId(9), Verdict.SILENT)));
+                                new NodeId(8), Verdict.NO_RESPONSE,
+                                new NodeId(9), Verdict.NO_RESPONSE)));
     }
 
     @Test
@@ -141,7 +141,7 @@ class CopyVerifierTest {
             chunks.add(chunk(i, 1));
         }
         assertThat(verifier(1).verify(chunks).values())
-                .allSatisfy(of -> assertThat(of).containsValue(Verdict.SILENT));
+                .allSatisfy(of -> assertThat(of).containsValue(Verdict.NO_RESPONSE));
         assertThat(asked).hasValue(1);
     }
 }

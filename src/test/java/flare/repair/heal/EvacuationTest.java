@@ -33,10 +33,10 @@ class EvacuationTest {
     void keepsBothCopiesInSeparateZones(NodeState leaves) {
         for (int node = 1; node <= 4; node++) {
             String zone = node <= 2 ? "a" : "b";
-            world.ask.submit(new Command.PlaceNode(new NodeId(node), Optional.of(zone), Optional.empty()));
+            world.blockingMetadata.submit(new Command.PlaceNode(new NodeId(node), Optional.of(zone), Optional.empty()));
         }
         world.put("key", 100, 2, 1, 3);
-        world.ask.submit(new Command.SetNodeState(new NodeId(1), leaves));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(1), leaves));
 
         World.untilIdle(world.heal(world.metadata, overZones()));
 
@@ -53,7 +53,7 @@ class EvacuationTest {
         lose(2);
         steps(12);
         assertThat(world.referencedOn(2)).isEmpty();
-        assertThat(world.ask.read(new Query.GetCounts()).repairs()).isGreaterThan(300);
+        assertThat(world.blockingMetadata.read(new Query.GetCounts()).repairs()).isGreaterThan(300);
     }
 
     @Test
@@ -65,7 +65,8 @@ class EvacuationTest {
             steps(1);
         }
         assertThat(world.referencedOn(2)).isEmpty();
-        assertThat(world.ask.read(new Query.GetCounts()).repairs()).isBetween(1L, 40L * World.SETTINGS.batch());
+        assertThat(world.blockingMetadata.read(new Query.GetCounts()).repairs())
+                .isBetween(1L, 40L * World.SETTINGS.batch());
     }
 
     @Test
@@ -97,7 +98,7 @@ class EvacuationTest {
         world.node(1).up = false;
         World.untilIdle(heal);
         assertThat(world.referencedOn(2)).hasSize(8);
-        assertThat(heal.tally().note()).contains("no node with a copy of chunk");
+        assertThat(heal.stats().note()).contains("no node with a copy of chunk");
         world.node(1).up = true;
         World.untilIdle(heal);
         assertThat(world.referencedOn(2)).isEmpty();
@@ -114,16 +115,16 @@ class EvacuationTest {
         assertThat(world.records()).extracting(ChunkRecord::nodes).contains(List.of());
         drain(2);
         steps(1);
-        assertThat(heal.tally().note()).isEmpty();
+        assertThat(heal.stats().note()).isEmpty();
     }
 
     private void lose(int node) {
         world.node(node).up = false;
-        world.ask.submit(new Command.SetNodeState(new NodeId(node), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(node), NodeState.LOST));
     }
 
     private void drain(int node) {
-        world.ask.submit(new Command.SetNodeState(new NodeId(node), NodeState.DRAINING));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(node), NodeState.DRAINING));
     }
 
     /** Runs steps, advancing the clock by the time that each step's bytes take at the rate limit. */
@@ -138,7 +139,7 @@ class EvacuationTest {
     private Placement overZones() {
         BehaviorTestKit<PlacementActor.Command> actor = BehaviorTestKit.create(
                 PlacementActor.create(Strategy.ROUND_ROBIN, new SlowNodeTracker("writes", () -> world.nowNanos)));
-        List<Candidate> candidates = world.ask.read(new Query.ListNodes()).stream()
+        List<Candidate> candidates = world.blockingMetadata.read(new Query.ListNodes()).stream()
                 .map(Query.NodeUsage::node)
                 .map(node -> new Candidate(node.id(), node.zone(), 1, node.state() == NodeState.ACTIVE))
                 .toList();

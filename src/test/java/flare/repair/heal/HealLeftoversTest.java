@@ -26,10 +26,10 @@ class HealLeftoversTest {
     void abandonsThePlansOfADeadCoordinator() {
         world.put("key", 1, 2, 1);
         ChunkId chunk = world.records().get(0).id();
-        world.ask.submit(new Command.PlanCopy(chunk, new NodeId(2), world.metadata.term()));
+        world.blockingMetadata.submit(new Command.PlanCopy(chunk, new NodeId(2), world.metadata.term()));
         world.metadata.elect();
         World.untilIdle(world.heal(world.metadata, world.placement()));
-        assertThat(world.ask.read(new Query.ListPending(1))).isEmpty();
+        assertThat(world.blockingMetadata.read(new Query.ListPending(1))).isEmpty();
         assertThat(world.freed(2)).hasSize(1);
         assertThat(world.records().get(0).nodes()).hasSize(2).doesNotContain(new NodeId(2));
     }
@@ -38,19 +38,19 @@ class HealLeftoversTest {
     void recordsADeadCoordinatorsCopyIfItIsGood() {
         world.put("key", 1, 1, 1);
         ChunkId chunk = world.records().get(0).id();
-        world.ask.submit(new Command.PlanCopy(chunk, new NodeId(2), world.metadata.term()));
+        world.blockingMetadata.submit(new Command.PlanCopy(chunk, new NodeId(2), world.metadata.term()));
         world.node(2)
                 .copies
                 .put(chunk, Objects.requireNonNull(world.node(1).copies.remove(chunk)));
         world.node(2).up = false;
         World.untilIdle(heal);
-        assertThat(world.ask.read(new Query.ListPending(1)))
+        assertThat(world.blockingMetadata.read(new Query.ListPending(1)))
                 .as("it can't be asked")
                 .hasSize(1);
         world.node(2).up = true;
         world.nowNanos += World.SETTINGS.interval().toNanos();
         World.untilIdle(heal);
-        assertThat(world.ask.read(new Query.ListPending(1))).isEmpty();
+        assertThat(world.blockingMetadata.read(new Query.ListPending(1))).isEmpty();
         assertThat(world.node(2).copies).containsKey(chunk);
         assertThat(world.freed(2)).isEmpty();
     }
@@ -62,11 +62,12 @@ class HealLeftoversTest {
         world.put("key", 1, 1, 1);
         List<ChunkId> chunks = world.records().stream().map(ChunkRecord::id).toList();
         chunks.subList(0, more)
-                .forEach(id -> world.ask.submit(new Command.PlanCopy(id, new NodeId(2), world.metadata.term())));
-        world.ask.submit(new Command.PlanCopy(chunks.get(more), new NodeId(3), world.metadata.term()));
+                .forEach(id ->
+                        world.blockingMetadata.submit(new Command.PlanCopy(id, new NodeId(2), world.metadata.term())));
+        world.blockingMetadata.submit(new Command.PlanCopy(chunks.get(more), new NodeId(3), world.metadata.term()));
         world.node(2).up = false;
         World.untilIdle(heal);
-        assertThat(world.ask.read(new Query.ListPending(more + 1)))
+        assertThat(world.blockingMetadata.read(new Query.ListPending(more + 1)))
                 .hasSize(more)
                 .allMatch(row -> row.node().equals(new NodeId(2)));
     }
@@ -84,7 +85,7 @@ class HealLeftoversTest {
         world.nodes.forEach(node -> node.up = true);
         world.nowNanos += World.SETTINGS.interval().toNanos() * 5;
         World.untilIdle(impatient);
-        assertThat(world.ask.read(new Query.ListPending(1))).isEmpty();
+        assertThat(world.blockingMetadata.read(new Query.ListPending(1))).isEmpty();
         assertThat(world.freed(2)).hasSize(1);
         assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(1), new NodeId(3));
     }

@@ -48,8 +48,8 @@ class HealQueueTest {
         world.put("hopeful", 2, 3, 1, 2);
         World.untilIdle(heal);
         assertThat(world.referencedOn(3)).hasSize(2);
-        assertThat(heal.tally().left()).isEqualTo(5_100);
-        assertThat(heal.tally().note()).startsWith("no node with a copy of chunk ");
+        assertThat(heal.stats().left()).isEqualTo(5_100);
+        assertThat(heal.stats().note()).startsWith("no node with a copy of chunk ");
     }
 
     @Test
@@ -59,7 +59,7 @@ class HealQueueTest {
         world.delete("deleted");
         World.untilIdle(heal);
         assertThat(placed).hasSize(2);
-        assertThat(heal.tally().left()).isZero();
+        assertThat(heal.stats().left()).isZero();
     }
 
     @Test
@@ -82,13 +82,13 @@ class HealQueueTest {
         world.put("no source", 3, 3, 4);
         world.put("no target", 3, 4, 1, 2, 3);
         world.node(4).up = false;
-        long before = world.ask.appliedIndex();
+        long before = world.blockingMetadata.appliedIndex();
         World.untilIdle(heal);
         assertThat(placed).isEmpty();
-        assertThat(world.ask.appliedIndex()).isEqualTo(before);
+        assertThat(world.blockingMetadata.appliedIndex()).isEqualTo(before);
         world.node(4).up = true;
         World.untilIdle(heal);
-        assertThat(heal.tally().left()).isZero();
+        assertThat(heal.stats().left()).isZero();
     }
 
     @Test
@@ -106,7 +106,7 @@ class HealQueueTest {
         assertThat(looks).isEqualTo(6);
         world.node(4).up = true;
         World.untilIdle(heal);
-        assertThat(heal.tally().left()).isZero();
+        assertThat(heal.stats().left()).isZero();
     }
 
     @Test

@@ -37,15 +37,15 @@ class HealWorkerTest {
             record.nodes()
                     .forEach(node -> assertThat(world.node(node.value()).copies).containsKey(record.id()));
         });
-        assertThat(heal.tally().done()).isEqualTo(14);
-        assertThat(heal.tally().left()).isZero();
+        assertThat(heal.stats().done()).isEqualTo(14);
+        assertThat(heal.stats().left()).isZero();
     }
 
     @Test
     void countsRemainingWorkBeyondTheCurrentPage() {
         world.put("key", 2 * World.SETTINGS.batch(), 2, 1);
         heal.step();
-        assertThat(heal.tally().left()).isEqualTo(World.SETTINGS.batch());
+        assertThat(heal.stats().left()).isEqualTo(World.SETTINGS.batch());
     }
 
     @Test
@@ -97,9 +97,9 @@ class HealWorkerTest {
         world.node(2).copies.put(chunk, new MemoryNode.Copy(0, World.CHUNK_BYTES, 0));
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(1), new NodeId(2));
-        assertThat(world.ask.read(new Query.ListPending(1))).isEmpty();
-        assertThat(heal.tally().note()).contains("supplied a good copy of chunk " + chunk);
-        assertThat(heal.tally().left()).isEqualTo(1);
+        assertThat(world.blockingMetadata.read(new Query.ListPending(1))).isEmpty();
+        assertThat(heal.stats().note()).contains("supplied a good copy of chunk " + chunk);
+        assertThat(heal.stats().left()).isEqualTo(1);
     }
 
     @Test
@@ -115,7 +115,7 @@ class HealWorkerTest {
     }
 
     private void wantTwoCopies() {
-        world.ask.submit(new Command.SetClusterSettings(Optional.of(2), Optional.empty()));
+        world.blockingMetadata.submit(new Command.SetClusterSettings(Optional.of(2), Optional.empty()));
     }
 
     /** The chunk's row reflects the new setting only after the policy worker's scan. */
@@ -138,7 +138,7 @@ class HealWorkerTest {
                         List.of(new NodeId(1), new NodeId(2)),
                         List.of(new NodeId(1), new NodeId(3)),
                         List.of(new NodeId(2), new NodeId(3)));
-        assertThat(world.ask.read(new Query.GetCounts()).repairs()).isZero();
+        assertThat(world.blockingMetadata.read(new Query.GetCounts()).repairs()).isZero();
     }
 
     @Test
@@ -160,7 +160,7 @@ class HealWorkerTest {
         world.node(2).up = false;
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).hasSize(3);
-        assertThat(heal.tally().note()).contains("too few of its copies are verified to be good");
+        assertThat(heal.stats().note()).contains("too few of its copies are verified to be good");
         world.node(2).up = true;
         world.nowNanos += World.SETTINGS.interval().toNanos() * 5;
         World.untilIdle(heal);
@@ -171,7 +171,7 @@ class HealWorkerTest {
     void removesTheCopyOnALeavingNodeFirst() {
         wantTwoCopies();
         world.put("key", 1, 2, 1, 2, 3);
-        world.ask.submit(new Command.SetNodeState(new NodeId(1), NodeState.DRAINING));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(1), NodeState.DRAINING));
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(2), new NodeId(3));
         assertThat(world.node(4).copies).isEmpty();
@@ -181,7 +181,7 @@ class HealWorkerTest {
     void replacesALostNodesCopies() {
         world.put("key", 5, 2, 1, 2);
         world.node(2).up = false;
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
         World.untilIdle(heal);
         assertThat(world.records())
                 .allSatisfy(
@@ -193,7 +193,7 @@ class HealWorkerTest {
         world.put("two", World.SETTINGS.batch(), 3, 1, 3, 2);
         world.put("one", 1, 2, 3, 2);
         world.node(2).up = false;
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
         int last = World.SETTINGS.batch();
         while (world.records().get(last).nodes().contains(new NodeId(2))) {
             heal.step();
@@ -205,7 +205,7 @@ class HealWorkerTest {
     void makesTheNewCopyBeforeItDropsTheLostOne() {
         world.put("key", 5, 2, 1, 2);
         world.node(2).up = false;
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
         for (int i = 0; i < 10; i++) {
             heal.step();
             assertThat(world.records())
@@ -218,18 +218,18 @@ class HealWorkerTest {
     void keepsALostCopyIfNoNodeCanAcceptAReplacement() {
         world.put("key", 1, 4, 1, 2, 3, 4);
         world.node(2).up = false;
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).hasSize(4);
         assertThat(world.freed(2)).isEmpty();
-        assertThat(heal.tally().note()).startsWith("cannot move some copies off LOST or DRAINING nodes: ");
+        assertThat(heal.stats().note()).startsWith("cannot move some copies off LOST or DRAINING nodes: ");
     }
 
     @Test
     void keepsALostNodesLocationIfItIsTheLast() {
         world.put("key", 1, 2, 2);
         world.node(2).up = false;
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(2));
     }
@@ -239,11 +239,11 @@ class HealWorkerTest {
         world.put("key", 1, 1, 2);
         world.put("other", 5, 2, 1, 2);
         world.node(2).up = false;
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
         World.untilIdle(heal);
         ChunkId chunk = world.records().get(0).id();
-        assertThat(heal.tally().left()).isEqualTo(1);
-        assertThat(heal.tally().note())
+        assertThat(heal.stats().left()).isEqualTo(1);
+        assertThat(heal.stats().note())
                 .isEqualTo("cannot move some copies off LOST or DRAINING nodes: chunk " + chunk
                         + " has copies only on LOST nodes [2]");
     }
@@ -252,11 +252,11 @@ class HealWorkerTest {
     @EnumSource(names = {"LOST", "DRAINING"})
     void countsCopiesOnLeavingNodesAsRemainingWork(NodeState leaves) {
         world.put("key", 100, 2, 1, 2);
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), leaves));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), leaves));
         heal.step();
-        assertThat(heal.tally().left()).isEqualTo(100);
+        assertThat(heal.stats().left()).isEqualTo(100);
         World.untilIdle(heal);
-        assertThat(heal.tally().left()).isZero();
+        assertThat(heal.stats().left()).isZero();
     }
 
     @Test
@@ -264,7 +264,7 @@ class HealWorkerTest {
         world.put("key", World.SETTINGS.batch() - 1, 3, 1);
         heal.step();
         heal.step();
-        assertThat(heal.tally().left()).isZero();
+        assertThat(heal.stats().left()).isZero();
     }
 
     /** If the location were dropped, the sweep would delete the only good copy when the node returns. */
@@ -274,7 +274,7 @@ class HealWorkerTest {
         ChunkId chunk = world.records().get(0).id();
         world.node(1).copies.put(chunk, new MemoryNode.Copy(0, World.CHUNK_BYTES, 0));
         world.node(2).up = false;
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.LOST));
         World.untilIdle(heal);
         assertThat(world.records().get(0).nodes()).containsExactly(new NodeId(1), new NodeId(2));
     }
@@ -283,27 +283,27 @@ class HealWorkerTest {
     void stopsAndAlarmsWhenMoreThanAThirdIsLost() {
         world.put("key", 1, 3, 1);
         world.put("theirs", 1, 2, 3, 4);
-        world.ask.submit(new Command.SetNodeState(new NodeId(3), NodeState.LOST));
-        world.ask.submit(new Command.SetNodeState(new NodeId(4), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(3), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(4), NodeState.LOST));
         World.untilIdle(heal);
-        assertThat(heal.tally().alarm().orElseThrow()).contains("2 of 4 nodes are LOST");
+        assertThat(heal.stats().alarm().orElseThrow()).contains("2 of 4 nodes are LOST");
         assertThat(world.records().get(0).nodes()).hasSize(1);
     }
 
     @Test
     void aLostNodeWithoutCopiesDoesNotStopRepair() {
         world.put("key", 1, 2, 1);
-        world.ask.submit(new Command.SetNodeState(new NodeId(3), NodeState.LOST));
-        world.ask.submit(new Command.SetNodeState(new NodeId(4), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(3), NodeState.LOST));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(4), NodeState.LOST));
         World.untilIdle(heal);
-        assertThat(heal.tally().alarm()).isEmpty();
+        assertThat(heal.stats().alarm()).isEmpty();
         assertThat(world.records().get(0).nodes()).hasSize(2);
     }
 
     @Test
     void emptiesADrainingNodeAndNeverHasFewerCopiesThanBefore() {
         world.put("key", 5, 2, 1, 2);
-        world.ask.submit(new Command.SetNodeState(new NodeId(1), NodeState.DRAINING));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(1), NodeState.DRAINING));
         world.node(4).up = false;
         HealWorker draining = world.heal(
                 world.metadata,
@@ -320,7 +320,7 @@ class HealWorkerTest {
     @Test
     void backsOffForFourTimesTheDurationOfAScanWithoutProgress() {
         world.put("key", 5, 2, 1, 2);
-        world.ask.submit(new Command.SetNodeState(new NodeId(1), NodeState.DRAINING));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(1), NodeState.DRAINING));
         List<ChunkId> asked = new ArrayList<>();
         HealWorker blocked = world.heal(world.metadata, (chunk, copies, barred) -> {
             asked.add(chunk);
@@ -329,7 +329,7 @@ class HealWorkerTest {
         });
         World.untilIdle(blocked);
         assertThat(asked).hasSize(5);
-        assertThat(blocked.tally().note())
+        assertThat(blocked.stats().note())
                 .startsWith("cannot move some copies off LOST or DRAINING nodes: no node can accept a copy of");
         world.nowNanos += Duration.ofMinutes(19).toNanos();
         World.untilIdle(blocked);

@@ -18,11 +18,12 @@ class PolicyWorkerTest {
     private PolicyWorker policy = worker();
 
     private PolicyWorker worker() {
-        return new PolicyWorker(world.ask, World.SETTINGS.interval(), World.SETTINGS.batch(), world.metadata.term());
+        return new PolicyWorker(
+                world.blockingMetadata, World.SETTINGS.interval(), World.SETTINGS.batch(), world.metadata.term());
     }
 
     private void copies(int copies) {
-        world.ask.submit(new Command.SetClusterSettings(Optional.of(copies), Optional.empty()));
+        world.blockingMetadata.submit(new Command.SetClusterSettings(Optional.of(copies), Optional.empty()));
     }
 
     private void align() {
@@ -34,7 +35,7 @@ class PolicyWorkerTest {
         assertThat(world.records())
                 .isNotEmpty()
                 .allSatisfy(record -> assertThat(record.nodes()).hasSize(copies));
-        assertThat(world.ask.read(new Query.GetCounts()).repairs()).isZero();
+        assertThat(world.blockingMetadata.read(new Query.GetCounts()).repairs()).isZero();
     }
 
     @Test
@@ -46,7 +47,7 @@ class PolicyWorkerTest {
         copies(3);
         align();
         everyChunkHas(3);
-        assertThat(policy.tally().done()).isEqualTo(11);
+        assertThat(policy.stats().done()).isEqualTo(11);
         copies(1);
         align();
         everyChunkHas(1);
@@ -57,7 +58,7 @@ class PolicyWorkerTest {
         assertThatThrownBy(() -> copies(5))
                 .isInstanceOfSatisfying(
                         FlareException.class, e -> assertThat(e.fault()).isEqualTo(Fault.CONFLICT));
-        assertThat(world.ask
+        assertThat(world.blockingMetadata
                         .read(new Query.GetCluster())
                         .orElseThrow()
                         .settings()
@@ -72,20 +73,20 @@ class PolicyWorkerTest {
         }
         copies(3);
         policy.step();
-        String position = world.ask
+        String position = world.blockingMetadata
                 .read(new Query.GetWorker(WorkerCursor.POLICY))
                 .cursor()
                 .position();
         assertThat(position).isEqualTo(world.records().get(3).id().toString());
         world.metadata.elect();
         policy = worker();
-        assertThat(policy.tally().left()).isEqualTo(-1);
+        assertThat(policy.stats().left()).isEqualTo(-1);
         policy.step();
-        assertThat(policy.tally().left()).isPositive();
+        assertThat(policy.stats().left()).isPositive();
         align();
         everyChunkHas(3);
-        assertThat(policy.tally().left()).isZero();
-        assertThat(policy.tally().done()).isEqualTo(8);
+        assertThat(policy.stats().left()).isZero();
+        assertThat(policy.stats().done()).isEqualTo(8);
     }
 
     /** The writing process has not seen the changed setting yet. */

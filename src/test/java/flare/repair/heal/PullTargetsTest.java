@@ -39,11 +39,11 @@ class PullTargetsTest {
         assertThat(world.records().stream().filter(chunk -> chunk.nodes().contains(new NodeId(4))))
                 .hasSize(12 - World.SETTINGS.batch());
         // The plans stay PENDING, because only node 3 can tell which of the copies it has.
-        assertThat(world.ask.read(new Query.ListPending(12))).hasSize(World.SETTINGS.batch());
+        assertThat(world.blockingMetadata.read(new Query.ListPending(12))).hasSize(World.SETTINGS.batch());
         world.node(3).up = true;
         world.nowNanos += World.SETTINGS.interval().toNanos();
         World.untilIdle(heal);
-        assertThat(world.ask.read(new Query.ListPending(1))).isEmpty();
+        assertThat(world.blockingMetadata.read(new Query.ListPending(1))).isEmpty();
     }
 
     /** Simulates a firewall between data nodes, which the leader cannot see. */

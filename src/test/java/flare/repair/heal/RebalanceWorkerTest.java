@@ -52,43 +52,43 @@ class RebalanceWorkerTest {
                     .forEach(node -> assertThat(world.node(node.value()).copies).containsKey(record.id()));
         });
         assertThat(isBalanced()).isTrue();
-        assertThat(world.ask.read(new Query.GetCounts()).repairs()).isZero();
-        assertThat(world.ask.read(new Query.ListPending(1))).isEmpty();
-        assertThat(rebalance.tally().left()).isZero();
-        assertThat(rebalance.tally().done()).isBetween(80L, 108L);
+        assertThat(world.blockingMetadata.read(new Query.GetCounts()).repairs()).isZero();
+        assertThat(world.blockingMetadata.read(new Query.ListPending(1))).isEmpty();
+        assertThat(rebalance.stats().left()).isZero();
+        assertThat(rebalance.stats().done()).isBetween(80L, 108L);
     }
 
     @Test
     void doesNothingMoreUntilTheMapChanges() {
         world.put("first", 40, 2, 1, 2);
         World.untilIdle(rebalance);
-        long done = rebalance.tally().done();
+        long done = rebalance.stats().done();
 
         world.put("second", 40, 2, 1, 2);
         World.untilIdle(rebalance);
-        assertThat(rebalance.tally().done()).isEqualTo(done);
+        assertThat(rebalance.stats().done()).isEqualTo(done);
 
-        world.ask.submit(order(Command.WorkerAction.START));
+        world.blockingMetadata.submit(order(Command.WorkerAction.START));
         World.untilIdle(rebalance);
-        assertThat(rebalance.tally().done()).isGreaterThan(done);
+        assertThat(rebalance.stats().done()).isGreaterThan(done);
     }
 
     @Test
     void canBeCanceledAndRestarted() {
         world.put("key", 90, 2, 1, 2);
         rebalance.step();
-        world.ask.submit(order(Command.WorkerAction.PAUSE));
+        world.blockingMetadata.submit(order(Command.WorkerAction.PAUSE));
         World.untilIdle(rebalance);
-        long done = rebalance.tally().done();
+        long done = rebalance.stats().done();
         assertThat(done).isBetween(1L, 10L);
-        assertThat(rebalance.tally().note()).contains("canceled", "flare rebalance start");
+        assertThat(rebalance.stats().note()).contains("canceled", "flare rebalance start");
 
         world.metadata.elect();
         Worker next = world.rebalance(world.metadata);
         World.untilIdle(next);
-        assertThat(next.tally().done()).as("another leader keeps to it").isZero();
+        assertThat(next.stats().done()).as("another leader keeps to it").isZero();
 
-        world.ask.submit(order(Command.WorkerAction.START));
+        world.blockingMetadata.submit(order(Command.WorkerAction.START));
         World.untilIdle(next);
         assertThat(copiesPerNode()).allSatisfy(copies -> assertThat(copies).isBetween(40L, 50L));
     }
@@ -98,14 +98,14 @@ class RebalanceWorkerTest {
         world.put("key", 90, 2, 1, 2);
         World.untilIdle(rebalance);
         HealWorker heal = world.heal(world.metadata, world.placement());
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
         World.untilIdle(heal);
         assertThat(world.referencedOn(2)).isEmpty();
         world.put("other", 1, 2, 1, 3);
         world.metadata.renew();
         World.untilIdle(world.reclaim(world.metadata));
         assertThat(world.freed(2)).isEmpty();
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.ACTIVE));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.ACTIVE));
         World.untilIdle(rebalance);
         assertThat(copiesPerNode()).allSatisfy(copies -> assertThat(copies).isBetween(40L, 50L));
     }
@@ -119,17 +119,17 @@ class RebalanceWorkerTest {
         world.metadata.elect();
         Worker next = world.rebalance(world.metadata);
         World.untilIdle(next);
-        assertThat(rebalance.tally().done() + next.tally().done()).isBetween(80L, 108L);
+        assertThat(rebalance.stats().done() + next.stats().done()).isBetween(80L, 108L);
         assertThat(copiesPerNode()).allSatisfy(copies -> assertThat(copies).isBetween(40L, 50L));
     }
 
     @Test
     void waitsForLeavingNodes() {
         world.put("key", 9, 2, 1, 2);
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
         World.untilIdle(rebalance);
-        assertThat(rebalance.tally().done()).isZero();
-        assertThat(rebalance.tally().note()).contains("waiting until node 2, which is DRAINING");
+        assertThat(rebalance.stats().done()).isZero();
+        assertThat(rebalance.stats().note()).contains("waiting until node 2, which is DRAINING");
     }
 
     @Test
@@ -137,16 +137,16 @@ class RebalanceWorkerTest {
         world.put("stays", 1, 1, 2);
         world.put("key", 90, 1, 1);
         world.node(2).copies.clear();
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
         World.untilIdle(rebalance);
-        assertThat(rebalance.tally().done()).isZero();
+        assertThat(rebalance.stats().done()).isZero();
         for (int i = 0; i < 61; i++) {
             world.nowNanos += World.SETTINGS.interval().toNanos();
             rebalance.step();
         }
         World.untilIdle(rebalance);
-        assertThat(rebalance.tally().done()).isBetween(50L, 65L);
-        assertThat(rebalance.tally().note()).contains("node 2 still has copies");
+        assertThat(rebalance.stats().done()).isBetween(50L, 65L);
+        assertThat(rebalance.stats().note()).contains("node 2 still has copies");
         assertThat(isBalanced()).isFalse();
     }
 
@@ -155,12 +155,12 @@ class RebalanceWorkerTest {
     void itsOwnWorkDoesNotRestartTheWaitForHealing() {
         world.put("stays", 1, 1, 2);
         world.put("key", 90, 1, 1);
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
         rebalance.step();
         elapse(STUCK);
         pull = Duration.ofSeconds(15);
         World.untilIdle(rebalance);
-        assertThat(rebalance.tally().done()).isBetween(50L, 65L);
+        assertThat(rebalance.stats().done()).isBetween(50L, 65L);
     }
 
     /** The evacuation scans are long, and their backoff is shorter than the wait for leaving nodes. */
@@ -169,11 +169,11 @@ class RebalanceWorkerTest {
         world.put("stays", 1, 1, 2);
         world.put("key", 90, 1, 1);
         world.node(2).copies.clear();
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
         HealWorker healing = world.heal(world.metadata, world.placement());
         CopyPlanningLock turn = new CopyPlanningLock(World.SETTINGS);
-        Worker heal = turn.first(healing);
-        Worker second = turn.second(world.rebalance(world.metadata, healing::takenFromLeavers));
+        Worker heal = turn.forHealing(healing);
+        Worker second = turn.forRebalancing(world.rebalance(world.metadata, healing::evacuatedCopies));
         int tries = 0;
         for (int round = 0; round < 500; round++) {
             int before = pulls;
@@ -186,7 +186,7 @@ class RebalanceWorkerTest {
             elapse(World.SETTINGS.interval());
         }
         assertThat(tries).isGreaterThan(5);
-        assertThat(second.tally().done()).isBetween(50L, 65L);
+        assertThat(second.stats().done()).isBetween(50L, 65L);
     }
 
     @Test
@@ -198,18 +198,18 @@ class RebalanceWorkerTest {
         elapse(STUCK);
         World.untilIdle(second);
         world.put("other", 90, 2, 1, 2);
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
-        long done = second.tally().done();
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
+        long done = second.stats().done();
         for (int copy = 0; copy < 10; copy++) {
             World.untilIdle(second);
             elapse(STUCK.dividedBy(2));
             healed.incrementAndGet();
         }
         World.untilIdle(second);
-        assertThat(second.tally().done()).isEqualTo(done);
+        assertThat(second.stats().done()).isEqualTo(done);
         elapse(STUCK);
         World.untilIdle(second);
-        assertThat(second.tally().done()).isGreaterThan(done);
+        assertThat(second.stats().done()).isGreaterThan(done);
     }
 
     @Test
@@ -217,7 +217,7 @@ class RebalanceWorkerTest {
         world.put("key", 90, 2, 1, 2);
         world.node(4).up = false;
         World.untilIdle(rebalance);
-        assertThat(rebalance.tally().note()).isEqualTo("node 4 is not accepting copies");
+        assertThat(rebalance.stats().note()).isEqualTo("node 4 is not accepting copies");
         assertThat(isBalanced()).isFalse();
         world.node(4).up = true;
         World.untilIdle(rebalance);
@@ -232,7 +232,7 @@ class RebalanceWorkerTest {
         assertThat(world.records())
                 .extracting(ChunkRecord::nodes)
                 .allMatch(nodes -> nodes.equals(Arrays.asList(new NodeId(1))));
-        assertThat(rebalance.tally().note()).contains("supplied a good copy of chunk");
+        assertThat(rebalance.stats().note()).contains("supplied a good copy of chunk");
     }
 
     /** The target cannot read one of the two old copies, so both are kept and the new copy is an excess. */
@@ -251,7 +251,7 @@ class RebalanceWorkerTest {
             World.untilIdle(rebalance);
         }
         assertThat(pulls).isEqualTo(first);
-        assertThat(rebalance.tally().note()).contains("could not be read on nodes [1]");
+        assertThat(rebalance.stats().note()).contains("could not be read on nodes [1]");
         assertThat(isBalanced()).isFalse();
     }
 
@@ -268,7 +268,7 @@ class RebalanceWorkerTest {
         elapse(pull.multipliedBy(4L * first).minusSeconds(1));
         World.untilIdle(rebalance);
         assertThat(pulls).isEqualTo(first);
-        assertThat(rebalance.tally().note()).contains("supplied a good copy of chunk");
+        assertThat(rebalance.stats().note()).contains("supplied a good copy of chunk");
         elapse(Duration.ofSeconds(1));
         World.untilIdle(rebalance);
         int second = pulls;
@@ -289,15 +289,15 @@ class RebalanceWorkerTest {
     @Test
     void waitsForHealing() {
         CopyPlanningLock turn = new CopyPlanningLock(World.SETTINGS);
-        Worker heal = turn.first(world.heal(world.metadata, world.placement()));
-        Worker second = turn.second(rebalance);
+        Worker heal = turn.forHealing(world.heal(world.metadata, world.placement()));
+        Worker second = turn.forRebalancing(rebalance);
         world.put("key", 9, 2, 1);
         second.step();
-        assertThat(second.tally().note()).isEqualTo("waiting for healing");
+        assertThat(second.stats().note()).isEqualTo("waiting for healing");
         World.untilIdle(heal);
         World.untilIdle(second);
-        assertThat(second.tally().done()).isPositive();
-        assertThat(second.tally().note()).isEmpty();
+        assertThat(second.stats().done()).isPositive();
+        assertThat(second.stats().note()).isEmpty();
     }
 
     private static Command.ControlWorker order(Command.WorkerAction order) {
@@ -306,7 +306,8 @@ class RebalanceWorkerTest {
 
     private boolean isBalanced() {
         return Rebalance.isBalanced(
-                world.ask.read(new Query.GetWorker(WorkerCursor.REBALANCE)), ReturnWatch.returns(world.ask));
+                world.blockingMetadata.read(new Query.GetWorker(WorkerCursor.REBALANCE)),
+                ReturnWatch.returns(world.blockingMetadata));
     }
 
     private Set<Long> copiesPerNode() {

@@ -16,7 +16,7 @@ class ReturnWatchTest {
 
     private ReturnWatch watch() {
         return new ReturnWatch(
-                world.ask,
+                world.blockingMetadata,
                 new ReturnWatch.NodeChecks(
                         id -> known && world.node(id.value()).up, id -> known && !world.node(id.value()).up),
                 World.SETTINGS.interval(),
@@ -25,7 +25,8 @@ class ReturnWatchTest {
 
     private boolean isBalanced() {
         return Rebalance.isBalanced(
-                world.ask.read(new Query.GetWorker(WorkerCursor.REBALANCE)), ReturnWatch.returns(world.ask));
+                world.blockingMetadata.read(new Query.GetWorker(WorkerCursor.REBALANCE)),
+                ReturnWatch.returns(world.blockingMetadata));
     }
 
     @Test
@@ -60,9 +61,9 @@ class ReturnWatchTest {
         watch.step();
         world.node(2).up = true;
         watch.step();
-        assertThat(ReturnWatch.returns(world.ask)).isEqualTo(1);
+        assertThat(ReturnWatch.returns(world.blockingMetadata)).isEqualTo(1);
         watch.step();
-        assertThat(ReturnWatch.returns(world.ask)).isEqualTo(1);
+        assertThat(ReturnWatch.returns(world.blockingMetadata)).isEqualTo(1);
     }
 
     @Test
@@ -85,12 +86,12 @@ class ReturnWatchTest {
         known = false;
         watch = watch();
         watch.step();
-        assertThat(ReturnWatch.returns(world.ask)).isZero();
+        assertThat(ReturnWatch.returns(world.blockingMetadata)).isZero();
         known = true;
         watch.step();
-        assertThat(ReturnWatch.returns(world.ask)).isZero();
+        assertThat(ReturnWatch.returns(world.blockingMetadata)).isZero();
         world.node(3).up = true;
         watch.step();
-        assertThat(ReturnWatch.returns(world.ask)).isEqualTo(1);
+        assertThat(ReturnWatch.returns(world.blockingMetadata)).isEqualTo(1);
     }
 }

@@ -39,7 +39,8 @@ class NodeAdmissionTest {
     @Test
     void addsANewNodeWithItsZoneAndWeight() {
         assertThat(admit()).isEqualTo(new NodeId(3));
-        NodeInfo node = world.ask.read(new Query.ListNodes()).get(2).node();
+        NodeInfo node =
+                world.blockingMetadata.read(new Query.ListNodes()).get(2).node();
         assertThat(node.url()).isEqualTo(HERE);
         assertThat(node.zone()).isEqualTo("rack");
         assertThat(node.weight()).isEqualTo(2.5);
@@ -48,12 +49,17 @@ class NodeAdmissionTest {
     @Test
     void putsANodeWithoutAZoneInTheZoneOfItsMachine() {
         assertThat(admission.admit(HERE, "", 1).toCompletableFuture().join()).isEqualTo(new NodeId(3));
-        assertThat(world.ask.read(new Query.ListNodes()).get(2).node().zone()).isEqualTo("10.0.0.7");
+        assertThat(world.blockingMetadata
+                        .read(new Query.ListNodes())
+                        .get(2)
+                        .node()
+                        .zone())
+                .isEqualTo("10.0.0.7");
     }
 
     @Test
     void acceptsANodeThatAlreadyHasThisClustersId() {
-        UUID cluster = world.ask
+        UUID cluster = world.blockingMetadata
                 .read(new Query.GetCluster())
                 .map(ClusterState::clusterId)
                 .orElseThrow();
@@ -63,15 +69,17 @@ class NodeAdmissionTest {
 
     @Test
     void rejectsANodeThatIsAlreadyRegistered() {
-        UUID known = world.ask.read(new Query.ListNodes()).get(1).node().uuid();
+        UUID known =
+                world.blockingMetadata.read(new Query.ListNodes()).get(1).node().uuid();
         answer = CompletableFuture.completedStage(health(known, Optional.empty()));
         refused(Fault.CONFLICT, HERE + " is already registered as node 2, which is ACTIVE. Use 'flare node set 2'");
     }
 
     @Test
     void explainsHowToAddARemovedNodeAgain() {
-        UUID known = world.ask.read(new Query.ListNodes()).get(1).node().uuid();
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.REMOVED));
+        UUID known =
+                world.blockingMetadata.read(new Query.ListNodes()).get(1).node().uuid();
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.REMOVED));
         answer = CompletableFuture.completedStage(health(known, Optional.empty()));
         refused(
                 Fault.CONFLICT,
@@ -104,6 +112,6 @@ class NodeAdmissionTest {
                 .isInstanceOfSatisfying(
                         FlareException.class, e -> assertThat(e.fault()).isEqualTo(fault))
                 .hasMessageStartingWith(why);
-        assertThat(world.ask.read(new Query.ListNodes())).hasSize(2);
+        assertThat(world.blockingMetadata.read(new Query.ListNodes())).hasSize(2);
     }
 }

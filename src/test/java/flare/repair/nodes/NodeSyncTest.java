@@ -36,7 +36,12 @@ class NodeSyncTest {
     private final Map<URI, NodeHealth> answering = new HashMap<>();
     private Map<NodeId, String> distrusted = Map.of();
     private final NodeSync sync = new NodeSync(
-            world.ask, () -> named, url -> url, this::identify, reasons -> distrusted = reasons, Duration.ofSeconds(2));
+            world.blockingMetadata,
+            () -> named,
+            url -> url,
+            this::identify,
+            reasons -> distrusted = reasons,
+            Duration.ofSeconds(2));
 
     @Test
     void addsAConfiguredNodeAndRecordsItsIncarnation() {
@@ -54,7 +59,7 @@ class NodeSyncTest {
         named.add(HERE);
         sync.step();
         assertThat(nodes()).isEmpty();
-        assertThat(sync.tally().note()).contains("http://here:1 does not respond");
+        assertThat(sync.stats().note()).contains("http://here:1 does not respond");
         answer(HERE, NODE, 1);
         sync.step();
         assertThat(nodes()).hasSize(1);
@@ -66,7 +71,7 @@ class NodeSyncTest {
         answer(HERE, NODE, 1);
         sync.step();
         assertThat(node().url()).isEqualTo(HERE);
-        assertThat(sync.tally().note()).contains("http://nowhere does not respond: no port");
+        assertThat(sync.stats().note()).contains("http://nowhere does not respond: no port");
     }
 
     @Test
@@ -76,17 +81,17 @@ class NodeSyncTest {
                 HERE, new NodeHealth(NODE, Optional.of(new UUID(9, 9)), 1, NODE, 1, 1, DiskState.OK, 0, 0, 0, 0, ""));
         sync.step();
         assertThat(nodes()).isEmpty();
-        assertThat(sync.tally().note()).contains("http://here:1 belongs to another cluster");
+        assertThat(sync.stats().note()).contains("http://here:1 belongs to another cluster");
     }
 
     @Test
     void neverAddsARemovedNodeAgain() {
         addedHere();
-        world.ask.submit(new Command.SetNodeState(node().id(), NodeState.REMOVED));
+        world.blockingMetadata.submit(new Command.SetNodeState(node().id(), NodeState.REMOVED));
         sync.step();
         assertThat(nodes()).hasSize(1);
         assertThat(node().state()).isEqualTo(NodeState.REMOVED);
-        assertThat(sync.tally().note()).contains("was removed and will not be added again");
+        assertThat(sync.stats().note()).contains("was removed and will not be added again");
     }
 
     @Test
@@ -109,7 +114,7 @@ class NodeSyncTest {
         assertThat(node().incarnation()).isEqualTo(3);
         assertThat(distrusted.get(node().id()))
                 .contains("restored disk: the node started with incarnation 2, but incarnation 3 was already recorded");
-        assertThat(sync.tally().alarm()).isPresent();
+        assertThat(sync.stats().alarm()).isPresent();
         answer(HERE, NODE, 4);
         sync.step();
         assertThat(node().state()).isEqualTo(NodeState.DRAINING);
@@ -132,7 +137,7 @@ class NodeSyncTest {
     void reachesANodeWithTheCurrentScheme() {
         URI secured = URI.create("https://here:1");
         NodeSync since = new NodeSync(
-                world.ask,
+                world.blockingMetadata,
                 () -> named,
                 url -> url.equals(HERE) ? secured : url,
                 this::identify,
@@ -155,7 +160,7 @@ class NodeSyncTest {
     void aStartThatAnotherProcessRecordedIsNotARestoredDisk() {
         addedHere();
         NodeSync other = new NodeSync(
-                world.ask,
+                world.blockingMetadata,
                 () -> named,
                 url -> url,
                 this::identify,
@@ -174,14 +179,15 @@ class NodeSyncTest {
         addedHere();
         for (int i = 1; i <= 2; i++) {
             // Add more nodes, because at most a third of them can be marked LOST.
-            world.ask.submit(new Command.AddNode(new UUID(7, i), URI.create("http://other:" + i), "", 1));
+            world.blockingMetadata.submit(new Command.AddNode(new UUID(7, i), URI.create("http://other:" + i), "", 1));
         }
-        world.ask.submit(new Command.MarkLost(node().id(), OptionalLong.of(world.metadata.term())));
+        world.blockingMetadata.submit(new Command.MarkLost(node().id(), OptionalLong.of(world.metadata.term())));
         answer(HERE, NODE, 2);
         sync.step();
         answer(HERE, NODE, 3, new UUID(8, 2));
         sync.step();
-        assertThatThrownBy(() -> world.ask.submit(new Command.ReturnNode(node().id(), 3, world.metadata.term())))
+        assertThatThrownBy(() ->
+                        world.blockingMetadata.submit(new Command.ReturnNode(node().id(), 3, world.metadata.term())))
                 .hasMessageContaining("operator");
     }
 
@@ -210,7 +216,7 @@ class NodeSyncTest {
         answer(THERE, NODE, 1, new UUID(8, 2));
         sync.step();
         assertThat(nodes()).isEmpty();
-        assertThat(sync.tally().note()).contains("the node is not added");
+        assertThat(sync.stats().note()).contains("the node is not added");
     }
 
     @Test
@@ -220,7 +226,7 @@ class NodeSyncTest {
         answer(THERE, NODE, 1);
         sync.step();
         assertThat(node().url()).isEqualTo(HERE);
-        assertThat(sync.tally().note())
+        assertThat(sync.stats().note())
                 .contains("http://here:1 and http://there:2; these are the same process, using http://here:1");
         assertThat(distrusted).isEmpty();
 
@@ -231,7 +237,7 @@ class NodeSyncTest {
         assertThat(node().url()).as("the recorded name stays").isEqualTo(HERE);
         assertThat(node().incarnation()).isEqualTo(2);
         assertThat(distrusted).isEmpty();
-        assertThat(sync.tally().alarm()).isEmpty();
+        assertThat(sync.stats().alarm()).isEmpty();
     }
 
     private void addedHere() {
@@ -260,7 +266,7 @@ class NodeSyncTest {
     }
 
     private List<NodeInfo> nodes() {
-        return world.ask.read(new Query.ListNodes()).stream()
+        return world.blockingMetadata.read(new Query.ListNodes()).stream()
                 .map(Query.NodeUsage::node)
                 .toList();
     }

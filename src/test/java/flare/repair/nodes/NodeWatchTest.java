@@ -29,7 +29,7 @@ class NodeWatchTest {
 
     private NodeWatch watch() {
         return new NodeWatch(
-                world.ask,
+                world.blockingMetadata,
                 new NodeWatch.NodeChecks(
                         id -> world.node(id.value()).up,
                         id -> world.node(id.value()).up && sick.contains(id),
@@ -45,12 +45,12 @@ class NodeWatchTest {
         down(2);
         pass(LOST_AFTER_SECONDS);
         assertThat(state(2)).isEqualTo(NodeState.ACTIVE);
-        assertThat(watch.tally().note()).isEqualTo("node 2 has not responded for 598 s");
-        assertThat(watch.tally().left()).isEqualTo(1);
+        assertThat(watch.stats().note()).isEqualTo("node 2 has not responded for 598 s");
+        assertThat(watch.stats().left()).isEqualTo(1);
         pass(4);
         assertThat(state(2)).isEqualTo(NodeState.LOST);
-        assertThat(watch.tally().done()).isEqualTo(1);
-        assertThat(watch.tally().alarm()).isEmpty();
+        assertThat(watch.stats().done()).isEqualTo(1);
+        assertThat(watch.stats().alarm()).isEmpty();
     }
 
     @Test
@@ -91,13 +91,13 @@ class NodeWatchTest {
     void marksNoNodeWhileMostAreUnreachableAndEventuallyRaisesAnAlarm() {
         down(1, 2, 3, 4);
         pass(LOST_AFTER_SECONDS);
-        assertThat(watch.tally().alarm()).isEmpty();
+        assertThat(watch.stats().alarm()).isEmpty();
         pass(LOST_AFTER_SECONDS);
-        assertThat(watch.tally().alarm())
+        assertThat(watch.stats().alarm())
                 .hasValueSatisfying(alarm -> assertThat(alarm).contains("4 of 6 nodes do not respond"));
         up(1, 3, 4);
         pass(500);
-        assertThat(watch.tally().alarm()).isEmpty();
+        assertThat(watch.stats().alarm()).isEmpty();
         assertThat(state(2)).isEqualTo(NodeState.ACTIVE);
         pass(110);
         assertThat(state(2)).isEqualTo(NodeState.LOST);
@@ -109,17 +109,17 @@ class NodeWatchTest {
         down(1, 2, 3);
         pass(LOST_AFTER_SECONDS + 10);
         assertThat(lost()).isEqualTo(2);
-        assertThat(watch.tally().alarm())
+        assertThat(watch.stats().alarm())
                 .hasValueSatisfying(alarm ->
                         assertThat(alarm).contains("node 3 does not respond but was not marked LOST: 3 of 6 nodes"));
         up(3);
         pass(2);
-        assertThat(watch.tally().alarm()).isEmpty();
+        assertThat(watch.stats().alarm()).isEmpty();
     }
 
     @Test
     void leavesADrainingNodeToTheOperator() {
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.DRAINING));
         down(2);
         pass(2 * LOST_AFTER_SECONDS);
         assertThat(state(2)).isEqualTo(NodeState.DRAINING);
@@ -154,7 +154,7 @@ class NodeWatchTest {
         lose(2);
         up(2);
         pass(50);
-        world.ask.submit(new Command.UpdateNode(new NodeId(2), URI.create("http://127.0.0.1:2"), 77));
+        world.blockingMetadata.submit(new Command.UpdateNode(new NodeId(2), URI.create("http://127.0.0.1:2"), 77));
         pass(50);
         assertThat(state(2)).isEqualTo(NodeState.LOST);
         pass(14);
@@ -176,11 +176,11 @@ class NodeWatchTest {
         sicken(2);
         pass(DRAIN_AFTER_SECONDS);
         assertThat(state(2)).isEqualTo(NodeState.ACTIVE);
-        assertThat(watch.tally().note()).isEqualTo("node 2 has reported a failed disk for 58 s");
-        assertThat(watch.tally().left()).isEqualTo(1);
+        assertThat(watch.stats().note()).isEqualTo("node 2 has reported a failed disk for 58 s");
+        assertThat(watch.stats().left()).isEqualTo(1);
         pass(4);
         assertThat(state(2)).isEqualTo(NodeState.DRAINING);
-        assertThat(watch.tally()).isEqualTo(new Worker.Stats(1, 0, "", Optional.empty()));
+        assertThat(watch.stats()).isEqualTo(new Worker.Stats(1, 0, "", Optional.empty()));
     }
 
     @Test
@@ -215,7 +215,7 @@ class NodeWatchTest {
         sick.clear();
         pass(2 * LOST_AFTER_SECONDS);
         assertThat(state(2)).isEqualTo(NodeState.DRAINING);
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.ACTIVE));
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.ACTIVE));
         pass(2 * LOST_AFTER_SECONDS);
         assertThat(state(2)).isEqualTo(NodeState.ACTIVE);
     }
@@ -228,7 +228,7 @@ class NodeWatchTest {
         pass(DRAIN_AFTER_SECONDS + 4);
         assertThat(state(2)).isEqualTo(NodeState.DRAINING);
         assertThat(state(3)).isEqualTo(NodeState.ACTIVE);
-        assertThat(watch.tally().alarm())
+        assertThat(watch.stats().alarm())
                 .hasValue(
                         "the disk of node 3 has failed, but its copies will not be rebuilt until you run 'flare node drain 3':"
                                 + " 3 of 6 nodes would be out of service, and more than a third suggests a mistake or a network failure");
@@ -244,7 +244,7 @@ class NodeWatchTest {
         sicken(3);
         pass(DRAIN_AFTER_SECONDS + 4);
         assertThat(state(3)).isEqualTo(NodeState.DRAINING);
-        assertThat(watch.tally().alarm()).isEmpty();
+        assertThat(watch.stats().alarm()).isEmpty();
     }
 
     @Test
@@ -270,14 +270,14 @@ class NodeWatchTest {
 
     @Test
     void aNodeThatAnOperatorMarkedLostStaysLostWithANote() {
-        world.ask.submit(new Command.MarkLost(new NodeId(2), OptionalLong.empty()));
+        world.blockingMetadata.submit(new Command.MarkLost(new NodeId(2), OptionalLong.empty()));
         pass(10 * RETURN_AFTER_SECONDS);
         assertThat(state(2)).isEqualTo(NodeState.LOST);
-        assertThat(watch.tally().note()).isEqualTo("an operator's");
-        assertThat(watch.tally().done()).isZero();
-        world.ask.submit(new Command.SetNodeState(new NodeId(2), NodeState.ACTIVE));
+        assertThat(watch.stats().note()).isEqualTo("an operator's");
+        assertThat(watch.stats().done()).isZero();
+        world.blockingMetadata.submit(new Command.SetNodeState(new NodeId(2), NodeState.ACTIVE));
         pass(2);
-        assertThat(watch.tally().note()).isEmpty();
+        assertThat(watch.stats().note()).isEmpty();
     }
 
     private void lose(int number) {
@@ -313,11 +313,15 @@ class NodeWatchTest {
     }
 
     private NodeState state(int number) {
-        return world.ask.read(new Query.ListNodes()).get(number - 1).node().state();
+        return world.blockingMetadata
+                .read(new Query.ListNodes())
+                .get(number - 1)
+                .node()
+                .state();
     }
 
     private long lost() {
-        return world.ask.read(new Query.ListNodes()).stream()
+        return world.blockingMetadata.read(new Query.ListNodes()).stream()
                 .filter(usage -> usage.node().state() == NodeState.LOST)
                 .count();
     }

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
  * Generates unique Raft call ids for this process. Each id is a timestamp in microseconds of the process's monotonic
  * clock, so that {@link LateCalls} can estimate the age of a call.
  */
-final class CallNumbers {
+final class CallIds {
 
     /** Offset that distinguishes these ids from those of version 0.1.0, which counts from 0. */
     static final long FIRST = 1L << 52;
@@ -17,13 +17,13 @@ final class CallNumbers {
     private final long startNanos;
     private final AtomicLong last = new AtomicLong(FIRST);
 
-    CallNumbers(LongSupplier nanoTime) {
+    CallIds(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.startNanos = nanoTime.getAsLong();
     }
 
     long next() {
         long now = FIRST + TimeUnit.NANOSECONDS.toMicros(nanoTime.getAsLong() - startNanos);
-        return last.updateAndGet(given -> Math.max(given + 1, now));
+        return last.updateAndGet(previous -> Math.max(previous + 1, now));
     }
 }

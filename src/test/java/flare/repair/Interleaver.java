@@ -3,7 +3,7 @@ package flare.repair;
 import java.util.Random;
 
 /** Interleaves other simulated actions with a running operation, or kills the operation. */
-final class Meddling {
+final class Interleaver {
 
     /** Simulates a crash during a step. It is an Error, so that no exception handler catches it. */
     static final class Died extends Error {
@@ -17,7 +17,7 @@ final class Meddling {
     private boolean calm;
     private int depth;
 
-    Meddling(Random random, Runnable anything) {
+    Interleaver(Random random, Runnable anything) {
         this.random = random;
         this.anything = anything;
     }
@@ -32,7 +32,7 @@ final class Meddling {
     }
 
     /** Runs random other actions at this point. */
-    void meddle() {
+    void interleave() {
         if (depth > 1 || !happens(6)) {
             return;
         }
@@ -44,11 +44,11 @@ final class Meddling {
         }
     }
 
-    /** Like {@link #meddle}, but may also kill the worker's process. */
+    /** Like {@link #interleave}, but may also kill the worker's process. */
     void interleaveOrCrash() {
         if (happens(60)) {
             throw new Died();
         }
-        meddle();
+        interleave();
     }
 }

@@ -11,15 +11,15 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
 /** The local peer's current role and view of the Raft group (a "division" in Ratis). */
-final class OwnDivision implements LogDiskWatch.Log {
+final class LocalDivision implements LogDiskWatch.Log {
 
     /** Much longer than the heartbeat interval, which is less than half of the minimum election timeout. */
-    private static final Duration SILENCE = Duration.ofSeconds(3);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(3);
 
     private final RaftServer server;
     private final RaftGroupId group;
 
-    OwnDivision(RaftServer server, RaftGroupId group) {
+    LocalDivision(RaftServer server, RaftGroupId group) {
         this.server = server;
         this.group = group;
     }
@@ -50,13 +50,13 @@ final class OwnDivision implements LogDiskWatch.Log {
     }
 
     /** Returns true if this peer is the sole voter and no configuration change is in progress. */
-    boolean isAlone() {
+    boolean isSoleVoter() {
         RaftConfiguration conf = conf();
         return conf.getPreviousPeers().isEmpty() && conf.getCurrentPeers().size() == 1 && conf.getPeer(own()) != null;
     }
 
     /** Returns true if the leader was heard from recently. A removed listener still reports its old leader. */
-    boolean hearsLeader() {
+    boolean hasActiveLeader() {
         DivisionInfo info = info();
         return info.isLeader()
                 || (info.getLeaderId() != null
@@ -64,13 +64,13 @@ final class OwnDivision implements LogDiskWatch.Log {
                                         .getFollowerInfo()
                                         .getLeaderInfo()
                                         .getLastRpcElapsedTimeMs()
-                                < SILENCE.toMillis());
+                                < LEADER_TIMEOUT.toMillis());
     }
 
     /** Returns true if this peer is the leader and there are other voters that could take over. */
     @Override
     public boolean leads() {
-        return info().isLeader() && !isAlone();
+        return info().isLeader() && !isSoleVoter();
     }
 
     @Override
