@@ -26,8 +26,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
- * {@link Metadata} without Raft and disk, for other packages' tests: each command is applied at once, in the caller's
- * thread, under one lock. The session's renewal is explicit: {@link #renew()}.
+ * A {@link Metadata} without Raft or a disk, for the tests of other packages. Each command is applied immediately on
+ * the caller's thread, under one lock. The session is only renewed by calling {@link #renew()}.
  */
 public final class InMemoryMetadata implements Metadata {
 
@@ -39,12 +39,12 @@ public final class InMemoryMetadata implements Metadata {
     private boolean refusing;
     private MemorySession session;
 
-    /** A cluster of these settings with an open session and the bucket {@code object}, id 1. */
+    /** Creates a cluster with these settings, an open session and the bucket {@code object}, which has id 1. */
     public InMemoryMetadata(ClusterSettings settings, LongSupplier clockMillis) {
         this(settings, clockMillis, FeatureLevel.SUPPORTED);
     }
 
-    /** @param featureLevel below the highest: an upgrade is under way */
+    /** Creates a cluster at the given feature level. A level below the highest simulates an upgrade in progress. */
     public InMemoryMetadata(ClusterSettings settings, LongSupplier clockMillis, int featureLevel) {
         this.clockMillis = clockMillis;
         this.session = new MemorySession(
@@ -55,7 +55,7 @@ public final class InMemoryMetadata implements Metadata {
         }
     }
 
-    /** One copy, chunks of 64 KiB, round-robin, the system's clock. */
+    /** Creates a cluster with one copy, 64 KiB chunks, round-robin placement and the system clock. */
     public InMemoryMetadata() {
         this(new ClusterSettings(1, 64 * 1024, "round-robin"), System::currentTimeMillis);
     }
@@ -72,22 +72,22 @@ public final class InMemoryMetadata implements Metadata {
         return this;
     }
 
-    /** While true, commands and reads fail with UNAVAILABLE and take no effect, as without a leader. */
+    /** While true, commands and queries fail with UNAVAILABLE and have no effect, as if there were no leader. */
     public synchronized void refuse(boolean on) {
         refusing = on;
     }
 
-    /** The term that coordinator commands must carry. */
+    /** Returns the term that coordinator commands must carry. */
     public synchronized long term() {
         return term;
     }
 
-    /** As after an election: commands of the term before are refused from here on. */
+    /** Simulates an election, after which commands of the previous term are rejected. */
     public synchronized void elect() {
         term++;
     }
 
-    /** What the session keeper does every few seconds. */
+    /** Renews the session, as a real process does every few seconds. */
     public synchronized void renew() {
         List<Command.NewContent.Blob> reported = List.copyOf(session.abandoned);
         apply(
@@ -101,7 +101,7 @@ public final class InMemoryMetadata implements Metadata {
         session.abandoned.removeAll(reported);
     }
 
-    /** Ends the session as an expiry would and opens another. */
+    /** Expires the session and opens a new one. */
     public synchronized void replaceSession() {
         apply(0, new Command.ExpireSession(session.number, term));
         session = new MemorySession(

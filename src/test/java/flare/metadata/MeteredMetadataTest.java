@@ -22,21 +22,21 @@ class MeteredMetadataTest {
     private long now;
     private final Metadata metadata = new MeteredMetadata(answering, registry, () -> now);
 
-    /** Metadata that answers when the test says so. */
+    /** A fake whose responses are completed by the test. */
     private static final class Answering implements Metadata {
 
         private final CompletableFuture<Object> answer = new CompletableFuture<>();
         private Duration limit = Duration.ZERO;
 
         @Override
-        @SuppressWarnings("unchecked") // the test asks for nothing but Object
+        @SuppressWarnings("unchecked") // The test only uses Object as the result type.
         public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
             this.limit = limit;
             return (CompletionStage<R>) answer;
         }
 
         @Override
-        @SuppressWarnings("unchecked") // the test asks for nothing but Object
+        @SuppressWarnings("unchecked") // The test only uses Object as the result type.
         public <R> CompletionStage<R> read(Query<R> query) {
             return (CompletionStage<R>) answer;
         }
@@ -53,7 +53,7 @@ class MeteredMetadataTest {
     }
 
     @Test
-    void countsACommandUntilItsOutcomeIsKnownAndTimesIt() {
+    void countsAndTimesPendingCommands() {
         metadata.submit(new Command.CreateBucket(new BucketName("object")));
 
         assertThat(pending("flare.metadata.commands.pending")).isEqualTo(1);
@@ -66,13 +66,13 @@ class MeteredMetadataTest {
     }
 
     @Test
-    void saysHowLongTheCallerWaits() {
+    void passesOnTheCallersLimit() {
         metadata.submit(new Command.CreateBucket(new BucketName("object")), Duration.ofSeconds(7));
         assertThat(answering.limit).isEqualTo(Duration.ofSeconds(7));
     }
 
     @Test
-    void countsAQueryUntilItIsAnsweredAndTimesIt() {
+    void countsAndTimesPendingQueries() {
         metadata.read(new Query.GetCluster());
 
         assertThat(pending("flare.metadata.queries.pending")).isEqualTo(1);

@@ -21,13 +21,13 @@ class CommandSpecsTest {
     private static final NodeId NODE = new NodeId(1);
 
     @Test
-    void thereIsOneForEachCommandAndEachOfItsFieldsInAnEntry() {
+    void everyCommandAndEveryWireFieldHasASpec() {
         assertThat(CommandSpecs.types()).containsExactlyInAnyOrder(Command.class.getPermittedSubclasses());
         assertThat(CommandSpecs.cases()).isEqualTo(EnumSet.complementOf(EnumSet.of(CommandCase.COMMAND_NOT_SET)));
     }
 
     @Test
-    void anOlderClusterIsToldWhatStandsInForANewerCommandOrField() {
+    void olderClusterGetsTheFallbackOfANewerCommand() {
         Command<Command.Done> old = new Command.DropCopy(CHUNK, NODE, OptionalLong.empty());
         for (Command<Command.Done> newer : List.<Command<Command.Done>>of(
                 new Command.RetireCopy(CHUNK, NODE, List.of(new NodeId(2)), 3),
@@ -39,7 +39,7 @@ class CommandSpecsTest {
     }
 
     @Test
-    void anOlderClusterRefusesWhatNothingStandsInFor() {
+    void olderClusterRejectsACommandWithoutAFallback() {
         Command<Command.Done> drain = new Command.DrainNode(NODE, 3);
         assertThatThrownBy(() -> CommandSpecs.of(drain).allowedAt(1, drain))
                 .isInstanceOfSatisfying(

@@ -2,7 +2,7 @@ package flare.metadata.codec;
 
 import java.util.List;
 
-/** The bytes of entries as processes propose them. */
+/** Encodes log entries in the same way as a proposing process. */
 public final class EntryBytes {
 
     private EntryBytes() {}
@@ -14,7 +14,7 @@ public final class EntryBytes {
                 : EntryCodec.stamp(proposed, entry.time());
     }
 
-    /** Throws {@link flare.model.FlareException} for a command that must not reach the log. */
+    /** Encodes an entry. Throws {@link flare.model.FlareException} if a command is invalid. */
     public static byte[] of(long stampMillis, List<Envelope> commands) {
         return EntryCodec.encode(
                 stampMillis,

@@ -45,7 +45,7 @@ final class EntryCodecTest {
 
     @ParameterizedTest
     @EnumSource
-    void anEntryOfAReleasedFormatIsReadAndWrittenAlike(Golden golden) throws Exception {
+    void goldenEntryIsDecodedAndEncodedUnchanged(Golden golden) throws Exception {
         byte[] released = golden.released();
         assertThat(EntryBytes.of(EntryCodec.decode(released))).isEqualTo(released);
         assertThat(EntryBytes.of(golden.entry())).isEqualTo(released);
@@ -53,13 +53,13 @@ final class EntryCodecTest {
 
     @ParameterizedTest
     @EnumSource
-    void anEntryOfAReleasedFormatMakesTheRowsItAlwaysMade(Golden golden) throws Exception {
+    void goldenEntryProducesTheGoldenRows(Golden golden) throws Exception {
         assertThat(golden.rows(directory.resolve("state"), EntryCodec.decode(golden.released())))
                 .isEqualTo(golden.releasedRows());
     }
 
     @Test
-    void eachCommandIsInAReleasedEntry() {
+    void everyCommandAppearsInAGoldenEntry() {
         assertThat(goldenCommands().map(Command::getClass).collect(Collectors.toSet()))
                 .isEqualTo(Set.of(Command.class.getPermittedSubclasses()));
     }
@@ -71,7 +71,7 @@ final class EntryCodecTest {
     }
 
     @Test
-    void aCommandTakesAsManyBytesAsItIsPackedFor() {
+    void encodedSizeOfACommandMatchesItsEstimate() {
         BlobId blob = new BlobId(Long.MAX_VALUE, Long.MAX_VALUE);
         List<ChunkRecord> chunks = IntStream.range(0, 1_000)
                 .mapToObj(i -> new ChunkRecord(
@@ -111,7 +111,7 @@ final class EntryCodecTest {
     }
 
     @Test
-    void theStampGoesOnWithoutDecoding() throws Exception {
+    void timestampIsSetWithoutDecoding() throws Exception {
         byte[] unstamped =
                 EntryBytes.of(new EntryCodec.Entry(0, GoldenEntry.entry().commands()));
         assertThat(EntryCodec.stampOf(unstamped)).isZero();
@@ -125,7 +125,7 @@ final class EntryCodecTest {
     }
 
     @Test
-    void damagedBytesAreToldAndNothingElseIsThrown() throws Exception {
+    void corruptBytesOnlyCauseTheExpectedException() throws Exception {
         byte[] released = Golden.FIRST.released();
         Random random = new Random(5);
         for (int i = 0; i < 5_000; i++) {
@@ -140,7 +140,7 @@ final class EntryCodecTest {
     }
 
     @Test
-    void namesTheFieldThatIsWrong() {
+    void errorNamesTheInvalidField() {
         Entry.Builder entry = Entry.newBuilder().setLevel(1);
         entry.addOperationsBuilder().getDeleteBucketBuilder().setBucket(-1);
         assertThatThrownBy(() -> EntryCodec.decode(entry.build().toByteArray()))
@@ -154,7 +154,7 @@ final class EntryCodecTest {
     }
 
     @Test
-    void anEntryOfAHigherFeatureLevelStopsTheNodeWithASentence() {
+    void entryWithAHigherFeatureLevelFailsWithAClearMessage() {
         byte[] newer =
                 Entry.newBuilder().setLevel(FeatureLevel.SUPPORTED + 1).build().toByteArray();
         assertThatThrownBy(() -> EntryCodec.decode(newer))
@@ -166,7 +166,7 @@ final class EntryCodecTest {
     }
 
     @Test
-    void anEntryIsOfTheLevelThatItsCommandsNeed() throws Exception {
+    void entryHasTheFeatureLevelThatItsCommandsNeed() throws Exception {
         Envelope old = new Envelope(
                 1, 1, 1, new Command.DropCopy(new ChunkId(new BlobId(1, 7), 0), new NodeId(1), OptionalLong.empty()));
         List<Envelope> later = GoldenDrained.entry().commands();
@@ -182,7 +182,7 @@ final class EntryCodecTest {
     }
 
     @Test
-    void aRefusalOfANewerVersionIsReadWithItsMessage() throws Exception {
+    void rejectionFromANewerVersionKeepsItsMessage() throws Exception {
         byte[] newer = OutcomeValue.newBuilder()
                 .setRefused(RefusalValue.newBuilder().setFault("OBJECT_ON_LOAN").setMessage("bring it back first"))
                 .build()
@@ -192,7 +192,7 @@ final class EntryCodecTest {
     }
 
     @Test
-    void resultsReadBackAsTheyWere() throws Exception {
+    void outcomesSurviveARoundTrip() throws Exception {
         ReplicatedState model = new ModelState();
         long index = 0;
         for (Golden golden : Golden.values()) {

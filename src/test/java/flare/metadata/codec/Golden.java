@@ -21,8 +21,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * Log entries and the rows they make, as released versions write them: fixtures in {@code src/test/resources/flare/metadata}, written
- * once and never changed. All but the first follow it.
+ * Golden log entries and the rows that they produce, as released versions write them. The fixtures are in
+ * {@code src/test/resources/flare/metadata} and must never change. Every other entry is applied after the first one.
  */
 enum Golden {
     FIRST("level-1", GoldenEntry::entry),
@@ -42,12 +42,12 @@ enum Golden {
     BUCKET_SETTINGS("level-5-bucket-settings", GoldenBucketSettings::entry),
     RESET_TIME("level-5-reset-time", GoldenResetTime::entry);
 
-    /** Of all but the first. */
+    /** The log position of every entry except the first. */
     static final Position SECOND = new Position(3, 2);
 
     private final String file;
 
-    @SuppressWarnings("ImmutableEnumChecker") // a reference to a static method
+    @SuppressWarnings("ImmutableEnumChecker") // The supplier is a reference to a static method.
     private final Supplier<EntryCodec.Entry> entry;
 
     Golden(String file, Supplier<EntryCodec.Entry> entry) {
@@ -55,7 +55,7 @@ enum Golden {
         this.entry = entry;
     }
 
-    /** Writes a new one: {@code main NAME DIRECTORY}. */
+    /** Writes a new fixture. The arguments are {@code NAME DIRECTORY}. */
     public static void main(String[] arguments) throws Exception {
         Golden golden = valueOf(arguments[0]);
         Path to = Path.of(arguments[1]);
@@ -64,7 +64,7 @@ enum Golden {
         Files.write(to.resolve("rows-" + golden.file + ".txt"), golden.rows(store, golden.entry()));
     }
 
-    /** What the fixture was made from. */
+    /** Returns the entry that the fixture was generated from. */
     EntryCodec.Entry entry() {
         return entry.get();
     }
@@ -80,9 +80,7 @@ enum Golden {
     }
 
     /**
-     * Every row after the entry, as {@code family key value} in hex.
-     *
-     * @param directory of a store to be made
+     * Applies the entry to a new store in {@code directory}, and returns all rows as {@code family key value} in hex.
      */
     List<String> rows(Path directory, EntryCodec.Entry applied) throws IOException {
         try (RocksState state = States.open(directory)) {

@@ -7,7 +7,7 @@ import flare.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An entry with copies that come to be recorded, which follows {@link GoldenEntry}'s. */
+/** A golden entry that adopts unrecorded copies. It follows {@link GoldenEntry}. */
 final class GoldenAdoption {
 
     private GoldenAdoption() {}

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** An entry with buckets made with documents that follows {@link GoldenEntry}'s. */
+/** A golden entry that creates buckets with documents. It follows {@link GoldenEntry}. */
 final class GoldenBuckets {
 
     private GoldenBuckets() {}

@@ -6,7 +6,7 @@ import flare.model.ChunkId;
 import flare.model.NodeId;
 import java.util.List;
 
-/** An entry with a node that the coordinator drains and a copy that it retires, which follows {@link GoldenEntry}'s. */
+/** A golden entry in which the coordinator drains a node and retires a copy. It follows {@link GoldenEntry}. */
 final class GoldenDrained {
 
     private GoldenDrained() {}

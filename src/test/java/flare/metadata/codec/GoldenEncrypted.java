@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** An entry with all that can be said of encryption, in a bucket of its own, which follows {@link GoldenEntry}'s. */
+/** A golden entry with all encryption commands and fields, in a new bucket. It follows {@link GoldenEntry}. */
 final class GoldenEncrypted {
 
     private static final BucketId BUCKET = new BucketId(2);

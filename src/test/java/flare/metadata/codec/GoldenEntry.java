@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/** One of each command that the first version knew. */
+/** The first golden entry, which contains each command of the first release. */
 final class GoldenEntry {
 
     static final Position POSITION = new Position(3, 1);

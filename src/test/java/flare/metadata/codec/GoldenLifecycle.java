@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** An entry with all that can be said of what expires, in a bucket of its own, which follows {@link GoldenEntry}'s. */
+/** A golden entry with all lifecycle commands and fields, in a new bucket. It follows {@link GoldenEntry}. */
 final class GoldenLifecycle {
 
     private static final BucketId BUCKET = new BucketId(2);

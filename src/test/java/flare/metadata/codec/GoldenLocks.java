@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** An entry with all that can be said of locks, in a bucket of its own, which follows {@link GoldenEntry}'s. */
+/** A golden entry with all object lock commands and fields, in a new bucket. It follows {@link GoldenEntry}. */
 final class GoldenLocks {
 
     private static final BucketId BUCKET = new BucketId(2);
@@ -28,7 +28,7 @@ final class GoldenLocks {
     private static final Instant LATER =
             Instant.ofEpochMilli(GoldenEntry.STAMP_MILLIS).plusSeconds(3600);
 
-    /** Of the second command. */
+    /** The version that the second command creates. */
     private static final VersionId PUT = new VersionId(Golden.SECOND.index() * EntryCodec.MAX_COMMANDS + 1);
 
     private GoldenLocks() {}

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/** An entry with the commands about lost nodes that follows {@link GoldenEntry}'s. */
+/** A golden entry with the commands for lost nodes. It follows {@link GoldenEntry}. */
 final class GoldenLostNodes {
 
     private GoldenLostNodes() {}

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** An entry with later commands about nodes that follows {@link GoldenEntry}'s. */
+/** A golden entry with the node commands that were added later. It follows {@link GoldenEntry}. */
 final class GoldenNodes {
 
     private GoldenNodes() {}

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** An entry that follows {@link GoldenEntry}'s and sets the time back by a day. One bucket is created before, one after. */
+/** A golden entry that sets the time back a day between creating two buckets. It follows {@link GoldenEntry}. */
 final class GoldenResetTime {
 
     private GoldenResetTime() {}

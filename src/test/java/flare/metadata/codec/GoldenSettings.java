@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** An entry with the commands about the cluster's settings that follows {@link GoldenEntry}'s. */
+/** A golden entry with the commands for cluster settings. It follows {@link GoldenEntry}. */
 final class GoldenSettings {
 
     private GoldenSettings() {}

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** An entry in which bytes begin to be kept count of, which follows {@link GoldenEntry}'s. */
+/** A golden entry that starts space accounting. It follows {@link GoldenEntry}. */
 final class GoldenSpace {
 
     private GoldenSpace() {}
@@ -68,7 +68,7 @@ final class GoldenSpace {
         return new EntryCodec.Entry(GoldenEntry.STAMP_MILLIS + 1, envelopes);
     }
 
-    /** Of what the command at that place of the entry makes. */
+    /** Returns the version number of the command at this index in the entry. */
     private static long version(int place) {
         return Golden.SECOND.index() * EntryCodec.MAX_COMMANDS + place;
     }

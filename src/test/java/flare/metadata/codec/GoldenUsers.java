@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** An entry with the commands about users that follows {@link GoldenEntry}'s. */
+/** A golden entry with the commands for users. It follows {@link GoldenEntry}. */
 final class GoldenUsers {
 
     private static final CanonicalId FIRST = new CanonicalId("0123456789abcdef".repeat(4));

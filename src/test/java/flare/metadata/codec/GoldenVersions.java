@@ -25,9 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * An entry that follows {@link GoldenEntry}'s, with the commands of versions and of bucket configuration.
- */
+/** A golden entry with the commands for versions and bucket configuration. It follows {@link GoldenEntry}. */
 final class GoldenVersions {
 
     private static final BucketId BUCKET = new BucketId(2);
@@ -134,7 +132,7 @@ final class GoldenVersions {
                 new Command.ExpireUploads(List.of(new UploadId(version(17))), 5, 3)));
     }
 
-    /** Of what the command at that place of the entry makes. */
+    /** Returns the version number of the command at this index in the entry. */
     private static long version(int place) {
         return Golden.SECOND.index() * EntryCodec.MAX_COMMANDS + place;
     }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** An entry with the commands about workers that follows {@link GoldenEntry}'s. */
+/** A golden entry with the commands for workers. It follows {@link GoldenEntry}. */
 final class GoldenWorkers {
 
     private GoldenWorkers() {}

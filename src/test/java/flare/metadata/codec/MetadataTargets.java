@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Log entries, answers and rows: bytes that a disk or another version may have made something else of. */
+/** Fuzz targets for log entries, outcomes and rows, which may be corrupt or come from another release. */
 public final class MetadataTargets {
 
     private static final ObjectKey KEY = ObjectKey.of("key");
@@ -41,7 +41,7 @@ public final class MetadataTargets {
                 Stream.of(Golden.values()).map(Golden::released).toList(),
                 input -> {
                     EntryCodec.Entry entry = EntryCodec.decode(input);
-                    // Refused, where this version would not write it.
+                    // Encoding throws if this release would not write the entry.
                     byte[] encoded = EntryBytes.of(entry);
                     EntryCodec.Entry again = EntryCodec.decode(encoded);
                     Target.require(Arrays.equals(EntryBytes.of(again), encoded), "an entry is written as it was read");
@@ -64,7 +64,7 @@ public final class MetadataTargets {
         });
     }
 
-    /** First byte: of which family. */
+    /** Returns the target for rows. The first input byte selects the column family. */
     private static Target row() {
         List<byte[]> seeds = new ArrayList<>();
         for (Golden golden : Golden.values()) {
@@ -80,7 +80,7 @@ public final class MetadataTargets {
             }
         }
         seeds.add(new byte[] {0});
-        // What a constructor refuses of a row goes the way of any fault of apply: the node stops.
+        // If a constructor rejects a value in a row, the node stops, as it does for any failure during apply.
         return new Target(
                 "metadata-row",
                 Set.of(UncheckedIOException.class, IllegalArgumentException.class, FlareException.class),

@@ -28,8 +28,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a process of feature level 2 can't read must say that it is newer, or it would reach such a process in an upgrade and stop it.
- * The fixture {@code level-2-knows.txt} has all that it can read, and never changes.
+ * Checks that everything unknown to feature level 2 declares a higher level. Otherwise it would reach an old process
+ * during an upgrade and stop it. The fixture {@code level-2-knows.txt} lists what level 2 can read, and must never
+ * change.
  */
 class NewerThanLevel2Test {
 
@@ -38,7 +39,7 @@ class NewerThanLevel2Test {
     private final Set<String> known = known();
 
     @Test
-    void aFieldOfACommandSaysSo() {
+    void newCommandFieldsDeclareAHigherLevel() {
         Set<String> newer = new TreeSet<>();
         collect(Operation.getDescriptor(), new TreeSet<>(), newer);
         newer.removeAll(known);
@@ -60,7 +61,7 @@ class NewerThanLevel2Test {
     }
 
     @Test
-    void aValueSaysSo() {
+    void newEnumValuesDeclareAHigherLevel() {
         for (DocumentKind kind : DocumentKind.values()) {
             assertThat(kind.since() > LEVEL || known.contains("DocumentKind." + kind))
                     .as("%s", kind)
@@ -71,7 +72,7 @@ class NewerThanLevel2Test {
                     .as("%s", algorithm)
                     .isTrue();
         }
-        // These have no levels yet: whoever adds a value adds that, too, and asks for it in the specs of the commands.
+        // These enums have no feature levels yet. A new value must add one, and the command specs must check it.
         assertThat(known)
                 .containsAll(names(NodeState.values()))
                 .containsAll(names(WorkerAction.values()))
@@ -79,7 +80,7 @@ class NewerThanLevel2Test {
     }
 
     @Test
-    void aFaultThatTheStateMachineAnswersSaysSo() {
+    void newFaultsOfTheStateMachineDeclareAHigherLevel() {
         JavaClasses answering = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .importPackages("flare.metadata.codec", "flare.metadata.state");

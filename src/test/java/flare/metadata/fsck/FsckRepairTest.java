@@ -34,12 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a repair puts right is as it was, and nothing else changes. */
+/** Tests that a repair restores damaged rows to their original values and changes nothing else. */
 class FsckRepairTest {
 
     private static final int ENTRIES = 60;
     private static final int TRIES = 8;
-    /** Few, so that most repairs take several writes. */
+    /** Small, so that most repairs need several writes. */
     private static final int REMEDIES_AT_ONCE = 3;
 
     @TempDir
@@ -47,7 +47,7 @@ class FsckRepairTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BUCKET_NAME", "NULL_VERSION", "REPAIR", "USAGE", "DEAD"})
-    void aLostRowThatFollowsFromOthersIsAsItWas(Family family) throws Exception {
+    void restoresALostDerivedRow(Family family) throws Exception {
         try (Replica replica = new Replica(directory.resolve("replica"))) {
             int lost = 0;
             for (long seed = 1; lost < TRIES; seed++) {
@@ -68,7 +68,7 @@ class FsckRepairTest {
     }
 
     @Test
-    void countsAreAsTheyWere() throws Exception {
+    void restoresCounts() throws Exception {
         try (Replica replica = new Replica(directory.resolve("replica"))) {
             for (long seed = 1; seed <= TRIES; seed++) {
                 fill(replica, seed);
@@ -108,7 +108,7 @@ class FsckRepairTest {
                 }
                 for (byte[] key : replica.keys(Family.BLOB)) {
                     BlobRow blob = blob(replica, key);
-                    // Not to 0: such a blob is dead, and its copies may be freed.
+                    // Avoid 0, because a blob without references is dead and its copies may be freed.
                     replica.change(
                             Family.BLOB,
                             key,
@@ -125,15 +125,15 @@ class FsckRepairTest {
         }
     }
 
-    /** Its copies were FREED when the count fell to 0: once it is raised they must not be deleted. */
+    /** The copies became FREED when the count fell to 0. They must not be deleted after the count is repaired. */
     @Test
-    void copiesOfABlobThatIsCountedOnAfterAllAreFoundAgain() throws Exception {
+    void restoresTheLocationsOfABlobThatIsStillReferenced() throws Exception {
         try (Replica replica = new Replica(directory.resolve("replica"))) {
             int freed = 0;
             for (long seed = 1; freed < TRIES; seed++) {
                 fill(replica, seed);
                 if (isBeingCounted(replica)) {
-                    // Sums of some of the rows can't be told from the rows.
+                    // Partial totals cannot be recomputed from the rows.
                     continue;
                 }
                 Map<String, String> before = rows(replica);
@@ -152,7 +152,7 @@ class FsckRepairTest {
     }
 
     @Test
-    void tellsOfChunksInUseWithoutAnyCopy() throws Exception {
+    void reportsChunksInUseWithoutAnyCopy() throws Exception {
         try (Replica replica = new Replica(directory.resolve("replica"))) {
             byte[] key = fillUntilABlobIsCountedOn(replica);
             byte[] chunk = Keys.chunk(Keys.blobOf(key), 0);
@@ -168,7 +168,7 @@ class FsckRepairTest {
     }
 
     @Test
-    void aNullVersionThatIsLookedForAtAnotherOneIsFoundAgain() throws Exception {
+    void repairsANullVersionIndexThatPointsToAnotherVersion() throws Exception {
         try (Replica replica = new Replica(directory.resolve("replica"))) {
             int changed = 0;
             for (long seed = 1; changed < TRIES; seed++) {
@@ -185,7 +185,7 @@ class FsckRepairTest {
     }
 
     @Test
-    void aChunkStandsOnceInTheRepairQueue() throws Exception {
+    void chunkIsInTheRepairQueueOnlyOnce() throws Exception {
         try (Replica replica = new Replica(directory.resolve("replica"))) {
             int moved = 0;
             for (long seed = 1; moved < TRIES; seed++) {
@@ -205,7 +205,7 @@ class FsckRepairTest {
     }
 
     @Test
-    void countsThatAreTooHighAreLoweredOnlyWhenAskedTo() throws Exception {
+    void countsThatAreTooHighAreLoweredOnlyOnRequest() throws Exception {
         try (Replica replica = new Replica(directory.resolve("replica"))) {
             byte[] key = fillUntilABlobIsCountedOn(replica);
             Map<String, String> before = rows(replica);
@@ -226,10 +226,10 @@ class FsckRepairTest {
         }
     }
 
-    /** A command that met the gap would stop every peer, at each start again. */
+    /** Without a placeholder, a command that needs the row would stop every peer, again after each restart. */
     @ParameterizedTest
     @EnumSource(names = {"EXTENTS", "BLOB", "CHUNK"})
-    void whatIsLostStopsNoCommand(Family family) throws Exception {
+    void commandsStillWorkAfterLostRowsAreRepaired(Family family) throws Exception {
         try (Replica replica = new Replica(directory.resolve("replica"))) {
             for (long seed = 1; seed <= 5 * TRIES; seed++) {
                 replica.clear();
@@ -251,7 +251,7 @@ class FsckRepairTest {
     }
 
     @Test
-    void noCountIsLoweredWhereAContentIsMissing() throws Exception {
+    void noCountIsLoweredIfContentIsMissing() throws Exception {
         try (Replica replica = new Replica(directory.resolve("replica"))) {
             byte[] key = fillUntilABlobIsCountedOn(replica);
             BlobId id = Keys.blobOf(key);
@@ -269,7 +269,7 @@ class FsckRepairTest {
         }
     }
 
-    /** The rows of a cluster on which all has happened that {@link RandomCommands} know. */
+    /** Fills the replica with the rows that a sequence of {@link RandomCommands} produces. */
     private static void fill(Replica replica, long seed) throws Exception {
         replica.clear();
         ModelState model = new ModelState();
@@ -279,7 +279,7 @@ class FsckRepairTest {
             model.apply(new Position(1, index), 1_000_000L + index, entry);
             replica.state().apply(new Position(1, index), 1_000_000L + index, entry);
         }
-        // Sums that are only begun are not put right.
+        // Finish counting, because partial totals are not repaired.
         Envelope count = new Envelope(0, 0, 0, new Command.CountSpace(CommandCheck.MAX_ROWS, 1));
         replica.state().apply(new Position(1, ENTRIES + 1), 2_000_000L, List.of(count));
     }
@@ -314,7 +314,7 @@ class FsckRepairTest {
                         && chunk(replica, key).getFreedNodesCount() == 0);
     }
 
-    /** As if nobody had counted on the blob, and its copies were on their way out. */
+    /** Makes the blob look unreferenced, with its copies scheduled for deletion. */
     private static void free(Replica replica, byte[] key, BlobRow blob) throws Exception {
         byte[] dead = blob.toBuilder().setReferences(0).build().toByteArray();
         replica.change(Family.BLOB, key, dead);
@@ -334,7 +334,10 @@ class FsckRepairTest {
         return EntryBatch.parse(Family.BLOB, replica.row(Family.BLOB, key), BlobRow.parser());
     }
 
-    /** A DEAD row is missed only while its blob has copies that nobody has freed yet, and knows how far that went. */
+    /**
+     * Returns the rows whose loss can be repaired exactly. A DEAD row qualifies only if none of its copies is freed
+     * yet.
+     */
     private static List<byte[]> damageable(Replica replica, Family family) {
         List<byte[]> keys = new ArrayList<>();
         for (byte[] key : replica.keys(family)) {
@@ -346,7 +349,7 @@ class FsckRepairTest {
         return keys;
     }
 
-    /** Without those that were LOST with copies: how many are left behind there, no other row tells. */
+    /** Excludes nodes that were LOST with copies, because the number left behind cannot be recomputed. */
     private static List<byte[]> usedNodes(Replica replica) {
         return replica.keys(Family.FREED).stream()
                 .map(key -> Keys.node(Keys.nodeOf(key)))

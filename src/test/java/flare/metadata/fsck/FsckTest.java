@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** That sound rows have no problem is shown for each sequence of {@code SequenceTwin}; here, that lost ones have. */
+/** Tests that fsck finds damage. {@code SequenceTwin} tests that it reports no problems for a consistent state. */
 class FsckTest {
 
     private static final int ENTRIES = 60;
@@ -70,7 +70,7 @@ class FsckTest {
                 assertThat(replica.fsck(100).first()).as("seed %d", seed).isEmpty();
                 List<byte[]> keys = replica.keys(family);
                 if (family == Family.NODE || family == Family.USAGE) {
-                    // One that holds something: others are missed by nobody.
+                    // Pick a node that holds something, because the loss of an empty usage row cannot be detected.
                     keys = replica.keys(Family.FREED).stream()
                             .map(key -> Keys.node(Keys.nodeOf(key)))
                             .toList();
@@ -87,7 +87,7 @@ class FsckTest {
     }
 
     @Test
-    void addsUpBytesOnceTheyAreCounted() throws Exception {
+    void checksByteTotalsAfterCountingIsComplete() throws Exception {
         try (Replica replica = new Replica(directory.resolve("replica"))) {
             for (long seed = 1; replica.keys(Family.BLOB).isEmpty(); seed++) {
                 fill(replica, seed);
@@ -119,7 +119,7 @@ class FsckTest {
     }
 
     @Test
-    void tellsWhatIsRecordedAndWhatTheRowsComeTo() throws Exception {
+    void reportsTheRecordedAndTheCountedValue() throws Exception {
         FsckFindings findings = new FsckFindings();
         findings.compare("blobs", 3, 3);
         findings.compare("chunks", 3, 4);

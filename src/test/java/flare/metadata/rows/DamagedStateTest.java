@@ -48,7 +48,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Flipped bytes in RocksDB's tables (reliability catalogue B7): an error and a stop, never another answer. */
+/** Tests that flipped bytes in RocksDB's table files cause an error and a stop, and never a wrong result. */
 class DamagedStateTest {
 
     private static final int KEYS = 400;
@@ -64,9 +64,9 @@ class DamagedStateTest {
         system.terminate();
     }
 
-    /** One byte anywhere in any table, a few hundred places: an error naming the table, or the right answer. */
+    /** Flips one byte at each of a few hundred positions. Each read must be correct or fail with the file's name. */
     @Test
-    void aFlippedByteInATableIsNeverAnotherAnswer() throws Exception {
+    void flippedByteInATableNeverCausesAWrongResult() throws Exception {
         Path sound = directory.resolve("sound");
         try (RocksState state = States.open(sound)) {
             fill(state);
@@ -129,10 +129,10 @@ class DamagedStateTest {
     }
 
     @Test
-    void aStoppedPeerWithADamagedTableRefusesToStartAndIsMadeAnewFromSnapshotAndLog() throws Exception {
+    void peerWithADamagedTableFailsToStartAndIsRebuiltFromSnapshotAndLog() throws Exception {
         put("flare.raft.snapshot-entries = 50");
         Path state = directory.resolve("state");
-        // Independent of the snapshot's links: as where the disk damages what compaction wrote after it.
+        // Break the hard links to the snapshot, as if the damage were in files that compaction wrote later.
         for (Path table : tables(state)) {
             byte[] bytes = Files.readAllBytes(table);
             Files.delete(table);
@@ -152,14 +152,16 @@ class DamagedStateTest {
         }
     }
 
-    /** The state and its snapshots share tables: a new snapshot reads some of them again, and finds what no query met. */
+    /**
+     * The state and its snapshots share table files. A new snapshot verifies some, and finds damage that no query hit.
+     */
     @Test
     void aSnapshotThatSharesADamagedTableStopsThePeerBeforeTheLogIsPurged() throws Exception {
         String often = "flare.raft.snapshot-entries = 20";
         put(often);
         try (RaftMetadata metadata = start(often)) {
             BucketId bucket = bucket(metadata);
-            // The largest holds the objects' bytes: new keys never read it.
+            // The largest table holds the content of the objects, which writing new keys never reads.
             Path largest = tables(directory.resolve("state")).stream()
                     .max(Comparator.comparingLong(table -> table.toFile().length()))
                     .orElseThrow();
@@ -174,7 +176,7 @@ class DamagedStateTest {
     }
 
     @Test
-    void refusesALogThatBeginsBehindTheState() throws Exception {
+    void rejectsLogThatStartsAfterTheState() throws Exception {
         put("flare.raft.snapshot-entries = 20");
         DurableFiles.deleteTree(directory.resolve("state"));
         try (var all = Files.walk(directory.resolve("raft"))) {
@@ -184,7 +186,7 @@ class DamagedStateTest {
                 DurableFiles.deleteTree(snapshot);
             }
         }
-        // As after a purge up to the snapshot that is lost now.
+        // Simulate a log that was purged up to a snapshot that is now lost.
         Path segment = DurableFiles.files(directory.resolve("raft")).stream()
                 .filter(file -> file.getFileName().toString().startsWith("log_"))
                 .findFirst()
@@ -196,7 +198,7 @@ class DamagedStateTest {
     }
 
     @Test
-    void refusesALogThatEndsBeforeTheState() throws Exception {
+    void rejectsLogThatEndsBeforeTheState() throws Exception {
         put("flare.raft.snapshot-entries = 100000");
         try (var all = Files.walk(directory.resolve("raft"))) {
             for (Path gone : all.filter(path -> path.getFileName().toString().matches("snapshot\\..*|log_.*"))
@@ -254,7 +256,7 @@ class DamagedStateTest {
         return answers;
     }
 
-    /** A peer that has stopped cleanly, with all rows in tables. */
+    /** Writes objects and stops the peer cleanly, so that all rows are in table files. */
     private void put(String settings) throws Exception {
         try (RaftMetadata metadata = start(settings)) {
             BucketId bucket = bucket(metadata);
@@ -320,7 +322,7 @@ class DamagedStateTest {
         }
     }
 
-    /** Every hundredth byte of the first half, where the rows are. */
+    /** Flips every hundredth byte in the first half of the file, which contains the rows. */
     private static void flipAll(Path file) throws IOException {
         long end = Files.size(file) / 2;
         for (long at = 20; at < end; at += 100) {

@@ -27,13 +27,13 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** What deleted keys leave behind in the store goes away by itself, so that no listing has to walk over it for long. */
+/** Tests that the tombstones of deleted keys are compacted automatically, so that they do not slow down listings. */
 class DeletedRowsTest {
 
     private static final BucketId BUCKET = new BucketId(1);
     private static final int KEYS = 100_000;
     private static final int ENTRY_COMMANDS = 500;
-    /** Memory is not a file's, and a file may keep less than what makes compaction worth while. */
+    /** Allows for tombstones in the memtable, and for files that have too few tombstones to trigger a compaction. */
     private static final long BOUND = 2 * Store.MAX_DELETES_IN_MEMORY;
 
     @TempDir
@@ -42,13 +42,13 @@ class DeletedRowsTest {
     private long index;
 
     @Test
-    void deletedKeysDoNotStayInTheWayOfListing() throws Exception {
+    void tombstonesDoNotAccumulate() throws Exception {
         Store store = Store.open(directory, new Store.Memory(64 << 20, 8 << 20));
         try (RocksState state = RocksState.open(store)) {
             apply(state, List.of(new Command.InitCluster(new UUID(1, 1), new ClusterSettings(1, 1 << 20, "x"))));
             each(state, store, DeletedRowsTest::put);
             each(state, store, i -> new Command.DeleteObject(BUCKET, key(i), WriteCondition.NONE));
-            // A file that is compacted away while the store is looked at from outside is missing to who looks.
+            // Inspecting the store from outside can fail if a compaction deletes a file at the same time.
             await().atMost(Duration.ofSeconds(30))
                     .ignoreException(RocksDBException.class)
                     .until(() -> store.deletesInMemory(Family.OBJECT) + deletesInFiles() <= BOUND);

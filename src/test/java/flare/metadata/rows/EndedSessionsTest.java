@@ -24,7 +24,7 @@ class EndedSessionsTest {
     Path directory;
 
     @Test
-    void knowsEachEndedIdAndNoOther() throws Exception {
+    void containsExactlyTheEndedIds() throws Exception {
         Random random = new Random(11);
         TreeSet<Long> ended = new TreeSet<>();
         try (Store store = Store.open(directory, States.MEMORY)) {
@@ -32,7 +32,7 @@ class EndedSessionsTest {
             while (ended.size() < 5 * EndedSessions.MAX_IDS) {
                 try (EntryBatch batch = new EntryBatch(store)) {
                     for (int i = 0; i < 20; i++) {
-                        // Mostly the youngest, now and then one that lived long, and some twice.
+                        // Usually end the newest session, sometimes an old one, and some of them twice.
                         next += 1 + random.nextInt(50);
                         long id = random.nextInt(3) > 0 ? next : 1 + (long) (random.nextDouble() * next);
                         EndedSessions.add(batch, id);
@@ -61,7 +61,7 @@ class EndedSessionsTest {
     }
 
     @Test
-    void aSessionThatEndedLeavesNoRowButItsId() throws Exception {
+    void endedSessionLeavesOnlyItsId() throws Exception {
         try (Store store = Store.open(directory, States.MEMORY)) {
             RocksState state = RocksState.open(store);
             for (int i = 1; i <= 50; i++) {

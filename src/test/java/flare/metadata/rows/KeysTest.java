@@ -17,7 +17,7 @@ final class KeysTest {
     private static final long SEED = 7;
     private final Random random = new Random(SEED);
 
-    /** Small numbers, where sign and byte order go wrong, and large ones. */
+    /** Returns either a small number, where mistakes in sign and byte order show, or a large one. */
     private long number() {
         return random.nextInt(3) == 0 ? random.nextLong() >>> 1 : random.nextInt(600);
     }
@@ -28,7 +28,7 @@ final class KeysTest {
     }
 
     @Test
-    void keysOrderAsTheirValuesAndReadBack() {
+    void keysSortLikeTheirValuesAndCanBeParsed() {
         Comparator<ChunkId> byNode = Comparator.naturalOrder();
         for (int i = 0; i < 20_000; i++) {
             ChunkId a = chunk();
@@ -70,7 +70,7 @@ final class KeysTest {
     }
 
     @Test
-    void behindAPrefixIsTheFirstKeyThatDoesNotBeginWithIt() {
+    void prefixEndIsTheFirstKeyWithoutThePrefix() {
         assertThat(Keys.prefixEnd(new byte[] {1, 2})).containsExactly(1, 3);
         assertThat(Keys.prefixEnd(new byte[] {1, (byte) 0xff})).containsExactly(2);
         assertThat(Keys.prefixEnd(new byte[] {(byte) 0xff})).isEqualTo(Keys.LAST);

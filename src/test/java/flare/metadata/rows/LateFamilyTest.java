@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Versions of Flare that don't know a family can open the store until it has its first row. */
+/** Tests that a new column family is created only for its first row, so that older releases can open the store. */
 class LateFamilyTest {
 
     private static final byte[] KEY = Keys.number(7);
@@ -18,7 +18,7 @@ class LateFamilyTest {
     private Path directory;
 
     @Test
-    void isMadeWithItsFirstRowAndThenStays() throws Exception {
+    void familyIsCreatedWithItsFirstRowAndThenPersists() throws Exception {
         Path place = directory.resolve("state");
         try (Store store = Store.open(place, States.MEMORY)) {
             assertThat(Store.familiesIn(place)).contains("object").doesNotContain("age");
@@ -40,7 +40,7 @@ class LateFamilyTest {
     }
 
     @Test
-    void aCheckpointWithoutItHasNoRowsOfIt() throws Exception {
+    void checkpointWithoutTheFamilyReadsItAsEmpty() throws Exception {
         try (Store store = Store.open(directory.resolve("state"), States.MEMORY)) {
             store.checkpoint(directory.resolve("checkpoint"));
         }

@@ -21,16 +21,16 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatchWithIndex;
 
 /**
- * A state on a disk, to be restarted, killed and restored. Serves many sequences of commands after each other: opening
- * RocksDB costs more than a short sequence, so between two of them only the rows are deleted, as long as all of them are
- * in memory: from the disk a crash could bring some back.
+ * An on-disk state that tests can restart, crash and restore. Opening RocksDB costs more than a short sequence of
+ * commands, so the store is reused and only its rows are deleted between sequences. This is done only while all rows
+ * are in memory, because a crash could bring back rows that were flushed.
  */
 public final class Replica implements AutoCloseable {
 
-    /** Then scans would have to wade through what was deleted. */
+    /** Limits reuse, because the accumulated tombstones slow down scans. */
     private static final int SEQUENCES_A_DIRECTORY = 100;
 
-    /** More than those sequences fill: what is flushed for want of room comes back after a crash, deleted or not. */
+    /** Large enough to avoid a flush, because flushed rows would reappear after a crash even if they were deleted. */
     private static final Store.Memory MEMORY = new Store.Memory(256 << 20, 1 << 20);
 
     private final Path root;
@@ -52,7 +52,7 @@ public final class Replica implements AutoCloseable {
         return state;
     }
 
-    /** As fresh as a new directory. */
+    /** Resets the replica to an empty state. */
     public void clear() throws IOException, RocksDBException {
         sequences++;
         if (onDisk || sequences > SEQUENCES_A_DIRECTORY) {
@@ -82,7 +82,7 @@ public final class Replica implements AutoCloseable {
         open(directory);
     }
 
-    /** What a process that dies leaves: the files as they are, without what only memory holds. */
+    /** Simulates a crash by keeping the files as they are and losing everything that is only in memory. */
     public void crash() throws IOException {
         onDisk = true;
         while (true) {
@@ -90,7 +90,7 @@ public final class Replica implements AutoCloseable {
             try {
                 String before = manifest();
                 copyTo(copy);
-                // A file that was compacted away while others were copied would be missing: that is no crash.
+                // A compaction during the copy could leave a file missing, which a real crash cannot do.
                 if (before.equals(manifest())) {
                     state.close();
                     open(copy);
@@ -102,7 +102,7 @@ public final class Replica implements AutoCloseable {
         }
     }
 
-    /** Goes on from a checkpoint of itself that was found good, as a restore does. */
+    /** Continues from a verified checkpoint of the current state, as a restore does. */
     public void restore() throws IOException {
         onDisk = true;
         Path checkpoint = next();
@@ -116,12 +116,12 @@ public final class Replica implements AutoCloseable {
         open(checkpoint);
     }
 
-    /** What a check of the rows against each other finds. */
+    /** Runs a consistency check and returns its report. */
     public FsckReport fsck(int blobsAPass) {
         return Fsck.run(state, blobsAPass);
     }
 
-    /** Takes a row away, as damage would. */
+    /** Deletes a row to simulate damage. */
     public void lose(Family family, byte[] key) throws RocksDBException {
         try (WriteBatchWithIndex batch = new WriteBatchWithIndex()) {
             batch.delete(store.handle(family), key);
@@ -129,7 +129,7 @@ public final class Replica implements AutoCloseable {
         }
     }
 
-    /** Puts a row that no command would. */
+    /** Writes an arbitrary row to simulate damage. */
     public void change(Family family, byte[] key, byte[] row) throws RocksDBException {
         try (WriteBatchWithIndex batch = new WriteBatchWithIndex()) {
             batch.put(store.handle(family), key, row);
@@ -153,7 +153,7 @@ public final class Replica implements AutoCloseable {
         return keys;
     }
 
-    /** All rows of all families, as text. */
+    /** Returns all rows of all families as text. */
     public Map<String, List<String>> rows() {
         Map<String, List<String>> all = new TreeMap<>();
         for (Family family : Family.values()) {

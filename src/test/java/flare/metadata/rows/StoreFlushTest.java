@@ -15,7 +15,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a start after a crash has to apply again. */
+/** Tests the limit on the number of entries that must be replayed after a crash. */
 class StoreFlushTest {
 
     private static final Store.Memory MEMORY = new Store.Memory(64 << 20, 8 << 20);
@@ -24,7 +24,7 @@ class StoreFlushTest {
     Path directory;
 
     @Test
-    void isBoundedHoweverSmallTheEntriesAre() throws Exception {
+    void replayIsBoundedEvenForSmallEntries() throws Exception {
         Path live = directory.resolve("live");
         try (RocksState state = RocksState.open(live, MEMORY)) {
             for (int index = 1; index <= Store.MAX_ENTRIES_IN_MEMORY; index++) {
@@ -37,7 +37,7 @@ class StoreFlushTest {
         }
     }
 
-    /** As a kill leaves it. */
+    /** Returns the applied index that would survive if the process were killed now. */
     private long appliedOnDisk(Path live) throws Exception {
         Path copy = directory.resolve(UUID.randomUUID().toString());
         SinglePeerTest.copyTree(live, copy);

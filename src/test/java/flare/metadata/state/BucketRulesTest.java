@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Buckets: their documents, their owners, and the pages that they are listed in. */
+/** Tests bucket documents, owners and paged listing. */
 final class BucketRulesTest extends VersionRulesFixture {
 
     @Test
-    void documentsAreKeptBoundedAndGoWithTheirBucket() throws Exception {
+    void documentsAreStoredLimitedInSizeAndDeletedWithTheBucket() throws Exception {
         Document policy = new Document(bytes("{}"));
         accept(new Command.SetDocument(BUCKET, DocumentKind.POLICY, Optional.of(policy)));
         accept(new Command.SetDocument(BUCKET, DocumentKind.CORS, Optional.of(policy)));
@@ -42,7 +42,7 @@ final class BucketRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void aBucketIsMadeWithItsDocuments() throws Exception {
+    void bucketIsCreatedWithItsDocuments() throws Exception {
         Map<DocumentKind, Document> documents = Map.of(
                 DocumentKind.OWNERSHIP_CONTROLS, new Document(new byte[] {1}),
                 DocumentKind.ACL, new Document(new byte[] {2}));

@@ -13,7 +13,7 @@ import flare.model.WriteCondition;
 import java.util.List;
 import java.util.Optional;
 
-/** Three nodes, and an object of one chunk with copies where a test wants them. */
+/** A cluster of three nodes, with helpers to store a single-chunk object on chosen nodes. */
 abstract class ChunkRulesFixture extends RulesFixture {
 
     static final NodeId NODE_1 = new NodeId(1);

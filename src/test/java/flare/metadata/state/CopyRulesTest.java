@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Copies of chunks: made, dropped, freed and found to be orphans. */
+/** Tests how copies of chunks are created, dropped, freed and identified as orphans. */
 final class CopyRulesTest extends ChunkRulesFixture {
 
     @Test
@@ -31,7 +31,7 @@ final class CopyRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void i12CopiesThatACommittedBlobWentWithoutAreFreedAndItsOwnAreNot() throws Exception {
+    void i12UnusedCopiesOfACommittedBlobAreFreedButItsLocationsAreNot() throws Exception {
         BlobId blob = putBlob(1, NODE_1, NODE_2);
         ChunkId chunk = new ChunkId(blob, 0);
         accept(new Command.RenewSession(session, 2, index, List.of(blob(1, NODE_1, NODE_3))));
@@ -47,7 +47,7 @@ final class CopyRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void i12PendingAndFreedExcludeEachOtherAndALocation() throws Exception {
+    void i12PendingFreedAndLocatedAreMutuallyExclusive() throws Exception {
         BlobId blob = putBlob(1, NODE_1, NODE_2);
         ChunkId chunk = new ChunkId(blob, 0);
         refuse(Fault.CONFLICT, new Command.PlanCopy(chunk, NODE_1, TERM));
@@ -94,7 +94,7 @@ final class CopyRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void i14ACopyIsAnOrphanOnlyWhenNothingNamesItAndNothingCanAnyMore() throws Exception {
+    void i14CopyIsAnOrphanOnlyIfNoRecordCanEverReferToIt() throws Exception {
         ChunkId located = new ChunkId(putBlob(1, NODE_1), 0);
         ChunkId unknown = new ChunkId(new BlobId(session, 8), 0);
         ChunkId foreign = new ChunkId(new BlobId(77_777, 8), 0);
@@ -111,7 +111,7 @@ final class CopyRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void i14ARestoreEndsAlsoTheSessionsOfAnEarlierOneFromTheSameBackup() throws Exception {
+    void i14SecondRestoreOfABackupEndsTheSessionsOfTheFirst() throws Exception {
         long ofEarlier = (1L << 48) + index + 1_000;
         Restore.Done restored = Restore.of(state, new UUID(1, 1), new Position(TERM, index + 2_000));
         assertThat(restored.epoch()).isEqualTo(1);
@@ -121,7 +121,7 @@ final class CopyRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void aCopyMadeSinceItWasCheckedIsNotDropped() throws Exception {
+    void copyCreatedAfterTheCheckIsNotDropped() throws Exception {
         accept(new Command.RaiseFeatureLevel(2));
         ChunkId chunk = new ChunkId(putBlob(1, NODE_1, NODE_2, NODE_3), 0);
         OptionalLong checkedAt = OptionalLong.of(index);
@@ -133,9 +133,9 @@ final class CopyRulesTest extends ChunkRulesFixture {
         accept(new Command.DropCopy(chunk, NODE_2, OptionalLong.of(index)));
     }
 
-    /** Of two decisions that each count on the other's copy one holds, whenever they take effect. */
+    /** If two retirements each rely on the other's copy, only one takes effect, regardless of their order. */
     @Test
-    void aCopyIsNotRetiredOnceOneThatStoodForItIsGone() throws Exception {
+    void copyIsNotRetiredIfOneOfItsReplacementsIsGone() throws Exception {
         ChunkId chunk = new ChunkId(putBlob(1, NODE_1, NODE_2, NODE_3), 0);
         accept(new Command.RetireCopy(chunk, NODE_1, List.of(NODE_2, NODE_3), TERM));
         refuse(Fault.CONFLICT, new Command.RetireCopy(chunk, NODE_3, List.of(NODE_1, NODE_2), TERM));

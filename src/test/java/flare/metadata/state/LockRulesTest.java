@@ -25,7 +25,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Object lock: what stays, until when, and who may say otherwise. */
+/** Tests which versions object lock protects, for how long, and who may override it. */
 final class LockRulesTest extends VersionRulesFixture {
 
     private static final Optional<VersionId> NEWEST = Optional.empty();
@@ -38,7 +38,7 @@ final class LockRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void versionsCanBeLockedOnlyWhereTheyAreKept() throws Exception {
+    void objectLockRequiresVersioning() throws Exception {
         Command.SetObjectLock lock = new Command.SetObjectLock(BUCKET, new BucketLock(Optional.empty()));
         refuse(Fault.INVALID_BUCKET_STATE, lock);
         put("a");
@@ -52,7 +52,7 @@ final class LockRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void nobodyDeletesAVersionInComplianceModeBeforeItsTime() throws Exception {
+    void complianceRetentionCannotBeBypassed() throws Exception {
         lockable(Optional.empty());
         VersionId version = accept(locked("a", Mode.COMPLIANCE, 60)).versionId();
         refuse(Fault.ACCESS_DENIED, deletion(version, false));
@@ -68,7 +68,7 @@ final class LockRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void governanceIsLiftedByWhoMayAndSaysSo() throws Exception {
+    void governanceRetentionIsBypassedOnlyOnRequest() throws Exception {
         lockable(Optional.empty());
         VersionId version = accept(locked("a", Mode.GOVERNANCE, 60)).versionId();
         refuse(Fault.ACCESS_DENIED, deletion(version, false));
@@ -80,7 +80,7 @@ final class LockRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void aClockInDoubtEndsNoLock() throws Exception {
+    void untrustedClockDoesNotEndALock() throws Exception {
         lockable(Optional.empty());
         VersionId version = accept(locked("a", Mode.COMPLIANCE, 60)).versionId();
         long surely = now().toEpochMilli();
@@ -94,7 +94,7 @@ final class LockRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void aLegalHoldHoldsUntilItIsTakenOffWhateverTheRetentionSays() throws Exception {
+    void legalHoldAppliesUntilRemovedRegardlessOfRetention() throws Exception {
         lockable(Optional.empty());
         VersionId version = put("a").versionId();
         accept(new Command.SetLegalHold(BUCKET, KEY, NEWEST, true));
@@ -105,7 +105,7 @@ final class LockRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void aLockedKeyTakesNewVersionsAndDeleteMarkersWhichAreNeverLocked() throws Exception {
+    void lockedKeyAcceptsNewVersionsAndUnlockedDeleteMarkers() throws Exception {
         lockable(Optional.of(new DefaultRetention(Mode.COMPLIANCE, 1, 0)));
         VersionId first = put("a").versionId();
         put("b");
@@ -115,7 +115,7 @@ final class LockRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void theDefaultHoldsForWhatIsWrittenLaterAndSaysNothing() throws Exception {
+    void defaultRetentionAppliesToLaterVersionsWithoutTheirOwn() throws Exception {
         lockable(Optional.empty());
         assertThat(put("a").extras().lock()).isEqualTo(VersionLock.NONE);
         lockable(Optional.of(new DefaultRetention(Mode.GOVERNANCE, 0, 1)));

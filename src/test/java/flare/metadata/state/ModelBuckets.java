@@ -10,7 +10,7 @@ import flare.model.FlareException;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The model's buckets, by number, and what is set for each. */
+/** The model's buckets by id, with their configuration. */
 final class ModelBuckets {
 
     final TreeMap<Long, ModelBucket> all = new TreeMap<>();

@@ -14,7 +14,7 @@ final class ModelCluster {
 
     private static final BucketName FIRST_BUCKET = new BucketName("object");
 
-    /** Null: nobody has founded it. */
+    /** Null until the cluster is initialized. */
     @Nullable
     ClusterState state;
 
@@ -73,7 +73,7 @@ final class ModelCluster {
         return state;
     }
 
-    /** A blob was made that wants so many copies: if others are wanted by now, it is to be aligned. */
+    /** Restarts the policy worker if a new blob has an outdated number of wanted copies. */
     void created(int wantedCopies) {
         if (state != null && state.settings().wantedCopies() != wantedCopies) {
             workers.otherCopies();

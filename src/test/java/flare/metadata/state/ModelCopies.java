@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/** The model's copies of chunks: which come, which count and which go. */
+/** The model's PENDING, located and FREED copies of chunks. */
 final class ModelCopies {
 
     record Copy(NodeId node, ChunkId chunk) implements Comparable<Copy> {
@@ -31,9 +31,9 @@ final class ModelCopies {
 
     final TreeMap<Copy, Freed> freed = new TreeMap<>();
     final TreeMap<Copy, Long> pending = new TreeMap<>();
-    /** How many files a node may still have of copies that were cleared while it was LOST. */
+    /** For each node, the number of copies that were cleared while it was LOST and that it may still have. */
     final Map<NodeId, Long> leftBehind = new HashMap<>();
-    /** Whether the bytes of what is freed are noted: since the store's are being counted. */
+    /** True if the sizes of freed copies are recorded, which is the case after space accounting has started. */
     boolean sized;
 
     private final ModelEntry entry;
@@ -50,7 +50,7 @@ final class ModelCopies {
         this.blobs = blobs;
     }
 
-    /** The copies that a new blob begins with. */
+    /** Records the initial copies of a new blob. */
     void create(Command.NewContent.Blob content, long size) {
         ModelEntry.require(sessions.mayCreate(content.id()), Fault.UNAVAILABLE, "blob below the mark");
         ModelEntry.require(!blobs.all.containsKey(content.id()), Fault.CONFLICT, "blob exists");
@@ -73,12 +73,12 @@ final class ModelCopies {
                 .toList();
     }
 
-    /** What a process wrote, and says that it is for nothing. */
+    /** Frees the copies that a process wrote and then reported as unused. */
     void abandon(List<Command.NewContent.Blob> abandoned) {
         abandoned.forEach(blob -> copies(blob.chunks()).forEach(this::free));
     }
 
-    /** FREED unless something else is said of the copy or its node left. */
+    /** Marks a copy FREED, unless it already has a record or its node was removed. */
     private boolean free(Copy copy) {
         if (!nodes.isMember(copy.node) || located(copy) || pending.containsKey(copy) || freed.containsKey(copy)) {
             return false;
@@ -159,7 +159,7 @@ final class ModelCopies {
         return new Command.Done();
     }
 
-    /** A blob nobody counts on leaves with the last trace of its copies. */
+    /** Removes an unreferenced blob after its last copy record is gone. */
     private void dropDead(BlobId id) {
         Blob blob = blobs.all.get(id);
         if (blob != null
@@ -214,7 +214,7 @@ final class ModelCopies {
         }
     }
 
-    /** @param others copies that must stay */
+    /** Drops a copy, provided that the copies on {@code others} still exist. */
     Command.Done drop(Copy copy, List<NodeId> others, OptionalLong checkedAt) {
         ChunkRecord chunk = blobs.live(copy.chunk);
         List<NodeId> left =
@@ -245,7 +245,7 @@ final class ModelCopies {
         return changed;
     }
 
-    /** Whether anything is said of a copy on the node. */
+    /** Returns true if any record refers to a copy on the node. */
     boolean isNamed(NodeId node) {
         return freed.keySet().stream().anyMatch(copy -> copy.node.equals(node))
                 || pending.keySet().stream().anyMatch(copy -> copy.node.equals(node))
@@ -270,7 +270,7 @@ final class ModelCopies {
         return CopyStatus.ORPHAN;
     }
 
-    /** As a question is answered, which looks also at what the chunk is. */
+    /** Returns the status that a query reports, which also depends on whether the chunk is in use. */
     CopyStatus explained(Copy copy) {
         CopyStatus standing = standing(copy);
         return standing == CopyStatus.ORPHAN && blobs.isLive(copy.chunk) ? CopyStatus.UNLOCATED : standing;

@@ -6,7 +6,7 @@ import flare.model.Fault;
 import flare.model.FlareException;
 import java.time.Instant;
 
-/** Where the model is in the log, and at what time: what all its parts ask while a command takes effect. */
+/** The model's current log position and time, which all parts of the model use while applying a command. */
 final class ModelEntry {
 
     private Position position = new Position(0, 0);
@@ -20,14 +20,14 @@ final class ModelEntry {
         surelyMillis = time.earliestMillis();
     }
 
-    /** Returns whether the time went back. */
+    /** Returns true if the time was set back. */
     boolean resetTime(Instant clock) {
         long before = nowMillis;
         nowMillis = Math.min(before, Math.max(clock.toEpochMilli(), surelyMillis));
         return nowMillis < before;
     }
 
-    /** The time by which locks end and midnights pass. */
+    /** Returns the lower bound on the real time, which is used for locks and lifecycle expiry. */
     Instant surelyNow() {
         return Instant.ofEpochMilli(Math.min(nowMillis, surelyMillis));
     }
@@ -56,7 +56,7 @@ final class ModelEntry {
         return Instant.ofEpochMilli(nowMillis);
     }
 
-    /** Of what the command makes. */
+    /** Returns the version number for the current command. */
     long version() {
         return position.index() * 65536 + place;
     }

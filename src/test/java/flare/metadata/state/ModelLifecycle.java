@@ -15,10 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The model's lifecycle rules: keeps no ages, and looks at all versions of a key whenever one is to go. */
+/** The model's lifecycle rules. It has no age index, and examines all versions of a key for each expiry. */
 final class ModelLifecycle {
 
-    /** Of a bucket. */
+    /** The lifecycle state of one bucket. */
     static final class Rules {
         long number;
         Optional<LifecycleRules> rules = Optional.empty();
@@ -61,7 +61,7 @@ final class ModelLifecycle {
         });
     }
 
-    /** All at once. */
+    /** Indexes the whole bucket in one step. */
     boolean index(Command.IndexAges index) {
         entry.fence(index.term());
         Rules of = buckets.get(index.bucket()).lifecycle;
@@ -152,7 +152,7 @@ final class ModelLifecycle {
         return of.rules.map(rules -> new Query.NumberedRules(of.number, rules));
     }
 
-    /** Whether a rule of the upload's bucket is about it. */
+    /** Returns true if a lifecycle rule of the upload's bucket covers the upload. */
     boolean isRuled(ModelUploads.Upload upload) {
         ModelBucket bucket = buckets.all.get(upload.ref.bucket().value());
         return bucket != null

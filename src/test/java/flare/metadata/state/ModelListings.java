@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Pages of objects, versions and uploads, by looking at each one. */
+/** Lists objects, versions and uploads by examining every one of them. */
 final class ModelListings {
 
     private final ModelState state;
@@ -21,7 +21,6 @@ final class ModelListings {
         this.state = state;
     }
 
-    /** Every version of the bucket, one after the other. */
     Query.VersionPage versions(Query.ListVersions list) {
         List<ObjectInfo> found = new ArrayList<>();
         TreeSet<byte[]> rolled = new TreeSet<>(Arrays::compareUnsigned);
@@ -52,7 +51,6 @@ final class ModelListings {
         return new Query.VersionPage(found, List.copyOf(rolled), Optional.empty());
     }
 
-    /** Every open upload of the bucket, one after the other. */
     Query.UploadPage uploads(Query.ListUploads list) {
         state.buckets.get(list.bucket());
         List<UploadInfo> open = state.uploads.all.values().stream()
@@ -110,7 +108,6 @@ final class ModelListings {
         return info.version() >= number;
     }
 
-    /** Every key of the bucket, one after the other. */
     Query.ObjectPage list(Query.ListObjects list) {
         List<ObjectInfo> found = new ArrayList<>();
         TreeSet<byte[]> rolled = new TreeSet<>(Arrays::compareUnsigned);
@@ -141,7 +138,7 @@ final class ModelListings {
         return new Query.ObjectPage(found, List.copyOf(rolled), more ? Optional.of(last) : Optional.empty());
     }
 
-    /** The common prefix that a mark lies in: one that a page before has shown, or was told to leave out. */
+    /** Returns the common prefix that contains the marker, which the listing must skip. */
     private static byte @Nullable [] passed(byte[] mark, byte[] prefix, byte[] delimiter) {
         return startsWith(mark, prefix) ? group(mark, prefix, delimiter) : null;
     }

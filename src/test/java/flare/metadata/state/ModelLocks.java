@@ -10,7 +10,7 @@ import flare.model.VersionLock.Mode;
 import flare.model.VersionLock.Retention;
 import java.util.Optional;
 
-/** The model's locks, told from the rules and not from the code: what may not go, and what may not be said of it. */
+/** The model's object lock. It is derived from the S3 rules, independently of the production code. */
 final class ModelLocks {
 
     private final ModelEntry entry;

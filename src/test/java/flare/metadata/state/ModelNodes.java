@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The model's node map: who is in it, where, and in which state. */
+/** The model's node map. */
 final class ModelNodes {
 
     final TreeMap<NodeId, NodeInfo> all = new TreeMap<>();
@@ -105,7 +105,7 @@ final class ModelNodes {
         return order(node, NodeState.DRAINING);
     }
 
-    /** @param named whether anything is said of a copy on the node */
+    /** Sets a node's state. {@code named} is true if any record refers to a copy on the node. */
     Command.Done setState(Command.SetNodeState set, boolean named) {
         if (set.state() == NodeState.REMOVED) {
             NodeInfo node = get(set.node());
@@ -146,7 +146,7 @@ final class ModelNodes {
         return node != null && node.state() != NodeState.REMOVED;
     }
 
-    /** All that placement looks at. */
+    /** Returns the node properties that affect placement. */
     List<String> places() {
         return all.values().stream()
                 .map(node -> node.id() + " " + node.state() + " " + node.zone() + " " + node.weight())

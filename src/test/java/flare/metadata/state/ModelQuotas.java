@@ -9,7 +9,7 @@ import flare.model.ObjectKey;
 import flare.model.Quota;
 import java.util.function.Supplier;
 
-/** The model's quotas: adds up all that a bucket has whenever something comes. */
+/** The model's quotas. It recomputes the bucket's totals for every write. */
 final class ModelQuotas {
 
     private final ModelBuckets buckets;

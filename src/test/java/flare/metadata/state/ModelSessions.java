@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The model's sessions: their marks, and what each has been answered. */
+/** The model's sessions, with their marks and saved outcomes. */
 final class ModelSessions {
 
     static final class Row {
@@ -41,7 +41,7 @@ final class ModelSessions {
         this.entry = entry;
     }
 
-    /** The first answer to this operation: the effect is had once. */
+    /** Runs the effect once per operation, and returns the first outcome for retries. */
     Outcome once(Envelope envelope, Supplier<Outcome> effect) {
         Row session = all.get(envelope.session());
         if (session == null || !session.live) {
@@ -77,7 +77,7 @@ final class ModelSessions {
         return last;
     }
 
-    /** @param committed blobs that are there, whatever their process says of them */
+    /** Renews a session. The blobs in {@code committed} are kept even if they are reported as abandoned. */
     Command.Done renew(Command.RenewSession renew, Set<BlobId> committed) {
         Row session = live(renew.session());
         session.writeMark = Math.max(session.writeMark, renew.writeMark());
@@ -118,7 +118,7 @@ final class ModelSessions {
                 && !session.abandoned.contains(blob);
     }
 
-    /** Whether every live one can do what the level brings, and there is one. */
+    /** Returns true if there is a live session and all live sessions support the level. */
     boolean support(int level) {
         List<Row> live = all.values().stream().filter(session -> session.live).toList();
         return !live.isEmpty() && live.stream().allMatch(session -> session.level >= level);

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Bytes of the model, added up by looking at everything; only how far the store's walk came is kept. */
+/** Computes the model's byte totals by brute force. It only stores the progress of the counting scan. */
 final class ModelSpace {
 
     private static final int FAMILIES = 5;

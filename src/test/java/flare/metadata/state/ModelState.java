@@ -14,7 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** The state machine as plain maps, written to be read: the twin of {@link RocksState} and the core of the fake. */
+/** A simple in-memory state machine. It is the reference for {@link RocksState} and the core of the metadata fake. */
 public final class ModelState implements ReplicatedState {
 
     final ModelEntry entry = new ModelEntry();

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The model's users: everything is found by looking at all of them. */
+/** The model's users. It has no indexes, so every lookup scans all users. */
 final class ModelUsers {
 
     private final TreeMap<CanonicalId, UserInfo> all = new TreeMap<>();

@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What workers kept, as a plain map. */
+/** The model's worker state. */
 final class ModelWorkers {
 
     private final ModelEntry entry;

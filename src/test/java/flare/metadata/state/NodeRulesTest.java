@@ -14,11 +14,11 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that drain, are lost, come back and leave for good. */
+/** Tests how nodes are drained, marked lost, reactivated and removed. */
 final class NodeRulesTest extends ChunkRulesFixture {
 
     @Test
-    void aNodeLeavesOnlyWithoutATraceAndNeverComesBack() throws Exception {
+    void nodeIsRemovedOnlyWithoutCopiesAndCannotRejoin() throws Exception {
         BlobId blob = putBlob(1, NODE_1);
         refuse(Fault.CONFLICT, new Command.SetNodeState(NODE_1, NodeState.REMOVED));
         delete();
@@ -46,7 +46,7 @@ final class NodeRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void onlyAnOperatorMarksADrainingNodeAndNobodyInAnotherTerm() throws Exception {
+    void coordinatorCannotMarkLostADrainingNodeOrActInAnotherTerm() throws Exception {
         accept(new Command.SetNodeState(NODE_1, NodeState.DRAINING));
         refuse(Fault.CONFLICT, new Command.MarkLost(NODE_1, OptionalLong.of(TERM)));
         refuse(Fault.CONFLICT, new Command.MarkLost(NODE_2, OptionalLong.of(TERM + 1)));
@@ -77,7 +77,7 @@ final class NodeRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void whatAnOperatorMarkedOnlyAnOperatorTakesBack() throws Exception {
+    void onlyAnOperatorReactivatesANodeThatAnOperatorMarkedLost() throws Exception {
         accept(new Command.MarkLost(NODE_1, OptionalLong.empty()));
         refuse(Fault.CONFLICT, new Command.ReturnNode(NODE_1, 6, TERM));
         accept(new Command.SetNodeState(NODE_1, NodeState.ACTIVE));
@@ -91,7 +91,7 @@ final class NodeRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void anIncarnationNotAboveTheRecordedOneIsARestoredDisk() throws Exception {
+    void rejectsIncarnationThatIsNotAboveTheRecordedOne() throws Exception {
         accept(new Command.UpdateNode(NODE_1, URL, 5));
         accept(new Command.UpdateNode(NODE_1, URL, 5));
         refuse(Fault.CONFLICT, new Command.UpdateNode(NODE_1, URL, 4));

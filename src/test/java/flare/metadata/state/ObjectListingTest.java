@@ -29,12 +29,14 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pages of the store against the model, which looks at every key. */
+/** Compares the store's listings with those of the brute-force model. */
 final class ObjectListingTest {
 
     private static final long SEED = 11;
     private static final BucketId BUCKET = new BucketId(1);
-    /** Few, so that prefixes and delimiters meet; the last two bound the order of UTF-8's bytes. */
+    /**
+     * A small alphabet, so that prefixes and delimiters often match. The last two are extremes of the UTF-8 byte order.
+     */
     private static final List<String> LETTERS = List.of("a", "b", "/", "/", "//", "\u0001", "\uDBFF\uDFFF");
 
     @TempDir
@@ -44,7 +46,7 @@ final class ObjectListingTest {
     private long index;
 
     @Test
-    void everyPageIsWhatLookingAtAllKeysSays() throws Exception {
+    void objectPagesMatchTheModel() throws Exception {
         ModelState model = new ModelState();
         try (RocksState state = States.open(directory.resolve("state"))) {
             apply(state, model, new Command.InitCluster(new UUID(1, 1), new ClusterSettings(1, 1 << 20, "x")));
@@ -64,9 +66,9 @@ final class ObjectListingTest {
         }
     }
 
-    /** The same of versions and of uploads, whose marks may name one of them, too. */
+    /** Markers in these listings can also name a version or an upload. */
     @Test
-    void everyPageOfVersionsAndOfUploadsIsWhatLookingAtAllOfThemSays() throws Exception {
+    void versionAndUploadPagesMatchTheModel() throws Exception {
         ModelState model = new ModelState();
         try (RocksState state = States.open(directory.resolve("state"))) {
             apply(state, model, new Command.InitCluster(new UUID(1, 1), new ClusterSettings(1, 1 << 20, "x")));
@@ -94,9 +96,9 @@ final class ObjectListingTest {
         }
     }
 
-    /** Recorded of S3, with this very listing: the marker's folder is not said again. */
+    /** As recorded from S3 for this listing, the common prefix that contains the marker is not returned again. */
     @Test
-    void skipsTheFolderThatAMarkerLiesIn() throws Exception {
+    void skipsTheCommonPrefixThatContainsTheMarker() throws Exception {
         ModelState model = new ModelState();
         try (RocksState state = States.open(directory.resolve("state"))) {
             apply(state, model, new Command.InitCluster(new UUID(1, 1), new ClusterSettings(1, 1 << 20, "x")));
@@ -123,7 +125,7 @@ final class ObjectListingTest {
     }
 
     @Test
-    void pagesFollowEachOtherWithoutLossOrRepeat() throws Exception {
+    void pagingNeitherSkipsNorRepeatsKeys() throws Exception {
         ModelState model = new ModelState();
         try (RocksState state = States.open(directory.resolve("state"))) {
             apply(state, model, new Command.InitCluster(new UUID(1, 1), new ClusterSettings(1, 1 << 20, "x")));
@@ -158,7 +160,7 @@ final class ObjectListingTest {
     }
 
     @Test
-    void refusesAnUnknownBucketAndALimitBelowOne() throws Exception {
+    void rejectsUnknownBucketAndLimitBelowOne() throws Exception {
         byte[] none = {};
         try (RocksState state = States.open(directory.resolve("state"))) {
             Query.ListObjects unknown = new Query.ListObjects(new BucketId(9), none, none, none, 1);

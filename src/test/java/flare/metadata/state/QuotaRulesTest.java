@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How much a bucket may hold: to the byte, and never in the way of making room. */
+/** Tests that quotas are exact and never prevent a delete. */
 final class QuotaRulesTest extends VersionRulesFixture {
 
     private static final ObjectKey OTHER = ObjectKey.of("other");
@@ -34,7 +34,7 @@ final class QuotaRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void itIsFullAtItsLastByteAndNotBefore() throws Exception {
+    void quotaIsExactToTheByte() throws Exception {
         accept(quota(100, 9));
         accept(put(KEY, 60));
         refuse(Fault.QUOTA_EXCEEDED, put(OTHER, 41));
@@ -44,7 +44,7 @@ final class QuotaRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void whatIsReplacedMakesRoomForWhatComes() throws Exception {
+    void replacedVersionDoesNotCount() throws Exception {
         accept(quota(100, 1));
         accept(put(KEY, 100));
         accept(put(KEY, 90));
@@ -54,7 +54,7 @@ final class QuotaRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void olderVersionsCountAndDeletesAlwaysGo() throws Exception {
+    void noncurrentVersionsCountAndDeletesAreAlwaysAllowed() throws Exception {
         versioning(true);
         accept(quota(100, 2));
         VersionId first = accept(put(KEY, 60)).versionId();

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
 
-/** Commands about the cluster, its nodes, the copies on them, and what works on those in the background. */
+/** Generates random commands for the cluster, its nodes, their copies and the background workers. */
 final class RandomCluster {
 
     static final List<String> WORKERS = List.of("scrub", WorkerCursor.REBALANCE, WorkerCursor.POLICY);
@@ -29,7 +29,7 @@ final class RandomCluster {
         this.ids = ids;
     }
 
-    /** What a cluster begins with, so that a short sequence is not all refusals. */
+    /** Returns the commands that set up a cluster, so that not every command of a short sequence is rejected. */
     List<Command<?>> first() {
         List<Command<?>> commands = new ArrayList<>();
         commands.add(new Command.InitCluster(new UUID(1, 0), new ClusterSettings(3, 1 << 20, "x")));
@@ -77,7 +77,7 @@ final class RandomCluster {
         };
     }
 
-    /** Mostly back to ACTIVE, or soon no node could be written to. */
+    /** Usually sets the node to ACTIVE, because otherwise there would soon be no writable nodes. */
     private Command<?> state(long term) {
         return switch (random.nextInt(12)) {
             case 0 -> new Command.DrainNode(ids.node(), term);

@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 
-/** Commands that make sense often enough, and no sense often enough, drawn from few names so that they meet. */
+/** Generates a mix of valid and invalid commands. They use few distinct names, so that they often interact. */
 public final class RandomCommands {
 
     private final Random random;
@@ -68,7 +68,7 @@ public final class RandomCommands {
         return commands;
     }
 
-    /** So that a short sequence is not all refusals. */
+    /** Returns the setup commands, so that not every command of a short sequence is rejected. */
     public List<Envelope> firstEntry() {
         return cluster.first().stream()
                 .map(command -> new Envelope(0, 0, 0, command))
@@ -187,7 +187,7 @@ public final class RandomCommands {
         };
     }
 
-    /** The null version, one that is there, or one that never was. */
+    /** Returns the null version, an existing version or an unknown one. */
     private VersionId version() {
         List<VersionId> known = new ArrayList<>(List.of(VersionId.NULL, new VersionId(77)));
         model.buckets
@@ -343,7 +343,7 @@ public final class RandomCommands {
         return new Command.NewContent.Blob(id, 1 + random.nextInt(3), chunks);
     }
 
-    /** Copies of a blob that is there, or was: some are its locations, some are not. */
+    /** Returns copies of an existing or deleted blob. Only some of them are recorded locations. */
     private Command.NewContent.Blob leftOver(BlobId id) {
         return new Command.NewContent.Blob(
                 id, 1, List.of(new ChunkRecord(new ChunkId(id, random.nextInt(3)), 1, 0, ids.nodes())));

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
-/** What commands name, mostly something that is there, drawn from few so that they meet. */
+/** Picks the ids for random commands. Most of them exist, and there are few, so that commands often interact. */
 final class RandomIds {
 
     static final int NODES = 5;
@@ -38,7 +38,7 @@ final class RandomIds {
         return known(List.copyOf(model.nodes.all.keySet()), new NodeId(1 + random.nextInt(NODES)));
     }
 
-    /** Mostly one that is lost, if there is one. */
+    /** Usually returns a LOST node, if there is one. */
     NodeId lostNode() {
         List<NodeId> lost = model.nodes.all.values().stream()
                 .filter(node -> node.state() == NodeState.LOST)
@@ -47,19 +47,19 @@ final class RandomIds {
         return known(lost, node());
     }
 
-    /** Mostly one that the chunk has no copy on. */
+    /** Usually returns a node that has no copy of the chunk. */
     NodeId nodeWithout(ChunkId chunk) {
         List<NodeId> without = new ArrayList<>(model.nodes.all.keySet());
         without.removeAll(located(chunk));
         return known(without, node());
     }
 
-    /** Mostly one of them. */
+    /** Usually returns an element of the list, and otherwise the fallback. */
     private <T> T known(List<T> those, T any) {
         return those.isEmpty() || random.nextInt(12) == 0 ? any : those.get(random.nextInt(those.size()));
     }
 
-    /** One to three of them. */
+    /** Returns one to three nodes. */
     List<NodeId> nodes() {
         int count = 1 + random.nextInt(3);
         Set<NodeId> nodes = new LinkedHashSet<>();
@@ -74,7 +74,7 @@ final class RandomIds {
                 model.buckets.all.keySet().stream().map(BucketId::new).toList(), new BucketId(1 + random.nextInt(4)));
     }
 
-    /** Mostly one that can be deleted, if there is one. */
+    /** Usually returns a bucket that can be deleted, if there is one. */
     BucketId emptyBucket() {
         List<BucketId> empty = model.buckets.all.values().stream()
                 .filter(bucket -> bucket.all().isEmpty())
@@ -87,7 +87,7 @@ final class RandomIds {
         return ObjectKey.of("k" + random.nextInt(6));
     }
 
-    /** Mostly a live one; or one that ended, or never was. */
+    /** Usually returns a live session, and otherwise an ended or unknown one. */
     long session() {
         List<Long> live = model.sessions.all.entrySet().stream()
                 .filter(session -> session.getValue().live)
@@ -98,7 +98,7 @@ final class RandomIds {
         return known(live, all.get(random.nextInt(all.size())));
     }
 
-    /** The next operation of a session, or one that may have been answered, may be under way, or comes out of turn. */
+    /** Returns a session's next sequence number, or one that may be acknowledged, in flight or out of order. */
     long sequence() {
         return random.nextInt(6) == 0 ? random.nextLong(operations + 3) : operations++;
     }
@@ -107,12 +107,12 @@ final class RandomIds {
         return known(List.copyOf(model.blobs.all.keySet()), new BlobId(session(), random.nextInt(20)));
     }
 
-    /** Mostly one that was not named yet. */
+    /** Usually returns an unused blob id. */
     BlobId newBlob(long session) {
         return new BlobId(session, random.nextInt(6) == 0 ? random.nextInt(20) : ++counter);
     }
 
-    /** At most so many blobs were ever made. */
+    /** Returns an upper bound on the number of blobs created so far. */
     long blobsMade() {
         return counter;
     }
@@ -121,7 +121,7 @@ final class RandomIds {
         return new ChunkId(blob(), random.nextInt(3));
     }
 
-    /** A copy that a chunk's record names, or any node's. */
+    /** Returns a recorded copy, or a copy on an arbitrary node. */
     ModelCopies.Copy copy() {
         ChunkId chunk = chunk();
         List<NodeId> nodes = located(chunk);
@@ -129,7 +129,7 @@ final class RandomIds {
                 nodes.isEmpty() || random.nextInt(4) == 0 ? node() : nodes.get(random.nextInt(nodes.size())), chunk);
     }
 
-    /** The nodes of the chunk's other copies, and sometimes one that may have none. */
+    /** Returns the nodes with the chunk's other copies, and sometimes a node that may have no copy. */
     List<NodeId> beside(ModelCopies.Copy copy) {
         List<NodeId> nodes = new ArrayList<>(located(copy.chunk()));
         nodes.remove(copy.node());

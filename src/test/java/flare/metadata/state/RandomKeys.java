@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Keys that open nothing: the state machine keeps them, and that is all it does with them. */
+/** Generates dummy encryption keys, which is enough because the state machine only stores them. */
 final class RandomKeys {
 
     private final Random random;
@@ -23,7 +23,7 @@ final class RandomKeys {
         this.model = model;
     }
 
-    /** Mostly with the keys that are there, and one more. */
+    /** Usually returns a command with the existing master keys and one new key. */
     Command<?> command() {
         List<MasterKey> keys = new ArrayList<>(model.keys.answer().keys());
         if (!keys.isEmpty() && random.nextInt(4) == 0) {
@@ -42,7 +42,7 @@ final class RandomKeys {
                 : new WrappedKey(WrappedKey.Mode.SSE_S3, "m" + random.nextInt(3), wrapped);
     }
 
-    /** Mostly none. */
+    /** Occasionally adds an encryption key to the extras. */
     ObjectExtras maybe(ObjectExtras extras) {
         return random.nextInt(3) > 0 ? extras : extras.withEncryption(Optional.of(key()));
     }
@@ -51,7 +51,7 @@ final class RandomKeys {
         return new NewContent.Encrypted(stored, Salt.random(random));
     }
 
-    /** As many as the source has, most times. */
+    /** Returns replacement keys, usually as many as the source has. */
     List<WrappedKey> anew(long version) {
         int keys = model.buckets.all.values().stream()
                 .flatMap(bucket -> bucket.all().stream())

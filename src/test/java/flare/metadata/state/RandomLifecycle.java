@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/** Lifecycle rules, and versions that are to go by them: some are due by what is said of them, some are not. */
+/** Generates lifecycle rules and expiries. The conditions of some expiries hold, and those of others do not. */
 final class RandomLifecycle {
 
     private final Random random;
@@ -86,7 +86,7 @@ final class RandomLifecycle {
                 term);
     }
 
-    /** Mostly with the version that follows it in its key. */
+    /** Returns an expiry, usually with the version's real successor. */
     private Command.Expiry expiry(List<Version> versions, int place) {
         Version version = versions.get(place);
         boolean newest = version.info().mark().latest();

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Supplier;
 
-/** Locks that end soon, so that what they held can go later in the same sequence. */
+/** Generates short locks, so that locked versions can be deleted later in the same sequence. */
 final class RandomLocks {
 
     private final Random random;
@@ -46,7 +46,7 @@ final class RandomLocks {
         };
     }
 
-    /** Mostly none: only some buckets take one. */
+    /** Usually returns no lock, because only some buckets have object lock. */
     VersionLock lock() {
         return random.nextInt(8) > 0
                 ? VersionLock.NONE

@@ -10,7 +10,7 @@ import flare.model.user.UserProfile;
 import java.util.Optional;
 import java.util.Random;
 
-/** Commands about three users that share few names and keys. */
+/** Generates commands for three users, who compete for a few names and access keys. */
 final class RandomUsers {
 
     static final int USERS = 3;

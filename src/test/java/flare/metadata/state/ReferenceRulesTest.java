@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Copied objects, and blobs that live as long as a version refers to them. */
+/** Tests that a blob lives for as long as any version refers to it, including copied objects. */
 final class ReferenceRulesTest extends VersionRulesFixture {
 
     @Test
@@ -48,7 +48,7 @@ final class ReferenceRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void aCopyIsOfTheVersionThatWasSeen() throws Exception {
+    void copyRequiresTheExpectedSourceVersion() throws Exception {
         ObjectInfo seen = put("a");
         put("b");
         refuse(Fault.CONFLICT, copy(seen, ObjectKey.of("other")));
@@ -67,7 +67,7 @@ final class ReferenceRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void eachVersionsBlobDiesWithIt() throws Exception {
+    void deletingAVersionReleasesItsBlob() throws Exception {
         versioning(true);
         VersionId first = accept(putBlob(1)).versionId();
         accept(putBlob(2));

@@ -28,7 +28,7 @@ class RocksStateTest {
     @TempDir
     Path directory;
 
-    /** RocksDB closed under a write takes the JVM with it. */
+    /** Closing RocksDB during a write would crash the JVM. */
     @Test
     void closingWaitsForTheEntryThatIsBeingApplied() throws Exception {
         RocksState state = States.open(directory);
@@ -65,7 +65,7 @@ class RocksStateTest {
         }
     }
 
-    /** One command, which is given once the test lets it go on. */
+    /** A list with one command, which blocks the reader until the test releases it. */
     private static final class HeldCommands extends AbstractList<Envelope> {
         private final CountDownLatch begun = new CountDownLatch(1);
         private final CountDownLatch goOn = new CountDownLatch(1);

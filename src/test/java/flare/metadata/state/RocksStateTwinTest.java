@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Random commands into the store and into its model; what is compared, and what happens between, is in {@link SequenceTwin}. */
+/** Applies random commands to both the store and the model. {@link SequenceTwin} describes the comparison. */
 final class RocksStateTwinTest {
 
     private static final Shape SHORT = new Shape(8, 120, 30);

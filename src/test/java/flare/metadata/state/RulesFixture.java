@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster's state that takes one command an entry, and accepts or refuses it. */
+/** A cluster state with helpers that apply one command per entry and expect it to be accepted or rejected. */
 abstract class RulesFixture {
 
     static final long TERM = 4;
@@ -36,7 +36,7 @@ abstract class RulesFixture {
 
     private final int nodes;
 
-    /** @param nodes how many there are, and how many copies are wanted */
+    /** Creates a cluster in which both the number of nodes and the wanted copies are {@code nodes}. */
     RulesFixture(int nodes) {
         this.nodes = nodes;
     }
@@ -56,7 +56,7 @@ abstract class RulesFixture {
         state.close();
     }
 
-    /** By the log's clock. */
+    /** Advances the log time. */
     void pass(Duration time) {
         passedMillis += time.toMillis();
     }

@@ -23,17 +23,20 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * One random sequence of entries into the store and into its model: the same outcomes and the same answers, whatever
- * happens between. The store is restarted, killed, and restored from a checkpoint at random points, and after each the log
- * is applied again from some entries before its position. A second replica applies the encoded log at the end, and must
- * have the same rows, byte for byte.
+ * Applies one random sequence of entries to both the store and the model, and requires equal outcomes and query
+ * results. At random points the store is restarted, killed or restored from a checkpoint, and the log is then replayed
+ * from a few entries before its position. At the end, a second replica applies the encoded log and must have identical
+ * rows.
  */
 final class SequenceTwin implements AutoCloseable {
 
     /**
-     * @param entries at least this many, at most twice as many
-     * @param quietEntries one of so many entries is followed by a restart, one by a crash, and one by a restore
-     * @param checkEvery entries between two comparisons of everything; there is one at the end in any case
+     * The parameters of a sequence.
+     *
+     * @param entries the minimum number of entries; the maximum is twice as many
+     * @param quietEntries the average number of entries between restarts, and likewise between crashes and between
+     *     restores
+     * @param checkEvery the number of entries between full comparisons. There is always one at the end.
      */
     record Shape(int entries, int quietEntries, int checkEvery) {}
 
@@ -41,7 +44,7 @@ final class SequenceTwin implements AutoCloseable {
 
     private static final int ENTRIES_A_TERM = 100;
     private static final int AGAIN = 5;
-    /** Of so many sequences one ends with a check of the rows against each other: it opens a checkpoint. */
+    /** Only one in this many sequences ends with an fsck, because that has to open a checkpoint. */
     private static final int CHECKED_ONE_IN = 4;
 
     private final Path root;
@@ -50,7 +53,7 @@ final class SequenceTwin implements AutoCloseable {
     final Set<Class<?>> accepted = new HashSet<>();
     int restarts;
 
-    /** In memory where the system has a file system for that: what is shown here is not that fsync works. */
+    /** Uses a memory file system if there is one, because this test does not depend on fsync. */
     SequenceTwin(Path temporary) throws IOException {
         Path memory = Path.of("/dev/shm");
         boolean inMemory = Files.isDirectory(memory) && Files.isWritable(memory);
@@ -70,7 +73,7 @@ final class SequenceTwin implements AutoCloseable {
             long term = 1L + index / ENTRIES_A_TERM;
             List<Envelope> entry = index == 1 && random.nextInt(8) > 0 ? commands.firstEntry() : commands.entry(term);
             long stampMillis = 1_000_000L + random.nextInt(1000);
-            // Some entries say that the clocks are behind the log's time: only those can reset it.
+            // In some entries the clocks are behind the log time, because only those can reset it.
             LogTime time = stampMillis % 3 == 0 ? new LogTime(stampMillis, stampMillis) : LogTime.of(stampMillis);
             apply(seed, new Position(term, index), time, entry, model, log);
             boolean disturbed = disturb(random.nextInt(shape.quietEntries), log);
@@ -113,7 +116,7 @@ final class SequenceTwin implements AutoCloseable {
             }
         }
         restarts++;
-        // As after any start: also entries whose effects are there.
+        // As after any start, the replay includes entries that were already applied.
         long applied = replica.state().applied().index();
         for (Logged logged : log.subList((int) Math.max(0, applied - AGAIN), log.size())) {
             apply(replica.state(), logged);
@@ -144,7 +147,7 @@ final class SequenceTwin implements AutoCloseable {
                 .isEqualTo(StateDump.of(model, model.blobs.all.keySet(), model.sessions.all.keySet()));
     }
 
-    /** Texts of refusals are the store's own. */
+    /** Ignores the messages of rejections, which the model does not reproduce. */
     private static Object comparable(Outcome outcome) {
         return outcome instanceof Outcome.Rejected refused ? refused.fault() : outcome;
     }

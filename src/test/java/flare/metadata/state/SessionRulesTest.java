@@ -22,11 +22,11 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Sessions: what they may still commit, what their read marks hold back, and the feature level that they allow. */
+/** Tests which blobs a session may commit, how read marks delay deletion, and how sessions limit the feature level. */
 final class SessionRulesTest extends ChunkRulesFixture {
 
     @Test
-    void i7ABlobBelowTheWriteMarkOrOfAClosedOrUnknownSessionIsRefused() throws Exception {
+    void i7RejectsBlobBelowTheWriteMarkOrOfAnEndedOrUnknownSession() throws Exception {
         accept(new Command.RenewSession(session, 5, index, List.of()));
         refuse(Fault.UNAVAILABLE, put(blob(4, NODE_1), 10));
         accept(put(blob(5, NODE_1), 10));
@@ -36,9 +36,12 @@ final class SessionRulesTest extends ChunkRulesFixture {
         refuse(Fault.UNAVAILABLE, put(blob(6, NODE_1), 10));
     }
 
-    /** A process that gave a command up has this one take its operation id: whichever comes first says what became of it. */
+    /**
+     * To cancel a command, a process submits a no-op with the same operation id. The first one applied decides the
+     * outcome.
+     */
     @Test
-    void i4WhatWasGivenUpTakesNoEffectOnceAnotherHasItsOperationId() throws Exception {
+    void i4CanceledCommandHasNoEffectAfterItsOperationIdIsUsed() throws Exception {
         Envelope given = new Envelope(session, 1, 1, put(blob(1, NODE_1), 10));
         Outcome refusal = apply(given.with(Envelope.NO_EFFECT));
         assertThat(refusal)
@@ -76,7 +79,7 @@ final class SessionRulesTest extends ChunkRulesFixture {
         assertThat(state.query(new Query.ListSessions()).lowestReadMark()).isEqualTo(other + 1);
     }
 
-    /** A coordinator asks for the mark first and for FREED rows then: a session may open, and a copy be freed, between. */
+    /** The coordinator reads the mark before the FREED rows. In between, a session may open and a copy may be freed. */
     @Test
     void i13WithoutASessionTheLowestReadMarkCoversOnlyWhatIsFreedAlready() throws Exception {
         BlobId blob = putBlob(1, NODE_1, NODE_2);
@@ -92,7 +95,7 @@ final class SessionRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void i13EachRenewalIsSeenThoughTheLeadersClockWasSetBack() throws Exception {
+    void i13RenewalsAreVisibleAfterTheLeadersClockWasSetBack() throws Exception {
         Command.RenewSession renewal = new Command.RenewSession(session, 0, 0, List.of());
         List<Instant> stamps = new ArrayList<>();
         for (long stampMillis : new long[] {90_000, 1_000, 2_000, 3_000}) {
@@ -126,7 +129,7 @@ final class SessionRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void anOlderProcessThatRegistersInTheSameEntryKeepsTheFeatureLevelDown() throws Exception {
+    void olderProcessRegisteredInTheSameEntryBlocksRaisingTheFeatureLevel() throws Exception {
         index++;
         List<Outcome> outcomes = state.apply(
                 new Position(TERM, index),

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is told of bytes, rule by rule. */
+/** Tests the byte totals of space accounting. */
 final class SpaceRulesTest {
 
     private static final long TERM = 4;
@@ -168,7 +168,7 @@ final class SpaceRulesTest {
     }
 
     @Test
-    void tellsAnObjectsBytesOncePutOverwrittenAndDeleted() throws Exception {
+    void tracksBytesThroughPutOverwriteAndDelete() throws Exception {
         count();
         put(KEY, 1_000);
         putInline(OTHER, 7);
@@ -183,7 +183,7 @@ final class SpaceRulesTest {
     }
 
     @Test
-    void tellsBytesToBeDeletedOnEachNodeUntilTheyAre() throws Exception {
+    void reportsFreedBytesPerNodeUntilTheyAreDeleted() throws Exception {
         count();
         BlobId blob = put(KEY, 1_000);
         delete(KEY);
@@ -198,7 +198,7 @@ final class SpaceRulesTest {
     }
 
     @Test
-    void tellsOlderVersionsApart() throws Exception {
+    void countsNoncurrentVersionsSeparately() throws Exception {
         count();
         putInline(KEY, 3);
         accept(new Command.SetVersioning(BUCKET, true));
@@ -213,7 +213,7 @@ final class SpaceRulesTest {
     }
 
     @Test
-    void aCopyTakesBytesOfABucketAndNoneOfTheNodes() throws Exception {
+    void copiedObjectAddsBucketBytesButNoBlobBytes() throws Exception {
         count();
         put(KEY, 1_000);
         copy(KEY, OTHER);
@@ -223,7 +223,7 @@ final class SpaceRulesTest {
     }
 
     @Test
-    void aSliceHoldsAllOfItsBlob() throws Exception {
+    void sliceKeepsItsWholeBlobStored() throws Exception {
         count();
         put(OTHER, 1_000);
         UploadRef upload = upload();
@@ -240,7 +240,7 @@ final class SpaceRulesTest {
     }
 
     @Test
-    void uploadsOfADeletedBucketTakeBytesUntilTheyExpire() throws Exception {
+    void uploadsOfADeletedBucketCountUntilTheyExpire() throws Exception {
         count();
         UploadRef upload = upload();
         accept(new Command.PutPart(upload, 1, 70, "e", Optional.empty(), blob(70)));
@@ -252,7 +252,7 @@ final class SpaceRulesTest {
     }
 
     @Test
-    void whatWasStoredBeforeIsToldOnceAllOfItIsCounted() throws Exception {
+    void existingDataIsReportedOnlyAfterCountingIsComplete() throws Exception {
         putInline(KEY, 3);
         put(OTHER, 1_000);
         BlobId early = put(ObjectKey.of("z"), 400);
@@ -278,13 +278,13 @@ final class SpaceRulesTest {
     }
 
     @Test
-    void partsThatBecomeAnObjectMidwayAreCountedOnce() throws Exception {
+    void partsCompletedDuringTheScanAreCountedOnce() throws Exception {
         put(OTHER, 1_000);
         UploadRef upload = upload();
         PartInfo first = accept(new Command.PutPart(upload, 1, 70, "e", Optional.empty(), blob(70)));
         PartInfo second = accept(new Command.PutPart(upload, 2, 80, "e", Optional.empty(), blob(80)));
         accept(new Command.CountSpace(1, TERM));
-        // The first part is behind the walk now, the second before it, and all contents are behind it.
+        // The scan has now passed all content rows and the first part, but not the second part.
         accept(new Command.CountSpace(1, TERM));
         accept(new Command.CompleteUpload(
                 upload,
@@ -297,16 +297,16 @@ final class SpaceRulesTest {
     }
 
     @Test
-    void countsInItsOwnTermOnlyAndWithinItsLimit() throws Exception {
+    void countingChecksItsTermAndLimit() throws Exception {
         refuse(Fault.CONFLICT, new Command.CountSpace(1, TERM - 1));
         refuse(Fault.INVALID_ARGUMENT, new Command.CountSpace(0, TERM));
         refuse(Fault.INVALID_ARGUMENT, new Command.CountSpace(CommandCheck.MAX_ROWS + 1, TERM));
         assertThat(space().counted()).isFalse();
     }
 
-    /** Small steps of the walk between random commands: at its end the sums are what the model comes to. */
+    /** Interleaves small steps of the scan with random commands. The final totals must match the model. */
     @Test
-    void theWalkCountsEachRowOnceWhateverHappensMeanwhile() throws Exception {
+    void scanCountsEachRowOnceDespiteConcurrentCommands() throws Exception {
         try (Replica walked = new Replica(directory.resolve("walked"))) {
             for (long seed = 1; seed <= 300; seed++) {
                 walked.clear();

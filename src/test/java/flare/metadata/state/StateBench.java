@@ -20,9 +20,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntFunction;
 
-/**
- * Measures apply and listing; a main, not a test. Figures are in docs/decisions/0008-the-state-machines-store.md. Argument: number of keys.
- */
+/** A benchmark of applying commands and listing. Its argument is the number of keys. Decision 0008 has the results. */
 public final class StateBench {
 
     private static final BucketId BUCKET = new BucketId(1);

@@ -22,11 +22,11 @@ import flare.model.WriteCondition;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What holds for every entry, and what objects and buckets are refused for. */
+/** Tests the rules that apply to every log entry, and the basic errors for objects and buckets. */
 final class StateRulesTest extends ChunkRulesFixture {
 
     @Test
-    void i4AnOperationAppliedTwiceAnswersTheFirstResult() throws Exception {
+    void i4OperationAppliedTwiceReturnsTheFirstResult() throws Exception {
         Envelope put = new Envelope(session, 5, 3, put(new Command.NewContent.Inline(new byte[2]), 2));
         Outcome first = apply(put);
         assertThat(apply(put)).isEqualTo(first);
@@ -41,7 +41,7 @@ final class StateRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void i4ARefusedCommandDoesNotFailItsNeighboursAndTimeNeverGoesBack() throws Exception {
+    void i4RejectedCommandDoesNotAffectOthersAndTimeNeverGoesBack() throws Exception {
         index++;
         List<Outcome> outcomes = state.apply(
                 new Position(TERM, index),
@@ -67,7 +67,7 @@ final class StateRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void coordinatorsOfAnotherTermAreRefused() throws Exception {
+    void rejectsCoordinatorCommandsFromAnotherTerm() throws Exception {
         ChunkId chunk = new ChunkId(putBlob(1, NODE_1), 0);
         refuse(Fault.CONFLICT, new Command.PlanCopy(chunk, NODE_2, TERM - 1));
         refuse(Fault.CONFLICT, new Command.FreeBlob(chunk.blob(), 1, TERM + 1));
@@ -89,7 +89,7 @@ final class StateRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void bucketsAreFoundByTheIdThatWasAuthorised() throws Exception {
+    void bucketsAreFoundByTheIdThatWasAuthorized() throws Exception {
         refuse(Fault.BUCKET_ALREADY_OWNED, new Command.CreateBucket(new BucketName("object")));
         accept(put(List.of(), List.of()));
         refuse(Fault.BUCKET_NOT_EMPTY, new Command.DeleteBucket(BUCKET));
@@ -103,7 +103,7 @@ final class StateRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void nonsenseIsRefusedByApplyToo() throws Exception {
+    void applyRejectsInvalidCommands() throws Exception {
         refuse(Fault.INVALID_ARGUMENT, put(new Command.NewContent.Inline(new byte[3]), Long.MIN_VALUE));
         refuse(Fault.INVALID_ARGUMENT, put(new Command.NewContent.Inline(new byte[3]), 4));
         refuse(Fault.INVALID_ARGUMENT, put(new Command.NewContent.Inline(new byte[70_000]), 70_000));
@@ -132,7 +132,7 @@ final class StateRulesTest extends ChunkRulesFixture {
     }
 
     @Test
-    void anOpenedObjectNeedsALiveSessionAndAClosedStateAnswersUnavailable() throws Exception {
+    void openingAnObjectNeedsALiveSessionAndAClosedStateIsUnavailable() throws Exception {
         accept(put(List.of(), List.of()));
         assertThat(state.query(new Query.OpenObject(BUCKET, KEY, session)).appliedIndex())
                 .isEqualTo(index);

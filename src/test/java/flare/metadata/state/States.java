@@ -4,7 +4,7 @@ import flare.metadata.rows.Store;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** States and stores of a size that tests need. */
+/** Opens states and stores with memory sizes that suit tests. */
 public final class States {
 
     public static final Store.Memory MEMORY = new Store.Memory(16 << 20, 1 << 20);

@@ -21,16 +21,16 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@link Metadata} over a store and without a log: for workers that read what the model does not keep. */
+/** A {@link Metadata} on a real store without a Raft log, for workers that read data that the model does not have. */
 public final class StoredMetadata implements Metadata, AutoCloseable {
 
     public static final long TERM = 1;
 
     public final RocksState state;
     public Instant now = Instant.parse("2026-01-01T10:00:00Z");
-    /** How far what has passed for certain is behind. */
+    /** The amount by which the lower bound on the real time lags behind the log time. */
     public Duration doubt = Duration.ZERO;
-    /** Happens once before the next command. */
+    /** Runs once before the next command. */
     public Runnable meanwhile = () -> {};
 
     private long index;
@@ -52,8 +52,8 @@ public final class StoredMetadata implements Metadata, AutoCloseable {
         }
     }
 
-    /** Throws the refusal. */
-    @SuppressWarnings("unchecked") // as the command says
+    /** Applies a command, and throws if it is rejected. */
+    @SuppressWarnings("unchecked") // The command determines the result type.
     public <R> R order(Command<R> command) {
         try {
             index++;
@@ -85,7 +85,7 @@ public final class StoredMetadata implements Metadata, AutoCloseable {
 
     @Override
     public RaftStatus status() {
-        throw new UnsupportedOperationException("no group is behind this");
+        throw new UnsupportedOperationException("This implementation has no Raft group");
     }
 
     @Override

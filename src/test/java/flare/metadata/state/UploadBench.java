@@ -30,7 +30,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Measures the commands of an object of 10,000 parts; a main, not a test. Figures are in docs/decisions. */
+/** A benchmark of the commands for an object with 10,000 parts. The decision records have the results. */
 public final class UploadBench {
 
     private static final BucketId BUCKET = new BucketId(1);

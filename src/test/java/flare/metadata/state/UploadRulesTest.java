@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Multipart uploads, rule by rule. */
+/** Tests the commands for multipart uploads. */
 final class UploadRulesTest {
 
     private static final long TERM = 4;
@@ -66,7 +66,7 @@ final class UploadRulesTest {
     }
 
     @Test
-    void anUploadIsOfItsKeyAndBucketOnly() throws Exception {
+    void uploadIdIsValidOnlyForItsBucketAndKey() throws Exception {
         UploadRef upload = begin();
         UploadRef otherKey = new UploadRef(BUCKET, ObjectKey.of("other"), upload.id());
         refuse(Fault.NO_SUCH_UPLOAD, part(otherKey, 1, 1));
@@ -78,7 +78,7 @@ final class UploadRulesTest {
     }
 
     @Test
-    void aPartTakesThePlaceOfTheOneBeforeAndUnusedPartsDie() throws Exception {
+    void partReplacesThePreviousOneAndUnusedPartsAreReleased() throws Exception {
         UploadRef upload = begin();
         PartInfo old = accept(part(upload, 1, 1));
         PartInfo one = accept(part(upload, 1, 2));
@@ -93,7 +93,7 @@ final class UploadRulesTest {
     }
 
     @Test
-    void aRepeatedCompletionIsAnsweredAlikeForADay() throws Exception {
+    void repeatedCompletionReturnsTheSameResultForADay() throws Exception {
         UploadRef upload = begin();
         PartInfo one = accept(part(upload, 1, 1));
         ObjectInfo made = accept(complete(upload, one));
@@ -109,7 +109,7 @@ final class UploadRulesTest {
     }
 
     @Test
-    void abortingGivesAllPartsBack() throws Exception {
+    void abortReleasesAllParts() throws Exception {
         UploadRef upload = begin();
         accept(part(upload, 1, 1));
         accept(part(upload, 10_000, 2));
@@ -120,7 +120,7 @@ final class UploadRulesTest {
     }
 
     @Test
-    void anOpenUploadDoesNotKeepItsBucketAndIsGivenUpSoonAfterIt() throws Exception {
+    void openUploadDoesNotBlockBucketDeletionAndIsAbortedAfterward() throws Exception {
         UploadRef upload = begin();
         PartInfo one = accept(part(upload, 1, 1));
         assertThat(old()).isEmpty();
@@ -135,7 +135,7 @@ final class UploadRulesTest {
     }
 
     @Test
-    void completionObeysConditionsAndOrder() throws Exception {
+    void completionChecksConditionsAndPartOrder() throws Exception {
         UploadRef upload = begin();
         PartInfo one = accept(part(upload, 1, 1));
         PartInfo two = accept(part(upload, 2, 2));
@@ -152,7 +152,7 @@ final class UploadRulesTest {
     }
 
     @Test
-    void aRangeOverTheSourcesEndIsRefusedAndExpiryIsFenced() throws Exception {
+    void rejectsRangePastTheEndOfTheSourceAndExpiryFromAnotherTerm() throws Exception {
         UploadRef upload = begin();
         ObjectInfo source = accept(complete(upload, accept(part(upload, 1, 1))));
         UploadRef second = begin();
@@ -175,7 +175,7 @@ final class UploadRulesTest {
         assertThat(dead()).as("the object still counts on its blob").isZero();
     }
 
-    // ---- words
+    // ---- helpers
 
     private UploadRef begin() throws Exception {
         UploadId id = accept(new Command.CreateUpload(

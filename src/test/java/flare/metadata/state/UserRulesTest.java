@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users, their keys and their policies, rule by rule. */
+/** Tests the commands for users and their keys and policies. */
 final class UserRulesTest {
 
     private static final CanonicalId ANNA = new CanonicalId("a".repeat(64));
@@ -103,7 +103,7 @@ final class UserRulesTest {
     }
 
     @Test
-    void anIdANameAndAKeyAreOneUsers() throws Exception {
+    void idsNamesAndAccessKeysAreUnique() throws Exception {
         accept(create(ANNA, "anna", "A1"));
         refuse(Fault.USER_ALREADY_EXISTS, ANNA.value(), create(ANNA, "other", "A2"));
         refuse(Fault.USER_ALREADY_EXISTS, "user anna", create(BOB, "anna", "A2"));
@@ -130,7 +130,7 @@ final class UserRulesTest {
     }
 
     @Test
-    void aRemovedKeyIsFoundNoMoreAndFree() throws Exception {
+    void removedKeyIsNoLongerFoundAndCanBeReused() throws Exception {
         accept(create(ANNA, "anna", "A1"));
         accept(new Command.AddUserKey(ANNA, pair("A0")));
         assertThat(anna().keys()).containsOnlyKeys("A0", "A1");
@@ -162,7 +162,7 @@ final class UserRulesTest {
     }
 
     @Test
-    void aPolicyIsPutInPlaceOfOneOfItsName() throws Exception {
+    void policyReplacesThePolicyWithTheSameName() throws Exception {
         accept(create(ANNA, "anna", "A1"));
         accept(policy("policy", 5));
         accept(policy("other", 1));
@@ -250,7 +250,7 @@ final class UserRulesTest {
     }
 
     @Test
-    void namesAreTheDisplayNameOrTheName() throws Exception {
+    void displayNameDefaultsToTheUserName() throws Exception {
         accept(new Command.CreateUser(
                 new UserProfile(ANNA, new UserName("anna"), Optional.of("Anna of the North"), Optional.empty()),
                 Optional.empty()));
@@ -263,7 +263,7 @@ final class UserRulesTest {
     }
 
     @Test
-    void noTextHoldsASecret() throws Exception {
+    void toStringNeverContainsASecret() throws Exception {
         Command<?> create = create(ANNA, "anna", "A1");
         Command<?> add = new Command.AddUserKey(ANNA, pair("A2"));
         accept(create);

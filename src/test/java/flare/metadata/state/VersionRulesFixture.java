@@ -10,7 +10,7 @@ import flare.model.WriteCondition;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** A single node, and a bucket with a key whose versions come and go. */
+/** A cluster with one node and one bucket, with helpers to write and delete the versions of a key. */
 abstract class VersionRulesFixture extends RulesFixture {
 
     static final byte[] NONE = {};

@@ -18,11 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Versions and delete markers, how they are listed, and the tags that they have. */
+/** Tests versions and delete markers, their listing and their tags. */
 final class VersionRulesTest extends VersionRulesFixture {
 
     @Test
-    void withoutVersioningAnObjectIsReplacedAndGone() throws Exception {
+    void withoutVersioningOverwritesAndDeletesArePermanent() throws Exception {
         assertThat(put("a").versionId()).isEqualTo(VersionId.NULL);
         put("b");
         assertThat(versions()).containsExactly("key null latest b");
@@ -32,7 +32,7 @@ final class VersionRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void whatWasThereBeforeVersioningStaysAsTheNullVersion() throws Exception {
+    void objectWrittenBeforeVersioningBecomesTheNullVersion() throws Exception {
         put("a");
         versioning(true);
         VersionId second = put("b").versionId();
@@ -61,7 +61,7 @@ final class VersionRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void removingTheNewestVersionBringsTheNextOneUp() throws Exception {
+    void removingTheNewestVersionMakesTheNextOneCurrent() throws Exception {
         versioning(true);
         VersionId first = put("a").versionId();
         VersionId second = put("b").versionId();
@@ -75,7 +75,7 @@ final class VersionRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void suspendedOnlyTheNullVersionIsReplaced() throws Exception {
+    void suspendedVersioningReplacesOnlyTheNullVersion() throws Exception {
         versioning(true);
         VersionId kept = put("a").versionId();
         versioning(false);
@@ -96,7 +96,7 @@ final class VersionRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void aMarkerCountsAsNoObjectForConditions() throws Exception {
+    void conditionsTreatADeleteMarkerAsAMissingObject() throws Exception {
         versioning(true);
         put("a");
         delete();
@@ -121,7 +121,7 @@ final class VersionRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void aVersionThatIsNotThereIsNamedAsSuch() throws Exception {
+    void missingVersionIsReportedAsMissing() throws Exception {
         put("a");
         assertThat(fault(Optional.of(new VersionId(5))).fault()).isEqualTo(Fault.NO_SUCH_VERSION);
         long number = stat(Optional.empty()).version();
@@ -131,7 +131,7 @@ final class VersionRulesTest extends VersionRulesFixture {
     }
 
     @Test
-    void keysThatBeginAlikeKeepTheirVersionsApartAndInOrder() throws Exception {
+    void keysWithACommonPrefixKeepTheirVersionsSeparateAndOrdered() throws Exception {
         versioning(true);
         List<String> keys = List.of("a", "a\u0001", "a/", "a0", "aa", "b");
         for (int round = 0; round < 3; round++) {
@@ -160,7 +160,7 @@ final class VersionRulesTest extends VersionRulesFixture {
         }
     }
 
-    /** As clients empty a bucket that has versions. */
+    /** This is how clients empty a versioned bucket. */
     @Test
     void deletingEachPageBeforeTheNextLeavesNothing() throws Exception {
         for (int limit = 1; limit < 5; limit++) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is kept of background workers, rule by rule. */
+/** Tests the saved state of background workers. */
 final class WorkerRulesTest {
 
     private static final long TERM = 4;
@@ -73,13 +73,13 @@ final class WorkerRulesTest {
     }
 
     @Test
-    void refusesACursorOfAnotherTerm() throws Exception {
+    void rejectsCursorFromAnotherTerm() throws Exception {
         refuse(Fault.CONFLICT, "term 3", new Command.SaveCursor("scrub", CURSOR, TERM - 1));
         assertThat(worker("scrub").cursor()).isEqualTo(WorkerCursor.NONE);
     }
 
     @Test
-    void keepsOrdersApartFromCursors() throws Exception {
+    void startAndPauseStateIsIndependentOfTheCursor() throws Exception {
         accept(new Command.ControlWorker("scrub", WorkerAction.START));
         long first = worker("scrub").started();
         assertThat(first).isPositive();
@@ -96,7 +96,7 @@ final class WorkerRulesTest {
     }
 
     @Test
-    void refusesWhatIsTooLong() throws Exception {
+    void rejectsOversizedValues() throws Exception {
         String longest = "p".repeat(CommandCheck.MAX_POSITION_LENGTH);
         accept(new Command.SaveCursor("scrub", new WorkerCursor(longest, Map.of()), TERM));
         refuse(
