@@ -64,10 +64,10 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
     }
 
     /** Verifies blocks that are all in memory and returns the requested range, or throws like the stream. */
-    public ByteString verified(ByteString blocks) {
-        Blocks checking = new Blocks();
-        ByteString good = checking.next(blocks);
-        checking.requireWhole();
+    public ByteString verify(ByteString blocks) {
+        Blocks state = new Blocks();
+        ByteString good = state.next(blocks);
+        state.requireComplete();
         return good;
     }
 
@@ -95,7 +95,7 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
 
         /** Consumes a buffer and returns the requested part of the blocks that it completes. */
         ByteString next(ByteString bytes) {
-            int checked = checkedUpTo(bytes);
+            int checked = verifyBlocks(bytes);
             if (checked == 0) {
                 unchecked = unchecked.concat(bytes);
                 return ByteString.emptyByteString();
@@ -103,13 +103,13 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
             ByteString good =
                     unchecked.isEmpty() && checked == bytes.size() ? bytes : unchecked.concat(bytes.take(checked));
             unchecked = checked == bytes.size() ? ByteString.emptyByteString() : bytes.drop(checked);
-            ByteString wantedPart = trimmed(good);
+            ByteString wantedPart = trim(good);
             released += good.size();
             return wantedPart;
         }
 
         /** Verifies the blocks that end in {@code bytes}, and returns the position at which the last one ends. */
-        private int checkedUpTo(ByteString bytes) {
+        private int verifyBlocks(ByteString bytes) {
             int checked = 0;
             int at = 0;
             while (at < bytes.size() && blockStart() < endOfBlocks) {
@@ -134,18 +134,18 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
         }
 
         /** Trims bytes that start at offset {@code released} to the requested range. */
-        private ByteString trimmed(ByteString bytes) {
+        private ByteString trim(ByteString bytes) {
             long from = Math.max(wanted.offset() - released, 0);
             long until = Math.min(wanted.end() - released, bytes.size());
             return from == 0 && until == bytes.size() ? bytes : bytes.slice((int) Math.min(from, until), (int) until);
         }
 
-        boolean isWhole() {
+        boolean isComplete() {
             return released >= wanted.end();
         }
 
-        void requireWhole() {
-            if (!isWhole()) {
+        void requireComplete() {
+            if (!isComplete()) {
                 throw new CorruptBlockException("the copy ended at byte " + (released + unchecked.size()) + " of "
                         + chunkLength + ", but the requested range ends at " + wanted.end());
             }
@@ -176,7 +176,7 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
                     return;
                 }
                 push(out, good);
-                if (blocks.isWhole()) {
+                if (blocks.isComplete()) {
                     completeStage();
                 }
             }
@@ -184,7 +184,7 @@ public final class BlockVerifier extends GraphStage<FlowShape<ByteString, ByteSt
             @Override
             public void onUpstreamFinish() {
                 // The stage completes itself after the last requested byte, so the input has ended early.
-                blocks.requireWhole();
+                blocks.requireComplete();
             }
         }
     }

@@ -34,12 +34,12 @@ public final class Digests
     private final Outlet<ByteString> out = Outlet.create("Digests.out");
     private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
     private final boolean wantsMd5;
-    private final Optional<Long> announcedBytes;
+    private final Optional<Long> declaredBytes;
     private final long maxBytes;
 
-    public Digests(boolean wantsMd5, Optional<Long> announcedBytes, long maxBytes) {
+    public Digests(boolean wantsMd5, Optional<Long> declaredBytes, long maxBytes) {
         this.wantsMd5 = wantsMd5;
-        this.announcedBytes = announcedBytes;
+        this.declaredBytes = declaredBytes;
         this.maxBytes = maxBytes;
     }
 
@@ -88,10 +88,10 @@ public final class Digests
             summary.completeExceptionally(new IllegalStateException("The request body was not read completely"));
         }
 
-        private void refuse(Fault fault, String message) {
-            FlareException refusal = new FlareException(fault, message);
-            summary.completeExceptionally(refusal);
-            failStage(refusal);
+        private void reject(Fault fault, String message) {
+            FlareException error = new FlareException(fault, message);
+            summary.completeExceptionally(error);
+            failStage(error);
         }
 
         private void hash(ByteString bytes, MessageDigest digest) {
@@ -109,12 +109,12 @@ public final class Digests
             public void onPush() {
                 ByteString bytes = grab(in);
                 length += bytes.size();
-                if (length > announcedBytes.orElse(Long.MAX_VALUE)) {
-                    refuse(
+                if (length > declaredBytes.orElse(Long.MAX_VALUE)) {
+                    reject(
                             Fault.INCOMPLETE_BODY,
-                            "The request body is longer than the declared " + announcedBytes.get() + " bytes");
+                            "The request body is longer than the declared " + declaredBytes.get() + " bytes");
                 } else if (length > maxBytes) {
-                    refuse(
+                    reject(
                             Fault.ENTITY_TOO_LARGE,
                             "The request body exceeds the maximum allowed size of " + maxBytes + " bytes");
                 } else {
@@ -127,10 +127,10 @@ public final class Digests
 
             @Override
             public void onUpstreamFinish() {
-                if (length != announcedBytes.orElse(length)) {
-                    refuse(
+                if (length != declaredBytes.orElse(length)) {
+                    reject(
                             Fault.INCOMPLETE_BODY,
-                            "The request body ended after " + length + " of the declared " + announcedBytes.get()
+                            "The request body ended after " + length + " of the declared " + declaredBytes.get()
                                     + " bytes");
                 } else {
                     summary.complete(
@@ -141,14 +141,14 @@ public final class Digests
 
             @Override
             public void onUpstreamFailure(Throwable failure) {
-                Throwable named = failure instanceof FlareException
+                Throwable error = failure instanceof FlareException
                         ? failure
                         : new FlareException(
                                 Fault.INCOMPLETE_BODY,
                                 "The request body was interrupted after " + length + " bytes",
                                 failure);
-                summary.completeExceptionally(named);
-                failStage(named);
+                summary.completeExceptionally(error);
+                failStage(error);
             }
         }
     }

@@ -31,10 +31,10 @@ public final class ActorPlacement implements Placement {
     }
 
     @Override
-    public CompletionStage<List<NodeId>> place(ChunkId chunk, int copies, ExcludedNodes barred) {
+    public CompletionStage<List<NodeId>> place(ChunkId chunk, int copies, ExcludedNodes excluded) {
         return AskPattern.<PlacementActor.Command, PlacementActor.Placed>ask(
                         actor,
-                        replyTo -> new PlacementActor.Place(chunk, copies, barred, replyTo),
+                        replyTo -> new PlacementActor.Place(chunk, copies, excluded, replyTo),
                         ASK_TIMEOUT,
                         scheduler)
                 .handleAsync(

@@ -31,7 +31,7 @@ final class LeastChosen {
      * copies while other nodes come and go. It resets them if a node's zone or weight changed, because that changes the
      * shares.
      */
-    LeastChosen on(PlacementMap changed) {
+    LeastChosen withMap(PlacementMap changed) {
         LeastChosen next = new LeastChosen(changed);
         Set<Candidate> before = new HashSet<>(map.usable());
         Set<NodeId> known = before.stream().map(Candidate::node).collect(Collectors.toSet());
@@ -40,34 +40,34 @@ final class LeastChosen {
             return next;
         }
         known.forEach(node -> next.chosen.put(node, chosen.getOrDefault(node, 0.0)));
-        for (Candidate coming : changed.usable()) {
-            if (!known.contains(coming.node())) {
+        for (Candidate added : changed.usable()) {
+            if (!known.contains(added.node())) {
                 // A new node is chosen next, and then gets the same share as the others.
                 double least = changed.usable().stream()
                         .filter(other ->
-                                known.contains(other.node()) && other.zone().equals(coming.zone()))
+                                known.contains(other.node()) && other.zone().equals(added.zone()))
                         .mapToDouble(other -> next.chosen.getOrDefault(other.node(), 0.0))
                         .min()
                         .orElseGet(() -> next.chosen.values().stream()
                                 .max(Comparator.naturalOrder())
                                 .orElse(0.0));
-                next.chosen.put(coming.node(), least - 1 / coming.weight());
+                next.chosen.put(added.node(), least - 1 / added.weight());
             }
         }
         return next;
     }
 
-    List<NodeId> replicas(PlacementRequest wanted) {
-        Set<NodeId> late = map.usable().stream()
+    List<NodeId> choose(PlacementRequest request) {
+        Set<NodeId> slow = map.usable().stream()
                 .map(Candidate::node)
-                .filter(wanted.lastOfZone())
+                .filter(request.lastResort())
                 .collect(Collectors.toSet());
-        keepLevel(late);
+        alignSlowNodes(slow);
         double[] preference = map.usable().stream()
                 .mapToDouble(candidate -> -chosen.getOrDefault(candidate.node(), 0.0))
                 .toArray();
         List<NodeId> nodes = ZoneSpread.choose(
-                map, preference, new PlacementRequest(wanted.copies(), wanted.barred(), late::contains));
+                map, preference, new PlacementRequest(request.copies(), request.excluded(), slow::contains));
         map.usable().stream()
                 .filter(candidate -> nodes.contains(candidate.node()))
                 .forEach(candidate -> chosen.merge(candidate.node(), 1 / candidate.weight(), Double::sum));
@@ -79,11 +79,11 @@ final class LeastChosen {
      * would then get all copies of its zone and become slow again. If the zone has no other node, the highest such
      * count of any zone is used, because nodes in small zones get the most copies.
      */
-    private void keepLevel(Set<NodeId> late) {
+    private void alignSlowNodes(Set<NodeId> slow) {
         Map<Integer, Double> leastOfZone = new HashMap<>();
         for (int i = 0; i < map.usable().size(); i++) {
             NodeId node = map.usable().get(i).node();
-            if (!late.contains(node)) {
+            if (!slow.contains(node)) {
                 leastOfZone.merge(map.zoneOfUsable(i), chosen.getOrDefault(node, 0.0), Math::min);
             }
         }
@@ -91,7 +91,7 @@ final class LeastChosen {
                 leastOfZone.values().stream().max(Comparator.naturalOrder()).orElse(0.0);
         for (int i = 0; i < map.usable().size(); i++) {
             NodeId node = map.usable().get(i).node();
-            if (late.contains(node)) {
+            if (slow.contains(node)) {
                 chosen.merge(node, leastOfZone.getOrDefault(map.zoneOfUsable(i), most), Math::max);
             }
         }

@@ -12,5 +12,5 @@ public interface Placement {
      * Returns up to {@code copies} distinct usable nodes that are not excluded, in distinct zones where possible. If
      * the cluster has too few nodes, the list is shorter or empty, and the caller checks it against its quorum.
      */
-    CompletionStage<List<NodeId>> place(ChunkId chunk, int copies, ExcludedNodes barred);
+    CompletionStage<List<NodeId>> place(ChunkId chunk, int copies, ExcludedNodes excluded);
 }

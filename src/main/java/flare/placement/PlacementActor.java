@@ -22,7 +22,8 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
     public sealed interface Command {}
 
     /** Asks for up to {@code copies} nodes; see {@link Placement#place}. */
-    public record Place(ChunkId chunk, int copies, ExcludedNodes barred, ActorRef<Placed> replyTo) implements Command {}
+    public record Place(ChunkId chunk, int copies, ExcludedNodes excluded, ActorRef<Placed> replyTo)
+            implements Command {}
 
     /** Replaces the set of nodes and their health. */
     public record CandidatesChanged(List<Candidate> candidates) implements Command {
@@ -37,15 +38,15 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
     /** The reply to {@link Place}. */
     public record Placed(List<NodeId> nodes) {}
 
-    private final SlowNodeTracker pace;
+    private final SlowNodeTracker slowNodes;
     private PlacementMap map = new PlacementMap(List.of());
     private LeastChosen leastChosen = new LeastChosen(map);
     private Strategy strategy;
     private long turn;
 
-    private PlacementActor(ActorContext<Command> context, Strategy strategy, SlowNodeTracker pace) {
+    private PlacementActor(ActorContext<Command> context, Strategy strategy, SlowNodeTracker slowNodes) {
         super(context);
-        this.pace = pace;
+        this.slowNodes = slowNodes;
         this.strategy = strategy;
     }
 
@@ -53,10 +54,10 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
      * Creates the actor.
      *
      * @param strategy the strategy to use until the first {@link StrategyChanged}
-     * @param pace tracks slow writes; a lagging node gets a copy only if its zone or the number of copies requires it
+     * @param slowNodes tracks slow writes; a lagging node gets a copy only if its zone or the number of copies requires it
      */
-    public static Behavior<Command> create(Strategy strategy, SlowNodeTracker pace) {
-        return Behaviors.setup(context -> new PlacementActor(context, strategy, pace));
+    public static Behavior<Command> create(Strategy strategy, SlowNodeTracker slowNodes) {
+        return Behaviors.setup(context -> new PlacementActor(context, strategy, slowNodes));
     }
 
     @Override
@@ -69,26 +70,27 @@ public final class PlacementActor extends AbstractBehavior<PlacementActor.Comman
     }
 
     private Behavior<Command> place(Place place) {
-        PlacementRequest wanted = new PlacementRequest(place.copies(), place.barred(), pace::passesOver);
+        PlacementRequest request = new PlacementRequest(place.copies(), place.excluded(), slowNodes::shouldSkip);
         List<NodeId> nodes = switch (strategy) {
             case ROUND_ROBIN ->
-                place.barred().isEmpty() && turnsAreEven()
-                        ? RoundRobin.replicas(turn++, wanted, map)
-                        : leastChosen.replicas(wanted);
-            case CONSISTENT_HASH -> Rendezvous.replicas(place.chunk(), wanted, map);
+                place.excluded().isEmpty() && isRotationFair()
+                        ? RoundRobin.choose(turn++, request, map)
+                        : leastChosen.choose(request);
+            case CONSISTENT_HASH -> Rendezvous.choose(place.chunk(), request, map);
         };
         place.replyTo().tell(new Placed(nodes));
         return this;
     }
 
     /** Returns false while a node lags, because its successors in the rotation would get its copies too. */
-    private boolean turnsAreEven() {
-        return map.turnsAreEven() && map.usable().stream().map(Candidate::node).noneMatch(pace::lags);
+    private boolean isRotationFair() {
+        return map.isRotationFair()
+                && map.usable().stream().map(Candidate::node).noneMatch(slowNodes::lags);
     }
 
     private Behavior<Command> candidatesChanged(CandidatesChanged changed) {
         map = new PlacementMap(changed.candidates());
-        leastChosen = leastChosen.on(map);
+        leastChosen = leastChosen.withMap(map);
         return this;
     }
 

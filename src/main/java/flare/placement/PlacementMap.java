@@ -18,7 +18,7 @@ final class PlacementMap {
     private final int[] usableZones;
     private final Map<NodeId, Integer> zoneByNode = new HashMap<>();
     private final int zones;
-    private final boolean turnsAreEven;
+    private final boolean isRotationFair;
 
     PlacementMap(List<Candidate> candidates) {
         Map<String, Integer> numbers = new HashMap<>();
@@ -37,15 +37,15 @@ final class PlacementMap {
         zones = numbers.size();
         long usedZones = Arrays.stream(usableZones).distinct().count();
         long weights = usable.stream().mapToDouble(Candidate::weight).distinct().count();
-        turnsAreEven = weights <= 1 && (usedZones == 1 || usedZones == usable.size());
+        isRotationFair = weights <= 1 && (usedZones == 1 || usedZones == usable.size());
     }
 
     /**
      * Returns true if plain rotation gives each node its share. That needs equal weights, and either one zone or one
      * zone per node. Otherwise the first node of a zone is picked for every rotation that starts in another zone.
      */
-    boolean turnsAreEven() {
-        return turnsAreEven;
+    boolean isRotationFair() {
+        return isRotationFair;
     }
 
     List<Candidate> usable() {

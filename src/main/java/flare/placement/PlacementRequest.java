@@ -6,11 +6,11 @@ import java.util.function.Predicate;
 /**
  * The input to a placement strategy.
  *
- * @param lastOfZone tests whether a node may be chosen only if no other node in its zone is available
+ * @param lastResort tests whether a node may be chosen only if no other node in its zone is available
  */
-record PlacementRequest(int copies, ExcludedNodes barred, Predicate<NodeId> lastOfZone) {
+record PlacementRequest(int copies, ExcludedNodes excluded, Predicate<NodeId> lastResort) {
 
-    static PlacementRequest of(int copies, ExcludedNodes barred) {
-        return new PlacementRequest(copies, barred, node -> false);
+    static PlacementRequest of(int copies, ExcludedNodes excluded) {
+        return new PlacementRequest(copies, excluded, node -> false);
     }
 }

@@ -36,7 +36,7 @@ public final class RebalancePlan {
     public record Move(ChunkRecord chunk, NodeId from, NodeId to) {}
 
     private final Strategy strategy;
-    private final PlacementMap home;
+    private final PlacementMap targets;
     private final Map<NodeId, Fill> nodes = new HashMap<>();
     private final Map<NodeId, Long> bytes = new HashMap<>();
     private final double bytesPerWeight;
@@ -47,7 +47,7 @@ public final class RebalancePlan {
     public RebalancePlan(Strategy strategy, List<Fill> fills) {
         this.strategy = strategy;
         // A chunk's target nodes must not depend on which nodes are currently healthy.
-        this.home = new PlacementMap(fills.stream()
+        this.targets = new PlacementMap(fills.stream()
                 .map(Fill::candidate)
                 .map(node -> new Candidate(node.node(), node.zone(), node.weight(), true))
                 .toList());
@@ -83,8 +83,8 @@ public final class RebalancePlan {
      *
      * @param awaited tests whether a node's return will trigger another pass anyway
      */
-    public Optional<String> obstacle(Predicate<NodeId> awaited) {
-        return home.usable().stream()
+    public Optional<String> blockedReason(Predicate<NodeId> awaited) {
+        return targets.usable().stream()
                 .map(Candidate::node)
                 .filter(node -> !isUsable(node) && !awaited.test(node))
                 .findFirst()
@@ -97,8 +97,8 @@ public final class RebalancePlan {
             return Optional.empty();
         }
         Optional<Move> move = switch (strategy) {
-            case CONSISTENT_HASH -> homewards(chunk);
-            case ROUND_ROBIN -> level(chunk);
+            case CONSISTENT_HASH -> moveToTarget(chunk);
+            case ROUND_ROBIN -> moveToBalance(chunk);
         };
         move.ifPresent(taken -> {
             bytes.merge(taken.from(), -chunk.length(), Long::sum);
@@ -115,12 +115,12 @@ public final class RebalancePlan {
      * @param copies the chunk's copies on nodes of this plan, oldest first
      * @param wanted the number of copies to keep
      */
-    public NodeId spare(ChunkRecord chunk, List<NodeId> copies, int wanted) {
-        Comparator<NodeId> mostSpare = switch (strategy) {
+    public NodeId chooseSurplusCopy(ChunkRecord chunk, List<NodeId> copies, int wanted) {
+        Comparator<NodeId> removalOrder = switch (strategy) {
             case CONSISTENT_HASH -> {
-                List<NodeId> atHome =
-                        Rendezvous.replicas(chunk.id(), PlacementRequest.of(wanted, ExcludedNodes.NONE), home);
-                yield Comparator.comparing(atHome::contains);
+                List<NodeId> targetNodes =
+                        Rendezvous.choose(chunk.id(), PlacementRequest.of(wanted, ExcludedNodes.NONE), targets);
+                yield Comparator.comparing(targetNodes::contains);
             }
             case ROUND_ROBIN ->
                 Comparator.<NodeId>comparingLong(node -> -copies.stream()
@@ -128,50 +128,50 @@ public final class RebalancePlan {
                                 .count())
                         .thenComparingDouble(node -> -fullness(node, 0));
         };
-        NodeId spare = copies.stream()
-                .min(mostSpare.thenComparingInt(node -> -copies.indexOf(node)))
+        NodeId surplusCopy = copies.stream()
+                .min(removalOrder.thenComparingInt(node -> -copies.indexOf(node)))
                 .orElseThrow();
-        bytes.merge(spare, -chunk.length(), Long::sum);
-        return spare;
+        bytes.merge(surplusCopy, -chunk.length(), Long::sum);
+        return surplusCopy;
     }
 
-    private Optional<Move> homewards(ChunkRecord chunk) {
-        Set<NodeId> away = new HashSet<>(chunk.nodes());
+    private Optional<Move> moveToTarget(ChunkRecord chunk) {
+        Set<NodeId> misplaced = new HashSet<>(chunk.nodes());
         List<NodeId> missing = new ArrayList<>();
-        for (NodeId node : Rendezvous.replicas(
-                chunk.id(), PlacementRequest.of(chunk.nodes().size(), ExcludedNodes.NONE), home)) {
-            if (!away.remove(node) && isUsable(node)) {
+        for (NodeId node :
+                Rendezvous.choose(chunk.id(), PlacementRequest.of(chunk.nodes().size(), ExcludedNodes.NONE), targets)) {
+            if (!misplaced.remove(node) && isUsable(node)) {
                 missing.add(node);
             }
         }
         // Prefer moves within a zone, so that the spread over zones never gets worse in between.
         return missing.stream()
-                .flatMap(to -> away.stream().map(from -> new Move(chunk, from, to)))
+                .flatMap(to -> misplaced.stream().map(from -> new Move(chunk, from, to)))
                 .min(Comparator.<Move, Boolean>comparing(move -> !inOneZone(move))
                         .thenComparing(Move::to)
                         .thenComparing(Move::from));
     }
 
-    private Optional<Move> level(ChunkRecord chunk) {
+    private Optional<Move> moveToBalance(ChunkRecord chunk) {
         Map<String, Integer> zones = new HashMap<>();
         chunk.nodes().forEach(node -> zones.merge(zone(node), 1, Integer::sum));
         return chunk.nodes().stream()
                 .flatMap(from -> nodes.keySet().stream().map(to -> new Move(chunk, from, to)))
                 .filter(move -> !chunk.nodes().contains(move.to()) && isUsable(move.to()))
-                .filter(move -> isDue(move, relief(move, zones)))
-                .max(Comparator.<Move>comparingInt(move -> relief(move, zones))
-                        .thenComparingDouble(this::slope)
+                .filter(move -> isWorthwhile(move, spreadGain(move, zones)))
+                .max(Comparator.<Move>comparingInt(move -> spreadGain(move, zones))
+                        .thenComparingDouble(this::usageDifference)
                         .thenComparing(Move::to, Comparator.reverseOrder())
                         .thenComparing(Move::from, Comparator.reverseOrder()));
     }
 
     /** Accepts a move that balances usage, or that improves the zone spread without targeting a fuller node. */
-    private boolean isDue(Move move, int relief) {
-        return relief > 0 ? slope(move) >= -TOLERANCE : relief == 0 && levels(move);
+    private boolean isWorthwhile(Move move, int spreadGain) {
+        return spreadGain > 0 ? usageDifference(move) >= -TOLERANCE : spreadGain == 0 && improvesBalance(move);
     }
 
     /** Returns how a move changes the spread over zones: positive is better, and negative is worse. */
-    private int relief(Move move, Map<String, Integer> zones) {
+    private int spreadGain(Move move, Map<String, Integer> zones) {
         return inOneZone(move)
                 ? 0
                 : zones.getOrDefault(zone(move.from()), 0) - zones.getOrDefault(zone(move.to()), 0) - 1;
@@ -181,19 +181,19 @@ public final class RebalancePlan {
      * Returns true if the source is fuller than the target by more than the tolerance, and is not emptier after the
      * move. Nodes are compared with each other, because zone constraints may make their shares unreachable.
      */
-    private boolean levels(Move move) {
+    private boolean improvesBalance(Move move) {
         long length = move.chunk().length();
-        return slope(move) > TOLERANCE && fullness(move.from(), -length) >= fullness(move.to(), length);
+        return usageDifference(move) > TOLERANCE && fullness(move.from(), -length) >= fullness(move.to(), length);
     }
 
     /** Returns how much fuller the source is than the target. */
-    private double slope(Move move) {
+    private double usageDifference(Move move) {
         return fullness(move.from(), 0) - fullness(move.to(), 0);
     }
 
     /** Returns the node's bytes plus an adjustment, as a fraction of its share. */
-    private double fullness(NodeId node, long more) {
-        return (bytes.getOrDefault(node, 0L) + more) / share(fill(node).candidate());
+    private double fullness(NodeId node, long extraBytes) {
+        return (bytes.getOrDefault(node, 0L) + extraBytes) / share(fill(node).candidate());
     }
 
     private boolean inOneZone(Move move) {

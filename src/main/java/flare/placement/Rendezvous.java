@@ -16,12 +16,12 @@ final class Rendezvous {
 
     private Rendezvous() {}
 
-    static List<NodeId> replicas(ChunkId chunk, PlacementRequest wanted, PlacementMap map) {
+    static List<NodeId> choose(ChunkId chunk, PlacementRequest request, PlacementMap map) {
         double[] preference = new double[map.usable().size()];
         for (int i = 0; i < preference.length; i++) {
             preference[i] = score(chunk, map.usable().get(i));
         }
-        return ZoneSpread.choose(map, preference, wanted);
+        return ZoneSpread.choose(map, preference, request);
     }
 
     /**

@@ -5,13 +5,13 @@ import java.util.List;
 
 /**
  * Rotates through the usable nodes in id order: chunk n starts at node n, and its other copies go to the following
- * nodes. Use it only if {@link PlacementMap#turnsAreEven} is true.
+ * nodes. Use it only if {@link PlacementMap#isRotationFair} is true.
  */
 final class RoundRobin {
 
     private RoundRobin() {}
 
-    static List<NodeId> replicas(long turn, PlacementRequest wanted, PlacementMap map) {
+    static List<NodeId> choose(long turn, PlacementRequest request, PlacementMap map) {
         int size = map.usable().size();
         if (size == 0) {
             return List.of();
@@ -21,6 +21,6 @@ final class RoundRobin {
         for (int i = 0; i < size; i++) {
             preference[i] = -Math.floorMod(i - start, size);
         }
-        return ZoneSpread.choose(map, preference, wanted);
+        return ZoneSpread.choose(map, preference, request);
     }
 }

@@ -21,13 +21,13 @@ public final class SlowNodeTracker {
     /** Number of recent transfers that are remembered, one bit each. */
     private static final int WINDOW = 8;
 
-    private static final int LATE_ONES = WINDOW / 2;
-    private static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long LAST_PAUSE_NANOS = Duration.ofSeconds(64).toNanos();
+    private static final int SLOW_THRESHOLD = WINDOW / 2;
+    private static final long MIN_BACKOFF_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(64).toNanos();
 
     private final String transfers;
     private final LongSupplier nanos;
-    private final Map<NodeId, Track> tracks = new ConcurrentHashMap<>();
+    private final Map<NodeId, History> tracks = new ConcurrentHashMap<>();
 
     /**
      * Creates a tracker.
@@ -44,22 +44,22 @@ public final class SlowNodeTracker {
         return transfers;
     }
 
-    private final class Track {
+    private final class History {
         private final NodeId node;
         /** One bit per recent transfer, set if it was slow. The lowest bit is the most recent. */
         private volatile int late;
 
         private volatile boolean lags;
-        private long pauseNanos = FIRST_PAUSE_NANOS;
+        private long pauseNanos = MIN_BACKOFF_NANOS;
         private long trialNanos;
 
-        Track(NodeId node) {
+        History(NodeId node) {
             this.node = node;
         }
 
         synchronized void add(boolean wasLate) {
             late = (late << 1 | (wasLate ? 1 : 0)) & ((1 << WINDOW) - 1);
-            boolean lagsNow = Integer.bitCount(late) >= LATE_ONES;
+            boolean lagsNow = Integer.bitCount(late) >= SLOW_THRESHOLD;
             if (lagsNow != lags) {
                 LOG.info(
                         lagsNow
@@ -69,7 +69,7 @@ public final class SlowNodeTracker {
                         transfers);
             }
             if (!wasLate || !lags) {
-                pauseNanos = FIRST_PAUSE_NANOS;
+                pauseNanos = MIN_BACKOFF_NANOS;
                 trialNanos = wasLate ? nanos.getAsLong() + pauseNanos : nanos.getAsLong();
             }
             lags = lagsNow;
@@ -83,20 +83,20 @@ public final class SlowNodeTracker {
             if (!isTrialDue()) {
                 return false;
             }
-            pauseNanos = Math.min(2 * pauseNanos, LAST_PAUSE_NANOS);
+            pauseNanos = Math.min(2 * pauseNanos, MAX_BACKOFF_NANOS);
             trialNanos = nanos.getAsLong() + pauseNanos;
             return true;
         }
     }
 
     /** Records a transfer that has ended, or that was found to be slow before it ended. */
-    public void transferred(NodeId node, boolean late) {
-        Track track = tracks.get(node);
+    public void recordTransfer(NodeId node, boolean late) {
+        History track = tracks.get(node);
         if (track == null) {
             if (!late) {
                 return;
             }
-            track = tracks.computeIfAbsent(node, Track::new);
+            track = tracks.computeIfAbsent(node, History::new);
         }
         if (late || track.late != 0) {
             track.add(late);
@@ -104,19 +104,19 @@ public final class SlowNodeTracker {
     }
 
     public boolean lags(NodeId node) {
-        Track track = tracks.get(node);
+        History track = tracks.get(node);
         return track != null && track.lags;
     }
 
     /** Returns true if the node lags and no trial is due. Does not use up the trial, unlike {@link #beginsTrial}. */
-    public boolean passesOver(NodeId node) {
-        Track track = tracks.get(node);
+    public boolean shouldSkip(NodeId node) {
+        History track = tracks.get(node);
         return track != null && track.lags && !track.isTrialDue();
     }
 
     /** Records the start of a transfer. Returns true if it is a lagging node's trial, and schedules the next trial. */
     public boolean beginsTrial(NodeId node) {
-        Track track = tracks.get(node);
+        History track = tracks.get(node);
         return track != null && track.lags && track.takeTrial();
     }
 }

@@ -13,18 +13,18 @@ final class ZoneSpread {
     private ZoneSpread() {}
 
     /** Chooses the nodes. {@code preference} has a value for each of {@code map.usable()}, and higher is better. */
-    static List<NodeId> choose(PlacementMap map, double[] preference, PlacementRequest wanted) {
+    static List<NodeId> choose(PlacementMap map, double[] preference, PlacementRequest request) {
         List<Candidate> usable = map.usable();
-        int[] zoneCounts = map.zoneCounts(wanted.barred().holders());
+        int[] zoneCounts = map.zoneCounts(request.excluded().holders());
         boolean[] taken = new boolean[usable.size()];
         boolean[] last = new boolean[usable.size()];
         for (int i = 0; i < taken.length; i++) {
             NodeId node = usable.get(i).node();
-            taken[i] = wanted.barred().contains(node);
-            last[i] = wanted.lastOfZone().test(node);
+            taken[i] = request.excluded().contains(node);
+            last[i] = request.lastResort().test(node);
         }
-        List<NodeId> chosen = new ArrayList<>(wanted.copies());
-        while (chosen.size() < wanted.copies()) {
+        List<NodeId> chosen = new ArrayList<>(request.copies());
+        while (chosen.size() < request.copies()) {
             int best = -1;
             for (int i = 0; i < taken.length; i++) {
                 if (!taken[i]) {

@@ -101,13 +101,13 @@ class HedgedReadTest extends ReadFixture {
         ObjectFixture flare = empty(3, 3, ObjectFixture.settings(Etag.MD5));
         NodeId late = new NodeId(2);
         for (int i = 0; i < 8; i++) {
-            flare.writePace.transferred(late, true);
+            flare.writePace.recordTransfer(late, true);
         }
-        await().until(() -> !flare.writePace.passesOver(late));
+        await().until(() -> !flare.writePace.shouldSkip(late));
         CompletableFuture<Void> durable = new CompletableFuture<>();
         flare.node(2).durable = durable;
         var put = flare.service.put(ObjectFixture.request(CHUNK.length), ObjectFixture.body(CHUNK));
-        await().until(() -> flare.writePace.passesOver(late));
+        await().until(() -> flare.writePace.shouldSkip(late));
         durable.complete(null);
         ObjectFixture.await(put);
     }

@@ -67,8 +67,8 @@ class PlacementActorTest {
     void skipsSlowNodeIfItsZoneHasAnother() {
         know(usable(1, "a"), usable(2, "a"), usable(3, "b"));
         for (int i = 0; i < 8; i++) {
-            pace.transferred(new NodeId(1), true);
-            pace.transferred(new NodeId(3), true);
+            pace.recordTransfer(new NodeId(1), true);
+            pace.recordTransfer(new NodeId(3), true);
         }
         assertThat(place(chunk(0), 1)).isEqualTo(ids(2));
         assertThat(place(chunk(1), 2)).isEqualTo(ids(2, 3));
@@ -79,13 +79,13 @@ class PlacementActorTest {
     void recoveredNodeGetsOnlyItsShare() {
         know(usable(1, "a"), usable(2, "a"), usable(3, "b"));
         for (int i = 0; i < 8; i++) {
-            pace.transferred(new NodeId(1), true);
+            pace.recordTransfer(new NodeId(1), true);
         }
         for (int i = 0; i < 100; i++) {
             assertThat(place(chunk(i), 2)).isEqualTo(ids(2, 3));
         }
         for (int i = 0; i < 8; i++) {
-            pace.transferred(new NodeId(1), false);
+            pace.recordTransfer(new NodeId(1), false);
         }
         long again = IntStream.range(0, 20)
                 .filter(i -> place(chunk(i), 2).contains(new NodeId(1)))
@@ -97,7 +97,7 @@ class PlacementActorTest {
     void otherNodesShareTheCopiesOfSlowNode() {
         know(IntStream.rangeClosed(1, 6).mapToObj(i -> usable(i, "zone-" + i)).toArray(Candidate[]::new));
         for (int i = 0; i < 8; i++) {
-            pace.transferred(new NodeId(3), true);
+            pace.recordTransfer(new NodeId(3), true);
         }
         Map<NodeId, Integer> copies = new HashMap<>();
         for (int i = 0; i < 500; i++) {
@@ -113,13 +113,13 @@ class PlacementActorTest {
         know(usable(1, "a"), usable(2, "a"), usable(3, "a"), usable(4, "b"), usable(5, "c"));
         NodeId alone = new NodeId(5);
         for (int i = 0; i < 8; i++) {
-            pace.transferred(alone, true);
+            pace.recordTransfer(alone, true);
         }
         for (int i = 0; i < 100; i++) {
             assertThat(place(chunk(i), 2)).doesNotContain(alone);
         }
         for (int i = 0; i < 8; i++) {
-            pace.transferred(alone, false);
+            pace.recordTransfer(alone, false);
         }
         long again = IntStream.range(0, 50)
                 .filter(i -> place(chunk(i), 2).contains(alone))
@@ -134,7 +134,7 @@ class PlacementActorTest {
         actor.run(new PlacementActor.StrategyChanged(strategy));
         NodeId late = new NodeId(50);
         for (int i = 0; i < 8; i++) {
-            pace.transferred(late, true);
+            pace.recordTransfer(late, true);
         }
         int chunks = 0;
         while (pace.lags(late) && chunks < 10_000) {
@@ -143,7 +143,7 @@ class PlacementActorTest {
             place(chunk(chunks), 1, new NodeId(1));
             for (NodeId node : place(chunk(chunks++), 3)) {
                 pace.beginsTrial(node);
-                pace.transferred(node, false);
+                pace.recordTransfer(node, false);
             }
         }
         assertThat(chunks).isLessThan(1_000);
@@ -302,9 +302,9 @@ class PlacementActorTest {
         return place(chunk, copies, new ExcludedNodes(Set.of(holders), Set.of()));
     }
 
-    private List<NodeId> place(ChunkId chunk, int copies, ExcludedNodes barred) {
+    private List<NodeId> place(ChunkId chunk, int copies, ExcludedNodes excluded) {
         TestInbox<PlacementActor.Placed> inbox = TestInbox.create();
-        actor.run(new PlacementActor.Place(chunk, copies, barred, inbox.getRef()));
+        actor.run(new PlacementActor.Place(chunk, copies, excluded, inbox.getRef()));
         return inbox.receiveMessage().nodes();
     }
 

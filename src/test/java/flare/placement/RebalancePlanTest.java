@@ -101,7 +101,7 @@ class RebalancePlanTest {
                 PlacementMap map = new PlacementMap(nodes);
                 assertThat(walked.chunks)
                         .allSatisfy(chunk -> assertThat(chunk.nodes())
-                                .containsExactlyInAnyOrderElementsOf(Rendezvous.replicas(
+                                .containsExactlyInAnyOrderElementsOf(Rendezvous.choose(
                                         chunk.id(), PlacementRequest.of(copies, ExcludedNodes.NONE), map)));
             }
         }
@@ -162,7 +162,7 @@ class RebalancePlanTest {
         chunks.replaceAll(chunk -> {
             List<NodeId> copies = new ArrayList<>(chunk.nodes());
             Collections.shuffle(copies, random);
-            copies.remove(plan.spare(chunk, copies, 2));
+            copies.remove(plan.chooseSurplusCopy(chunk, copies, 2));
             return new ChunkRecord(chunk.id(), chunk.length(), chunk.crc32c(), copies);
         });
 
@@ -249,8 +249,8 @@ class RebalancePlanTest {
         List<ChunkRecord> chunks = new ArrayList<>();
         for (int i = 0; i < CHUNKS; i++) {
             List<NodeId> on = strategy == Strategy.ROUND_ROBIN
-                    ? RoundRobin.replicas(i, PlacementRequest.of(copies, ExcludedNodes.NONE), map)
-                    : Rendezvous.replicas(chunk(i), PlacementRequest.of(copies, ExcludedNodes.NONE), map);
+                    ? RoundRobin.choose(i, PlacementRequest.of(copies, ExcludedNodes.NONE), map)
+                    : Rendezvous.choose(chunk(i), PlacementRequest.of(copies, ExcludedNodes.NONE), map);
             chunks.add(new ChunkRecord(chunk(i), MIB, 0, on));
         }
         return chunks;

@@ -37,12 +37,12 @@ class RendezvousTest {
         Random random = new Random(SEED);
         for (int round = 0; round < 5_000; round++) {
             List<Candidate> candidates = nodes(random, random.nextInt(12), 1 + random.nextInt(4));
-            ExcludedNodes barred = new ExcludedNodes(some(candidates, random), some(candidates, random));
+            ExcludedNodes excluded = new ExcludedNodes(some(candidates, random), some(candidates, random));
             ChunkId chunk = chunk(random);
             int copies = 1 + random.nextInt(5);
-            assertThat(Rendezvous.replicas(chunk, PlacementRequest.of(copies, barred), new PlacementMap(candidates)))
+            assertThat(Rendezvous.choose(chunk, PlacementRequest.of(copies, excluded), new PlacementMap(candidates)))
                     .as("seed %d round %d", SEED, round)
-                    .isEqualTo(twin(chunk, copies, barred, candidates));
+                    .isEqualTo(twin(chunk, copies, excluded, candidates));
         }
     }
 
@@ -103,18 +103,17 @@ class RendezvousTest {
     }
 
     private static List<NodeId> place(ChunkId chunk, int copies, List<Candidate> candidates) {
-        return Rendezvous.replicas(
-                chunk, PlacementRequest.of(copies, ExcludedNodes.NONE), new PlacementMap(candidates));
+        return Rendezvous.choose(chunk, PlacementRequest.of(copies, ExcludedNodes.NONE), new PlacementMap(candidates));
     }
 
     /** Reference implementation: sorts nodes by score, and picks the best one in a zone with the fewest copies. */
-    private static List<NodeId> twin(ChunkId chunk, int copies, ExcludedNodes barred, List<Candidate> candidates) {
+    private static List<NodeId> twin(ChunkId chunk, int copies, ExcludedNodes excluded, List<Candidate> candidates) {
         Map<String, Integer> perZone = new HashMap<>();
         candidates.stream()
-                .filter(c -> barred.holders().contains(c.node()))
+                .filter(c -> excluded.holders().contains(c.node()))
                 .forEach(c -> perZone.merge(c.zone(), 1, Integer::sum));
         List<Candidate> left = new ArrayList<>(candidates.stream()
-                .filter(c -> c.usable() && !barred.contains(c.node()))
+                .filter(c -> c.usable() && !excluded.contains(c.node()))
                 .sorted(Comparator.comparingDouble(c -> -Rendezvous.score(chunk, c)))
                 .toList());
         List<NodeId> chosen = new ArrayList<>();

@@ -16,7 +16,7 @@ class SlowNodeTrackerTest {
 
     private void transfers(boolean late, int times) {
         for (int i = 0; i < times; i++) {
-            pace.transferred(NODE, late);
+            pace.recordTransfer(NODE, late);
         }
     }
 
@@ -41,15 +41,15 @@ class SlowNodeTrackerTest {
     @Test
     void trialsBackOffWhileNodeStaysSlow() {
         transfers(true, 8);
-        assertThat(pace.passesOver(NODE)).isTrue();
+        assertThat(pace.shouldSkip(NODE)).isTrue();
         Duration pause = Duration.ofSeconds(1);
         for (int trial = 0; trial < 10; trial++) {
             pass(pause.minusMillis(1));
-            assertThat(pace.passesOver(NODE)).as("trial %s", trial).isTrue();
+            assertThat(pace.shouldSkip(NODE)).as("trial %s", trial).isTrue();
             pass(Duration.ofMillis(1));
-            assertThat(pace.passesOver(NODE)).as("trial %s", trial).isFalse();
+            assertThat(pace.shouldSkip(NODE)).as("trial %s", trial).isFalse();
             assertThat(pace.beginsTrial(NODE)).as("trial %s", trial).isTrue();
-            assertThat(pace.passesOver(NODE)).as("one at a time").isTrue();
+            assertThat(pace.shouldSkip(NODE)).as("one at a time").isTrue();
             assertThat(pace.beginsTrial(NODE)).as("one at a time").isFalse();
             transfers(true, 1);
             pause = Duration.ofSeconds(Math.min(64, 2 * pause.toSeconds()));
@@ -62,7 +62,7 @@ class SlowNodeTrackerTest {
         transfers(true, 8);
         pass(Duration.ofSeconds(1));
         for (int i = 0; i < 100; i++) {
-            assertThat(pace.passesOver(NODE)).isFalse();
+            assertThat(pace.shouldSkip(NODE)).isFalse();
         }
         assertThat(pace.beginsTrial(NODE)).isTrue();
     }

@@ -130,7 +130,7 @@ final class CopyReader {
                         "expected " + chunk.length() + " bytes, found " + content.chunkLength());
             }
             BlockVerifier verifier = BlockVerifier.of(content.crcs(), chunk.length(), chunk.crc32c(), wanted);
-            Optional<ByteString> checked = content.atHand().map(verifier::verified);
+            Optional<ByteString> checked = content.atHand().map(verifier::verify);
             return new OpenCopy(
                     id,
                     checked.map(Source::single).orElseGet(() -> content.bytes().via(verifier)),

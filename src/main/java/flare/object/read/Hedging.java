@@ -97,7 +97,7 @@ final class Hedging {
     }
 
     void ended(NodeId node, boolean late) {
-        pace.transferred(node, late);
+        pace.recordTransfer(node, late);
     }
 
     long nanos() {

@@ -45,7 +45,7 @@ final class StreamingMultipartService implements MultipartService {
 
     @Override
     public CompletionStage<UploadId> create(CreateRequest request) {
-        return named(writes.admitted(request.bucket(), request.key(), request.condition()))
+        return named(writes.precheck(request.bucket(), request.key(), request.condition()))
                 .thenCompose(bucket -> encrypted(request)
                         .thenCompose(extras -> submit(new Command.CreateUpload(
                                 bucket,

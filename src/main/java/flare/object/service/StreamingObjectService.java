@@ -63,7 +63,7 @@ public final class StreamingObjectService implements ObjectService {
 
     @Override
     public boolean isCrowded() {
-        return writes.isCrowded();
+        return writes.isUnderPressure();
     }
 
     @Override

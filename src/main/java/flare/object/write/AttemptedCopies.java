@@ -24,20 +24,20 @@ final class AttemptedCopies {
 
     private static final long UNKNOWN_LENGTH = 1;
 
-    private final Map<ChunkId, List<NodeId>> begun = new TreeMap<>();
-    private final List<CompletableFuture<?>> answers = new ArrayList<>();
+    private final Map<ChunkId, List<NodeId>> started = new TreeMap<>();
+    private final List<CompletableFuture<?>> pendingResponses = new ArrayList<>();
 
     /** Records a copy. The stage completes, normally or not, when the data node has responded. */
-    synchronized void begin(ChunkId chunk, NodeId node, CompletionStage<?> answer) {
-        begun.computeIfAbsent(chunk, id -> new ArrayList<>()).add(node);
-        answers.removeIf(CompletableFuture::isDone);
-        answers.add(answer.toCompletableFuture());
+    synchronized void addCopy(ChunkId chunk, NodeId node, CompletionStage<?> response) {
+        started.computeIfAbsent(chunk, id -> new ArrayList<>()).add(node);
+        pendingResponses.removeIf(CompletableFuture::isDone);
+        pendingResponses.add(response.toCompletableFuture());
     }
 
     /** Records a chunk that is being placed. The stage completes when no further copy of it will be started. */
-    synchronized void expect(CompletionStage<?> end) {
-        answers.removeIf(CompletableFuture::isDone);
-        answers.add(end.toCompletableFuture());
+    synchronized void addChunk(CompletionStage<?> end) {
+        pendingResponses.removeIf(CompletableFuture::isDone);
+        pendingResponses.add(end.toCompletableFuture());
     }
 
     /**
@@ -45,62 +45,62 @@ final class AttemptedCopies {
      * expires. The orphan sweep finds copies that appear later. No chunk may be started after this call.
      */
     void abandon(Session session, BlobId blob, Duration limit) {
-        whenAnswered(limit, () -> session.abandon(blob, begunChunks()));
+        afterResponses(limit, () -> session.abandon(blob, startedChunks()));
     }
 
     /**
      * Reports the copies that were started but are not among the committed locations. Waits like {@link #abandon},
      * because a node may still be writing a dropped copy.
      */
-    void leaveOver(Session session, BlobId blob, List<ChunkRecord> committed, Duration limit) {
-        List<ChunkRecord> others = begunOtherThan(committed);
-        if (!others.isEmpty()) {
-            whenAnswered(limit, () -> session.reportUnusedCopies(blob, others));
+    void reportUnused(Session session, BlobId blob, List<ChunkRecord> committed, Duration limit) {
+        List<ChunkRecord> unused = unusedCopies(committed);
+        if (!unused.isEmpty()) {
+            afterResponses(limit, () -> session.reportUnusedCopies(blob, unused));
         }
     }
 
-    private void whenAnswered(Duration limit, Runnable report) {
-        CompletableFuture<Void> answered = new CompletableFuture<>();
-        awaitAnswers(answered);
-        CompletionStage<Void> inTime = answered.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
-        inTime.whenComplete((all, late) -> report(report));
+    private void afterResponses(Duration limit, Runnable report) {
+        CompletableFuture<Void> responded = new CompletableFuture<>();
+        awaitResponses(responded);
+        CompletionStage<Void> bounded = responded.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
+        bounded.whenComplete((all, timeout) -> ignoreEndedSession(report));
     }
 
     /** Waits until no response is pending. Checks repeatedly, because a chunk may start new copies in the meantime. */
-    private void awaitAnswers(CompletableFuture<Void> answered) {
-        CompletableFuture<?>[] open;
+    private void awaitResponses(CompletableFuture<Void> responded) {
+        CompletableFuture<?>[] pending;
         synchronized (this) {
-            answers.removeIf(CompletableFuture::isDone);
-            open = answers.toArray(CompletableFuture<?>[]::new);
+            pendingResponses.removeIf(CompletableFuture::isDone);
+            pending = pendingResponses.toArray(CompletableFuture<?>[]::new);
         }
-        if (open.length == 0 || answered.isDone()) {
-            answered.complete(null);
+        if (pending.length == 0 || responded.isDone()) {
+            responded.complete(null);
             return;
         }
-        CompletionStage<Void> all = CompletableFuture.allOf(open);
-        all.whenComplete((done, failure) -> awaitAnswers(answered));
+        CompletionStage<Void> all = CompletableFuture.allOf(pending);
+        all.whenComplete((done, failure) -> awaitResponses(responded));
     }
 
-    private synchronized List<ChunkRecord> begunChunks() {
-        return begun.entrySet().stream()
+    private synchronized List<ChunkRecord> startedChunks() {
+        return started.entrySet().stream()
                 .map(entry -> new ChunkRecord(entry.getKey(), UNKNOWN_LENGTH, 0, entry.getValue()))
                 .toList();
     }
 
-    private synchronized List<ChunkRecord> begunOtherThan(List<ChunkRecord> committed) {
-        List<ChunkRecord> others = new ArrayList<>();
+    private synchronized List<ChunkRecord> unusedCopies(List<ChunkRecord> committed) {
+        List<ChunkRecord> unused = new ArrayList<>();
         for (ChunkRecord chunk : committed) {
-            List<NodeId> nodes = new ArrayList<>(begun.getOrDefault(chunk.id(), List.of()));
+            List<NodeId> nodes = new ArrayList<>(started.getOrDefault(chunk.id(), List.of()));
             nodes.removeAll(chunk.nodes());
             if (!nodes.isEmpty()) {
-                others.add(new ChunkRecord(chunk.id(), UNKNOWN_LENGTH, 0, nodes));
+                unused.add(new ChunkRecord(chunk.id(), UNKNOWN_LENGTH, 0, nodes));
             }
         }
-        return others;
+        return unused;
     }
 
     /** Runs a call to the session and ignores that the session has ended. The orphan sweep then handles its blobs. */
-    static void report(Runnable call) {
+    static void ignoreEndedSession(Runnable call) {
         try {
             call.run();
         } catch (FlareException e) {

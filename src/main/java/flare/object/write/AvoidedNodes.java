@@ -15,14 +15,14 @@ import java.util.stream.Collectors;
  */
 final class AvoidedNodes {
 
-    private static final int LAG_TIMES = 10;
+    private static final int EXPIRY_LAG_TIMES = 10;
 
     private final Map<NodeId, Long> failedNanos = new ConcurrentHashMap<>();
-    private final long forNanos;
+    private final long expiryNanos;
     private final LongSupplier nanos;
 
     AvoidedNodes(Duration lagTime, LongSupplier nanos) {
-        this.forNanos = lagTime.multipliedBy(LAG_TIMES).toNanos();
+        this.expiryNanos = lagTime.multipliedBy(EXPIRY_LAG_TIMES).toNanos();
         this.nanos = nanos;
     }
 
@@ -30,10 +30,10 @@ final class AvoidedNodes {
         failed.forEach(node -> failedNanos.put(node, nanos.getAsLong()));
     }
 
-    Set<NodeId> now() {
+    Set<NodeId> current() {
         long now = nanos.getAsLong();
         return failedNanos.entrySet().stream()
-                .filter(failed -> now - failed.getValue() < forNanos)
+                .filter(failed -> now - failed.getValue() < expiryNanos)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toUnmodifiableSet());
     }

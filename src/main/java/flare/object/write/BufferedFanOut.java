@@ -25,26 +25,26 @@ import org.apache.pekko.util.ByteString;
 final class BufferedFanOut implements QuorumWrite.Sender {
 
     private final ObjectEnvironment environment;
-    private final ChunkWritePlan order;
+    private final ChunkWritePlan plan;
     private final ByteString bytes;
     private final RunningCrc crc = new RunningCrc();
-    private final QuorumWrite round;
+    private final QuorumWrite write;
     private final long endedNanos;
     private final CompletableFuture<StoredCopies> result = new CompletableFuture<>();
-    private final Queue<Runnable> news = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
     /** Number of queued events. The thread that raises it from zero processes the whole queue. */
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicInteger queuedEvents = new AtomicInteger();
 
     private BufferedFanOut(
             ObjectEnvironment environment,
             ObjectMetrics metrics,
-            ChunkWritePlan order,
-            AttemptedCopies trace,
+            ChunkWritePlan plan,
+            AttemptedCopies attempts,
             ByteString bytes) {
         this.environment = environment;
-        this.order = order;
+        this.plan = plan;
         this.bytes = bytes;
-        this.round = new QuorumWrite(environment, metrics, order, trace, this);
+        this.write = new QuorumWrite(environment, metrics, plan, attempts, this);
         this.endedNanos = environment.nanos().getAsLong();
         crc.update(bytes);
     }
@@ -52,45 +52,46 @@ final class BufferedFanOut implements QuorumWrite.Sender {
     static CompletionStage<StoredCopies> store(
             ObjectEnvironment environment,
             ObjectMetrics metrics,
-            ChunkWritePlan order,
-            AttemptedCopies trace,
+            ChunkWritePlan plan,
+            AttemptedCopies attempts,
             OutstandingBytes outstanding,
             ByteString bytes) {
-        BufferedFanOut copies = new BufferedFanOut(environment, metrics, order, trace, bytes);
+        BufferedFanOut fanOut = new BufferedFanOut(environment, metrics, plan, attempts, bytes);
         Reservation memory = outstanding.reserve(bytes.size());
-        Cancellable ticks = copies.tick();
-        copies.inTurn(copies.round::begin);
-        return copies.result.whenComplete((stored, failure) -> {
+        Cancellable ticks = fanOut.scheduleLagChecks();
+        fanOut.runSerially(fanOut.write::start);
+        return fanOut.result.whenComplete((stored, failure) -> {
             ticks.cancel();
             memory.close();
         });
     }
 
-    private Cancellable tick() {
+    private Cancellable scheduleLagChecks() {
         ActorSystem system = environment.materializer().system();
-        Duration tick = QuorumWrite.tick(environment.settings().copyLagTime());
+        Duration tick = QuorumWrite.checkInterval(environment.settings().copyLagTime());
         long lagLimit = environment.settings().copyLagLimit().bytes();
         return system.scheduler()
-                .scheduleWithFixedDelay(tick, tick, () -> inTurn(() -> round.dropLate(lagLimit)), system.dispatcher());
+                .scheduleWithFixedDelay(
+                        tick, tick, () -> runSerially(() -> write.dropLate(lagLimit)), system.dispatcher());
     }
 
     @Override
-    public void inTurn(Runnable one) {
-        news.add(one);
-        if (waiting.getAndIncrement() == 0) {
+    public void runSerially(Runnable event) {
+        events.add(event);
+        if (queuedEvents.getAndIncrement() == 0) {
             do {
-                act(news.remove());
-            } while (waiting.decrementAndGet() > 0);
+                process(events.remove());
+            } while (queuedEvents.decrementAndGet() > 0);
         }
     }
 
-    private void act(Runnable next) {
+    private void process(Runnable next) {
         if (result.isDone()) {
             return;
         }
         try {
             next.run();
-            round.decide();
+            write.decide();
         } catch (RuntimeException e) {
             result.completeExceptionally(e);
         }
@@ -98,8 +99,8 @@ final class BufferedFanOut implements QuorumWrite.Sender {
 
     @Override
     public CompletionStage<CopyReceipt> send(int copy, DataNode node) {
-        round.took(copy, bytes.size());
-        return node.put(order.chunk(), bytes, environment.materializer());
+        write.addProgress(copy, bytes.size());
+        return node.put(plan.chunk(), bytes, environment.materializer());
     }
 
     /** Does nothing, because the copy was sent in a single call. */
@@ -112,8 +113,8 @@ final class BufferedFanOut implements QuorumWrite.Sender {
     }
 
     @Override
-    public Optional<String> difference(CopyReceipt receipt) {
-        return StoredCopies.difference(crc, receipt);
+    public Optional<String> findMismatch(CopyReceipt receipt) {
+        return StoredCopies.findMismatch(crc, receipt);
     }
 
     @Override
@@ -122,12 +123,12 @@ final class BufferedFanOut implements QuorumWrite.Sender {
     }
 
     @Override
-    public void stored(List<NodeId> good, List<NodeId> failed) {
+    public void onStored(List<NodeId> good, List<NodeId> failed) {
         result.complete(new StoredCopies(bytes.size(), crc.value(), good, failed));
     }
 
     @Override
-    public void failed(FlareException failure) {
+    public void onFailed(FlareException failure) {
         result.completeExceptionally(failure);
     }
 }

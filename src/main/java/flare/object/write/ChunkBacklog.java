@@ -25,12 +25,12 @@ final class ChunkBacklog {
     }
 
     /** Returns true if no buffer has been dropped, so that a new copy could still start from the first byte. */
-    boolean isWhole() {
+    boolean hasAllBuffers() {
         return first == 0;
     }
 
     /** Returns a retained buffer. Copies nearly always need the oldest or the newest one. */
-    ByteString at(long number) {
+    ByteString get(long number) {
         if (number == first) {
             return pieces.getFirst();
         }
@@ -40,7 +40,7 @@ final class ChunkBacklog {
         return pieces.stream().skip(number - first).findFirst().orElseThrow();
     }
 
-    void forgetBefore(long number) {
+    void dropBefore(long number) {
         while (first < number) {
             pieces.removeFirst();
             first++;
@@ -55,7 +55,7 @@ final class ChunkBacklog {
         return crc.value();
     }
 
-    Optional<String> difference(CopyReceipt receipt) {
-        return StoredCopies.difference(crc, receipt);
+    Optional<String> findMismatch(CopyReceipt receipt) {
+        return StoredCopies.findMismatch(crc, receipt);
     }
 }

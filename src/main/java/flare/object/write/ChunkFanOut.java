@@ -53,20 +53,20 @@ final class ChunkFanOut
     private final SinkShape<ByteString> shape = SinkShape.of(in);
     private final ObjectEnvironment environment;
     private final ObjectMetrics metrics;
-    private final ChunkWritePlan order;
-    private final AttemptedCopies trace;
+    private final ChunkWritePlan plan;
+    private final AttemptedCopies attempts;
     private final OutstandingBytes outstanding;
 
     ChunkFanOut(
             ObjectEnvironment environment,
             ObjectMetrics metrics,
-            ChunkWritePlan order,
-            AttemptedCopies trace,
+            ChunkWritePlan plan,
+            AttemptedCopies attempts,
             OutstandingBytes outstanding) {
         this.environment = environment;
         this.metrics = metrics;
-        this.order = order;
-        this.trace = trace;
+        this.plan = plan;
+        this.attempts = attempts;
         this.outstanding = outstanding;
     }
 
@@ -85,15 +85,15 @@ final class ChunkFanOut
     private final class Logic extends TimerGraphStageLogic implements QuorumWrite.Sender {
 
         private final CompletableFuture<StoredCopies> result;
-        private final QuorumWrite round = new QuorumWrite(environment, metrics, order, trace, this);
+        private final QuorumWrite write = new QuorumWrite(environment, metrics, plan, attempts, this);
         private final Duration lagTime = environment.settings().copyLagTime();
         private final long lagLimit;
         private final long queueLimitBytes;
         private final List<Copy> copies = new ArrayList<>();
         private final ChunkBacklog backlog = new ChunkBacklog();
-        private @Nullable AsyncCallback<Runnable> turns;
+        private @Nullable AsyncCallback<Runnable> events;
         /** Bytes that the slowest copy has not yet consumed. */
-        private long untakenBytes;
+        private long unconsumedBytes;
 
         private final Reservation memory = outstanding.reserve(0);
 
@@ -114,34 +114,34 @@ final class ChunkFanOut
             private final int number;
             private final SubSourceOutlet<ByteString> outlet;
             private long nextPiece;
-            private long takenBytes;
+            private long consumedBytes;
 
             Copy(int number) {
                 this.number = number;
                 this.outlet = new SubSourceOutlet<>("ChunkFanOut.copy-" + number);
             }
 
-            boolean isHungry() {
-                return takes() && outlet.isAvailable() && nextPiece == backlog.end();
+            boolean needsInput() {
+                return isActive() && outlet.isAvailable() && nextPiece == backlog.end();
             }
 
-            boolean takes() {
-                return round.isRunning(number) && !outlet.isClosed();
+            boolean isActive() {
+                return write.isRunning(number) && !outlet.isClosed();
             }
 
             void offer() {
-                if (!takes()) {
+                if (!isActive()) {
                     return;
                 }
                 if (outlet.isAvailable() && nextPiece < backlog.end()) {
-                    ByteString piece = backlog.at(nextPiece++);
-                    takenBytes += piece.size();
-                    round.took(number, piece.size());
+                    ByteString piece = backlog.get(nextPiece++);
+                    consumedBytes += piece.size();
+                    write.addProgress(number, piece.size());
                     outlet.push(piece);
                 }
                 // Complete at the last byte, which frees the node's connection even if the client delays the end of the
                 // body.
-                if (hasAll() && nextPiece == backlog.end()) {
+                if (hasLastByte() && nextPiece == backlog.end()) {
                     outlet.complete();
                 }
             }
@@ -156,19 +156,19 @@ final class ChunkFanOut
         @Override
         public void preStart() {
             setKeepGoing(true);
-            turns = createAsyncCallback(news -> {
-                news.run();
+            events = createAsyncCallback(event -> {
+                event.run();
                 advance();
-                round.decide();
+                write.decide();
             });
-            Duration tick = QuorumWrite.tick(lagTime);
+            Duration tick = QuorumWrite.checkInterval(lagTime);
             scheduleWithFixedDelay(this, tick, tick);
-            round.begin();
+            write.start();
         }
 
         @Override
-        public void inTurn(Runnable news) {
-            Objects.requireNonNull(turns).invoke(news);
+        public void runSerially(Runnable event) {
+            Objects.requireNonNull(events).invoke(event);
         }
 
         @Override
@@ -190,9 +190,8 @@ final class ChunkFanOut
                 }
             });
             // A single copy is fused into this stream's actor. Several copies run in parallel in their own actors.
-            Materializer materializer = order.nodes().size() == 1 ? subFusingMaterializer() : materializer();
-            return Source.fromGraph(copy.outlet.source())
-                    .runWith(node.put(order.chunk(), order.length()), materializer);
+            Materializer materializer = plan.nodes().size() == 1 ? subFusingMaterializer() : materializer();
+            return Source.fromGraph(copy.outlet.source()).runWith(node.put(plan.chunk(), plan.length()), materializer);
         }
 
         @Override
@@ -203,51 +202,55 @@ final class ChunkFanOut
         /** Feeds the copies, drops consumed buffers, and pulls more input if a copy needs it and memory allows. */
         private void advance() {
             copies.forEach(Copy::offer);
-            forgetTaken();
-            countUntaken();
+            dropConsumed();
+            updateReservation();
             // If the copies have consumed everything, continue regardless of memory pressure. Otherwise the timer
             // retries.
-            boolean room = untakenBytes == 0
-                    || (untakenBytes < queueLimitBytes
+            boolean hasMemory = unconsumedBytes == 0
+                    || (unconsumedBytes < queueLimitBytes
                             && outstanding.bytes() < queueLimitBytes
                             && !outstanding.isFull());
-            boolean wanted = hasAll() || copies.stream().anyMatch(Copy::isHungry);
-            if (inputEndedNanos.isEmpty() && room && !hasBeenPulled(in) && wanted) {
+            boolean wanted = hasLastByte() || copies.stream().anyMatch(Copy::needsInput);
+            if (inputEndedNanos.isEmpty() && hasMemory && !hasBeenPulled(in) && wanted) {
                 pull(in);
             }
         }
 
-        private void forgetTaken() {
+        private void dropConsumed() {
             if (!isReplayable()) {
-                backlog.forgetBefore(slowest(copy -> copy.nextPiece, backlog.end()));
+                backlog.dropBefore(slowest(copy -> copy.nextPiece, backlog.end()));
             }
         }
 
-        private void countUntaken() {
-            untakenBytes = backlog.length() - slowest(copy -> copy.takenBytes, backlog.length());
-            memory.resize(untakenBytes);
+        private void updateReservation() {
+            unconsumedBytes = backlog.length() - slowest(copy -> copy.consumedBytes, backlog.length());
+            memory.resize(unconsumedBytes);
         }
 
         /** Returns the position of the slowest active copy, or {@code end} if there is none. */
-        private long slowest(ToLongFunction<Copy> reached, long end) {
-            return copies.stream().filter(Copy::takes).mapToLong(reached).min().orElse(end);
+        private long slowest(ToLongFunction<Copy> position, long end) {
+            return copies.stream()
+                    .filter(Copy::isActive)
+                    .mapToLong(position)
+                    .min()
+                    .orElse(end);
         }
 
         @Override
         public boolean isReplayable() {
-            return backlog.isWhole() && (backlog.length() <= REPLAY_BYTES || round.awaitsReplacement());
+            return backlog.hasAllBuffers() && (backlog.length() <= REPLAY_BYTES || write.awaitsReplacement());
         }
 
         @Override
-        public Optional<String> difference(CopyReceipt receipt) {
-            return hasAll()
-                    ? backlog.difference(receipt)
+        public Optional<String> findMismatch(CopyReceipt receipt) {
+            return hasLastByte()
+                    ? backlog.findMismatch(receipt)
                     : Optional.of("the node responded before the chunk was complete");
         }
 
         /** Returns true once the last byte has arrived. The trailer of a signed body may end the stream much later. */
-        private boolean hasAll() {
-            return inputEndedNanos.isPresent() || backlog.length() == order.length();
+        private boolean hasLastByte() {
+            return inputEndedNanos.isPresent() || backlog.length() == plan.length();
         }
 
         @Override
@@ -256,17 +259,17 @@ final class ChunkFanOut
         }
 
         @Override
-        public void stored(List<NodeId> good, List<NodeId> failed) {
+        public void onStored(List<NodeId> good, List<NodeId> failed) {
             result.complete(new StoredCopies(backlog.length(), backlog.crc32c(), good, failed));
             completeStage();
         }
 
         @Override
-        public void failed(FlareException failure) {
-            end(failure);
+        public void onFailed(FlareException failure) {
+            abort(failure);
         }
 
-        private void end(Throwable failure) {
+        private void abort(Throwable failure) {
             result.completeExceptionally(failure);
             copies.forEach(copy -> copy.fail(failure));
             failStage(failure);
@@ -275,33 +278,33 @@ final class ChunkFanOut
         @Override
         public void onTimer(Object key) {
             if (key instanceof Copy copy) {
-                if (round.isRunning(copy.number)) {
-                    round.drop(copy.number, "the node stopped reading before the end of the chunk");
+                if (write.isRunning(copy.number)) {
+                    write.drop(copy.number, "the node stopped reading before the end of the chunk");
                 }
             } else {
                 // Under memory pressure, drop slow copies sooner if the quorum does not need them.
-                boolean isShort =
+                boolean underPressure =
                         outstanding.wasFullRecently(environment.nanos().getAsLong(), lagTime.multipliedBy(2));
-                round.dropLate(isShort ? Math.min(lagLimit, REPLAY_BYTES) : lagLimit);
+                write.dropLate(underPressure ? Math.min(lagLimit, REPLAY_BYTES) : lagLimit);
             }
             advance();
-            round.decide();
+            write.decide();
         }
 
         @Override
         public void postStop() {
             memory.close();
             result.completeExceptionally(
-                    new IllegalStateException("The write of chunk " + order.chunk() + " was aborted"));
+                    new IllegalStateException("The write of chunk " + plan.chunk() + " was aborted"));
         }
 
         private final class ChunkHandler extends AbstractInHandler {
             @Override
             public void onPush() {
                 backlog.add(grab(in));
-                if (order.length() >= 0 && backlog.length() > order.length()) {
-                    end(new IllegalStateException(
-                            "Chunk " + order.chunk() + " is longer than the expected " + order.length() + " bytes"));
+                if (plan.length() >= 0 && backlog.length() > plan.length()) {
+                    abort(new IllegalStateException(
+                            "Chunk " + plan.chunk() + " is longer than the expected " + plan.length() + " bytes"));
                     return;
                 }
                 advance();
@@ -311,12 +314,12 @@ final class ChunkFanOut
             public void onUpstreamFinish() {
                 inputEndedNanos = OptionalLong.of(environment.nanos().getAsLong());
                 advance();
-                round.decide();
+                write.decide();
             }
 
             @Override
             public void onUpstreamFailure(Throwable failure) {
-                end(failure);
+                abort(failure);
             }
         }
     }

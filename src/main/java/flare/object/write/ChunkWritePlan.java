@@ -29,28 +29,28 @@ record ChunkWritePlan(ChunkId chunk, List<NodeId> nodes, Set<NodeId> avoid, int 
     /**
      * Chooses a node to replace a failed copy. Uses a node from {@link #avoid} only if no other is available.
      *
-     * @param begun nodes on which a copy of this chunk was started
-     * @param lost nodes on which that copy failed
+     * @param started nodes on which a copy of this chunk was started
+     * @param failed nodes on which that copy failed
      */
     CompletionStage<Optional<NodeId>> replacement(
-            Placement placement, Collection<NodeId> begun, Collection<NodeId> lost) {
+            Placement placement, Collection<NodeId> started, Collection<NodeId> failed) {
         Set<NodeId> holders = new HashSet<>(nodes);
-        holders.addAll(begun);
+        holders.addAll(started);
         return placement
-                .place(chunk, 1, barred(begun, lost))
-                .thenCompose(found -> found.isEmpty()
+                .place(chunk, 1, exclusions(started, failed))
+                .thenCompose(nodesFound -> nodesFound.isEmpty()
                         ? placement.place(chunk, 1, new ExcludedNodes(holders, Set.of()))
-                        : CompletableFuture.completedStage(found))
-                .thenApply(found -> found.stream().findFirst());
+                        : CompletableFuture.completedStage(nodesFound))
+                .thenApply(nodesFound -> nodesFound.stream().findFirst());
     }
 
     /** Returns the exclusions for a replacement. A planned node counts for its zone even before its copy starts. */
-    ExcludedNodes barred(Collection<NodeId> begun, Collection<NodeId> lost) {
+    ExcludedNodes exclusions(Collection<NodeId> started, Collection<NodeId> failed) {
         Set<NodeId> holders = new HashSet<>(nodes);
-        holders.addAll(begun);
-        holders.removeAll(lost);
+        holders.addAll(started);
+        holders.removeAll(failed);
         Set<NodeId> avoided = new HashSet<>(avoid);
-        avoided.addAll(lost);
+        avoided.addAll(failed);
         return new ExcludedNodes(holders, avoided);
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class PlacementFailure {
 
-    private static final long ANSWER_LIMIT_MILLIS = 2_000;
+    private static final long HEALTH_TIMEOUT_MILLIS = 2_000;
 
     private PlacementFailure() {}
 
@@ -29,32 +29,32 @@ final class PlacementFailure {
                 .read(new Query.ListNodes())
                 .thenCompose(nodes -> fullNodes(environment, nodes))
                 .handle((full, failure) -> {
-                    boolean forWantOfSpace = failure == null && found + full >= quorum;
+                    boolean outOfSpace = failure == null && found + full >= quorum;
                     throw new FlareException(
-                                    forWantOfSpace ? Fault.INSUFFICIENT_STORAGE : Fault.UNAVAILABLE,
+                                    outOfSpace ? Fault.INSUFFICIENT_STORAGE : Fault.UNAVAILABLE,
                                     "Not enough data nodes: " + quorum + " required, " + found + " available"
-                                            + (forWantOfSpace ? ", " + full + " full" : ""))
+                                            + (outOfSpace ? ", " + full + " full" : ""))
                             .shownToClients();
                 });
     }
 
     private static CompletionStage<Integer> fullNodes(ObjectEnvironment environment, List<Query.NodeUsage> nodes) {
-        List<CompletableFuture<Boolean>> asked = nodes.stream()
+        List<CompletableFuture<Boolean>> checks = nodes.stream()
                 .filter(usage -> usage.node().state() == NodeState.ACTIVE)
                 .map(usage -> environment.dataNodes().find(usage.node().id()))
                 .flatMap(Optional::stream)
                 .map(PlacementFailure::isFull)
                 .toList();
-        return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+        return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all ->
-                        (int) asked.stream().filter(CompletableFuture::join).count());
+                        (int) checks.stream().filter(CompletableFuture::join).count());
     }
 
     private static CompletableFuture<Boolean> isFull(DataNode node) {
         return node.health()
                 .toCompletableFuture()
                 .copy()
-                .orTimeout(ANSWER_LIMIT_MILLIS, TimeUnit.MILLISECONDS)
+                .orTimeout(HEALTH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .handle((health, failure) -> failure == null && health.disk() == DataNode.DiskState.FULL);
     }
 }

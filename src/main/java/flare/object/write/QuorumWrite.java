@@ -30,15 +30,15 @@ final class QuorumWrite {
     /** Maximum number of nodes to try in addition to the planned ones. */
     private static final int MAX_REPLACEMENTS = 2;
 
-    private static final int TICKS_PER_LAG_TIME = 8;
-    private static final Duration SLOWEST_TICK = Duration.ofMillis(250);
+    private static final int CHECKS_PER_LAG_TIME = 8;
+    private static final Duration MAX_CHECK_INTERVAL = Duration.ofMillis(250);
 
     private final ObjectEnvironment environment;
-    private final ChunkWritePlan order;
-    private final AttemptedCopies trace;
+    private final ChunkWritePlan plan;
+    private final AttemptedCopies attempts;
     private final Sender sender;
-    private final StragglerPolicy race;
-    private final CopyLosses losses;
+    private final StragglerPolicy stragglers;
+    private final CopyFailures failures;
     /** The node of each copy, indexed by copy number. */
     private final List<NodeId> nodes = new ArrayList<>();
 
@@ -47,18 +47,18 @@ final class QuorumWrite {
     QuorumWrite(
             ObjectEnvironment environment,
             ObjectMetrics metrics,
-            ChunkWritePlan order,
-            AttemptedCopies trace,
+            ChunkWritePlan plan,
+            AttemptedCopies attempts,
             Sender sender) {
         this.environment = environment;
-        this.order = order;
-        this.trace = trace;
+        this.plan = plan;
+        this.attempts = attempts;
         this.sender = sender;
-        this.race = new StragglerPolicy(
-                order.quorum(),
+        this.stragglers = new StragglerPolicy(
+                plan.quorum(),
                 environment.settings().copyLagLimit().bytes(),
                 environment.settings().copyLagTime().toNanos());
-        this.losses = new CopyLosses(metrics);
+        this.failures = new CopyFailures(metrics);
     }
 
     /** Holds the chunk's bytes and transfers them to data nodes. */
@@ -74,50 +74,50 @@ final class QuorumWrite {
         boolean isReplayable();
 
         /** Describes how the node's receipt differs from the bytes sent. Empty if they match. */
-        Optional<String> difference(CopyReceipt receipt);
+        Optional<String> findMismatch(CopyReceipt receipt);
 
         /** Returns the time at which the chunk's input ended, or empty if more bytes may follow. */
         OptionalLong endedNanos();
 
         /** Runs the event serially with all other events, and then calls {@link #decide}. */
-        void inTurn(Runnable news);
+        void runSerially(Runnable event);
 
-        void stored(List<NodeId> good, List<NodeId> failed);
+        void onStored(List<NodeId> good, List<NodeId> failed);
 
-        void failed(FlareException failure);
+        void onFailed(FlareException failure);
     }
 
     /** Returns the interval at which {@link #dropLate} must be called. */
-    static Duration tick(Duration lagTime) {
-        Duration tick = lagTime.dividedBy(TICKS_PER_LAG_TIME);
-        return tick.compareTo(SLOWEST_TICK) < 0 ? tick : SLOWEST_TICK;
+    static Duration checkInterval(Duration lagTime) {
+        Duration tick = lagTime.dividedBy(CHECKS_PER_LAG_TIME);
+        return tick.compareTo(MAX_CHECK_INTERVAL) < 0 ? tick : MAX_CHECK_INTERVAL;
     }
 
-    void begin() {
-        order.nodes().forEach(this::begin);
+    void start() {
+        plan.nodes().forEach(this::start);
         decide();
     }
 
-    private void begin(NodeId node) {
-        int copy = race.join(environment.nanos().getAsLong());
+    private void start(NodeId node) {
+        int copy = stragglers.addCopy(environment.nanos().getAsLong());
         nodes.add(node);
         Optional<DataNode> found = environment.dataNodes().find(node);
         if (found.isEmpty()) {
-            lose(copy, new DataNodeException(Kind.UNREACHABLE, "node " + node + " is unknown"));
+            failCopy(copy, new DataNodeException(Kind.UNREACHABLE, "node " + node + " is unknown"));
             return;
         }
         environment.writePace().beginsTrial(node);
         CompletionStage<CopyReceipt> receipt = sender.send(copy, found.get());
-        trace.begin(order.chunk(), node, receipt);
-        receipt.whenComplete((stored, failure) -> sender.inTurn(() -> answered(copy, stored, failure)));
+        attempts.addCopy(plan.chunk(), node, receipt);
+        receipt.whenComplete((stored, failure) -> sender.runSerially(() -> onResponse(copy, stored, failure)));
     }
 
     boolean isRunning(int copy) {
-        return race.isRunning(copy);
+        return stragglers.isRunning(copy);
     }
 
-    void took(int copy, long bytes) {
-        race.took(copy, bytes);
+    void addProgress(int copy, long bytes) {
+        stragglers.addProgress(copy, bytes);
     }
 
     /** Returns true while a replacement node is being chosen. Its copy will need the start of the chunk. */
@@ -125,82 +125,83 @@ final class QuorumWrite {
         return awaitedReplacements > 0;
     }
 
-    private void answered(int copy, @Nullable CopyReceipt receipt, @Nullable Throwable failure) {
-        if (!race.isRunning(copy)) {
+    private void onResponse(int copy, @Nullable CopyReceipt receipt, @Nullable Throwable failure) {
+        if (!stragglers.isRunning(copy)) {
             return;
         }
         if (receipt == null) {
-            lose(copy, failure == null ? new NullPointerException("no receipt") : failure);
+            failCopy(copy, failure == null ? new NullPointerException("no receipt") : failure);
             return;
         }
-        Optional<String> difference = sender.difference(receipt);
+        Optional<String> difference = sender.findMismatch(receipt);
         if (difference.isPresent()) {
-            lose(
+            failCopy(
                     copy,
                     new DataNodeException(
                             Kind.CHECKSUM_MISMATCH,
-                            "chunk " + order.chunk() + " on node " + nodes.get(copy) + ": " + difference.get()));
+                            "chunk " + plan.chunk() + " on node " + nodes.get(copy) + ": " + difference.get()));
         } else {
             CrashPoint.COPY_ACKNOWLEDGED.reached();
-            race.good(copy, environment.nanos().getAsLong());
+            stragglers.markDurable(copy, environment.nanos().getAsLong());
         }
     }
 
-    private void lose(int copy, Throwable wrapped) {
+    private void failCopy(int copy, Throwable wrapped) {
         Throwable failure = FlareException.unwrap(wrapped);
-        race.out(copy);
+        stragglers.markDropped(copy);
         sender.stop(copy, failure);
-        losses.add(nodes.get(copy), failure);
-        if (sender.isReplayable() && nodes.size() < order.nodes().size() + MAX_REPLACEMENTS) {
+        failures.add(nodes.get(copy), failure);
+        if (sender.isReplayable() && nodes.size() < plan.nodes().size() + MAX_REPLACEMENTS) {
             replace();
         }
     }
 
     private void replace() {
         awaitedReplacements++;
-        order.replacement(environment.placement(), List.copyOf(nodes), losses.nodes())
-                .whenComplete(
-                        (node, failure) -> sender.inTurn(() -> replaced(failure != null ? Optional.empty() : node)));
+        plan.replacement(environment.placement(), List.copyOf(nodes), failures.nodes())
+                .whenComplete((node, failure) ->
+                        sender.runSerially(() -> onReplacement(failure != null ? Optional.empty() : node)));
     }
 
-    private void replaced(Optional<NodeId> node) {
+    private void onReplacement(Optional<NodeId> node) {
         awaitedReplacements--;
         if (node.isPresent() && nodes.contains(node.get())) {
             // A concurrent replacement already chose this node, so ask again.
             replace();
         } else {
-            node.ifPresent(this::begin);
+            node.ifPresent(this::start);
         }
     }
 
     /** Fails the write if the quorum is out of reach, and completes it if all copies have finished. */
     void decide() {
-        int reachable = race.goodCopies() + race.runningCopies() + awaitedReplacements;
+        int reachable = stragglers.durableCopies() + stragglers.runningCopies() + awaitedReplacements;
         OptionalLong ended = sender.endedNanos();
-        if (reachable < order.quorum()) {
-            sender.failed(losses.tooMany(order, race.goodCopies() + race.runningCopies()));
-        } else if (ended.isPresent() && race.runningCopies() == 0 && awaitedReplacements == 0) {
-            race.paces(ended.getAsLong())
-                    .forEach((copy, late) -> environment.writePace().transferred(nodes.get(copy), late));
-            sender.stored(nodes(true), nodes(false));
+        if (reachable < plan.quorum()) {
+            sender.onFailed(failures.quorumFailure(plan, stragglers.durableCopies() + stragglers.runningCopies()));
+        } else if (ended.isPresent() && stragglers.runningCopies() == 0 && awaitedReplacements == 0) {
+            stragglers
+                    .slowCopies(ended.getAsLong())
+                    .forEach((copy, late) -> environment.writePace().recordTransfer(nodes.get(copy), late));
+            sender.onStored(nodes(true), nodes(false));
         }
     }
 
     private List<NodeId> nodes(boolean good) {
-        List<NodeId> such = new ArrayList<>();
+        List<NodeId> matching = new ArrayList<>();
         for (int copy = 0; copy < nodes.size(); copy++) {
-            if (race.isGood(copy) == good) {
-                such.add(nodes.get(copy));
+            if (stragglers.isDurable(copy) == good) {
+                matching.add(nodes.get(copy));
             }
         }
-        return such;
+        return matching;
     }
 
     /** Drops the copies that are too slow, given how many bytes a copy may be behind the others. */
     void dropLate(long lagLimitBytes) {
-        race.limitLag(lagLimitBytes);
-        for (int late : race.tooLate(environment.nanos().getAsLong(), this::isSilent)) {
-            environment.writePace().transferred(nodes.get(late), true);
+        stragglers.setLagLimit(lagLimitBytes);
+        for (int late : stragglers.findStragglers(environment.nanos().getAsLong(), this::isSilent)) {
+            environment.writePace().recordTransfer(nodes.get(late), true);
             drop(late, isSilent(late) ? "the node does not respond" : "too far behind the other copies");
         }
     }
@@ -210,6 +211,6 @@ final class QuorumWrite {
     }
 
     void drop(int copy, String reason) {
-        lose(copy, new DataNodeException(Kind.UNREACHABLE, reason));
+        failCopy(copy, new DataNodeException(Kind.UNREACHABLE, reason));
     }
 }

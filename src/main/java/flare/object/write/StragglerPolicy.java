@@ -25,7 +25,7 @@ final class StragglerPolicy {
     private final int quorum;
     private long lagLimitBytes;
     private final long lagNanos;
-    private final List<Runner> runners = new ArrayList<>();
+    private final List<CopyProgress> copies = new ArrayList<>();
     private @Nullable Long quorumAtNanos;
 
     StragglerPolicy(int quorum, long lagLimitBytes, long lagNanos) {
@@ -34,86 +34,85 @@ final class StragglerPolicy {
         this.lagNanos = lagNanos;
     }
 
-    private enum Standing {
+    private enum State {
         RUNNING,
-        GOOD,
-        OUT
+        DURABLE,
+        DROPPED
     }
 
-    private static final class Runner {
-        private final long begunNanos;
-        private Standing standing = Standing.RUNNING;
-        private long goodNanos;
-        private long takenBytes;
+    private static final class CopyProgress {
+        private final long startNanos;
+        private State state = State.RUNNING;
+        private long durableNanos;
+        private long consumedBytes;
         private @Nullable Long behindSinceNanos;
-        private long lastTakenBytes;
-        private @Nullable Long stillSinceNanos;
+        private long lastConsumedBytes;
+        private @Nullable Long stalledSinceNanos;
 
-        Runner(long begunNanos) {
-            this.begunNanos = begunNanos;
+        CopyProgress(long startNanos) {
+            this.startNanos = startNanos;
         }
 
         /** Returns the time to the acknowledgment from the last byte, or from its start for a later replacement. */
-        long tookNanos(long lastByteNanos) {
-            return goodNanos - lastByteNanos - Math.max(0, begunNanos - lastByteNanos);
+        long latencyNanos(long lastByteNanos) {
+            return durableNanos - lastByteNanos - Math.max(0, startNanos - lastByteNanos);
         }
 
-        boolean isStill(long nowNanos, long forNanos) {
-            if (stillSinceNanos == null || takenBytes != lastTakenBytes) {
-                lastTakenBytes = takenBytes;
-                stillSinceNanos = nowNanos;
+        boolean isStalled(long nowNanos, long forNanos) {
+            if (stalledSinceNanos == null || consumedBytes != lastConsumedBytes) {
+                lastConsumedBytes = consumedBytes;
+                stalledSinceNanos = nowNanos;
             }
-            return nowNanos - stillSinceNanos >= forNanos;
+            return nowNanos - stalledSinceNanos >= forNanos;
         }
     }
 
     /** Sets how many bytes a copy may be behind the quorum. */
-    void limitLag(long bytes) {
+    void setLagLimit(long bytes) {
         lagLimitBytes = bytes;
     }
 
     /** Adds a copy and returns its number, starting at 0. */
-    int join(long nowNanos) {
-        runners.add(new Runner(nowNanos));
-        return runners.size() - 1;
+    int addCopy(long nowNanos) {
+        copies.add(new CopyProgress(nowNanos));
+        return copies.size() - 1;
     }
 
-    void took(int copy, long bytes) {
-        runners.get(copy).takenBytes += bytes;
+    void addProgress(int copy, long bytes) {
+        copies.get(copy).consumedBytes += bytes;
     }
 
-    void good(int copy, long nowNanos) {
-        Runner runner = runners.get(copy);
-        runner.standing = Standing.GOOD;
-        runner.goodNanos = nowNanos;
-        if (quorumAtNanos == null && goodCopies() >= quorum) {
+    void markDurable(int copy, long nowNanos) {
+        CopyProgress progress = copies.get(copy);
+        progress.state = State.DURABLE;
+        progress.durableNanos = nowNanos;
+        if (quorumAtNanos == null && durableCopies() >= quorum) {
             quorumAtNanos = nowNanos;
         }
     }
 
-    void out(int copy) {
-        runners.get(copy).standing = Standing.OUT;
+    void markDropped(int copy) {
+        copies.get(copy).state = State.DROPPED;
     }
 
     boolean isRunning(int copy) {
-        return runners.get(copy).standing == Standing.RUNNING;
+        return copies.get(copy).state == State.RUNNING;
     }
 
-    boolean isGood(int copy) {
-        return runners.get(copy).standing == Standing.GOOD;
+    boolean isDurable(int copy) {
+        return copies.get(copy).state == State.DURABLE;
     }
 
-    int goodCopies() {
-        return count(Standing.GOOD);
+    int durableCopies() {
+        return count(State.DURABLE);
     }
 
     int runningCopies() {
-        return count(Standing.RUNNING);
+        return count(State.RUNNING);
     }
 
-    private int count(Standing standing) {
-        return (int)
-                runners.stream().filter(runner -> runner.standing == standing).count();
+    private int count(State state) {
+        return (int) copies.stream().filter(progress -> progress.state == state).count();
     }
 
     /**
@@ -121,25 +120,25 @@ final class StragglerPolicy {
      *
      * @param silent tests whether a copy's node is unresponsive
      */
-    List<Integer> tooLate(long nowNanos, IntPredicate silent) {
+    List<Integer> findStragglers(long nowNanos, IntPredicate silent) {
         long quorumBytes = quorumBytes();
         boolean quorumWaited = quorumAtNanos != null && nowNanos - quorumAtNanos >= lagNanos;
         List<Integer> late = new ArrayList<>();
-        for (int copy = 0; copy < runners.size(); copy++) {
-            Runner runner = runners.get(copy);
-            if (runner.standing != Standing.RUNNING) {
+        for (int copy = 0; copy < copies.size(); copy++) {
+            CopyProgress progress = copies.get(copy);
+            if (progress.state != State.RUNNING) {
                 continue;
             }
-            if (quorumBytes - runner.takenBytes <= lagLimitBytes) {
-                runner.behindSinceNanos = null;
-            } else if (runner.behindSinceNanos == null) {
-                runner.behindSinceNanos = nowNanos;
+            if (quorumBytes - progress.consumedBytes <= lagLimitBytes) {
+                progress.behindSinceNanos = null;
+            } else if (progress.behindSinceNanos == null) {
+                progress.behindSinceNanos = nowNanos;
             }
-            boolean behind = runner.behindSinceNanos != null && nowNanos - runner.behindSinceNanos >= lagNanos;
+            boolean behind = progress.behindSinceNanos != null && nowNanos - progress.behindSinceNanos >= lagNanos;
             // A replacement copy gets the full lag time, counted from its own start.
-            boolean graceOver = quorumWaited && nowNanos - runner.begunNanos >= lagNanos;
-            boolean stuck =
-                    runner.isStill(nowNanos, lagNanos) && (quorumBytes > runner.takenBytes || silent.test(copy));
+            boolean graceOver = quorumWaited && nowNanos - progress.startNanos >= lagNanos;
+            boolean stuck = progress.isStalled(nowNanos, lagNanos)
+                    && (quorumBytes > progress.consumedBytes || silent.test(copy));
             if (behind || graceOver || stuck) {
                 late.add(copy);
             }
@@ -154,16 +153,16 @@ final class StragglerPolicy {
      * @param lastByteNanos the time at which the chunk ended; before that, all copies may have been waiting for the
      *     client
      */
-    Map<Integer, Boolean> paces(long lastByteNanos) {
-        long fastest = runners.stream()
-                .filter(runner -> runner.standing == Standing.GOOD)
-                .mapToLong(runner -> runner.tookNanos(lastByteNanos))
+    Map<Integer, Boolean> slowCopies(long lastByteNanos) {
+        long fastest = copies.stream()
+                .filter(progress -> progress.state == State.DURABLE)
+                .mapToLong(progress -> progress.latencyNanos(lastByteNanos))
                 .min()
                 .orElse(0);
         Map<Integer, Boolean> late = new TreeMap<>();
-        for (int copy = 0; copy < runners.size(); copy++) {
-            if (isGood(copy)) {
-                long behind = runners.get(copy).tookNanos(lastByteNanos) - fastest;
+        for (int copy = 0; copy < copies.size(); copy++) {
+            if (isDurable(copy)) {
+                long behind = copies.get(copy).latencyNanos(lastByteNanos) - fastest;
                 late.put(copy, behind > Math.max(fastest, LATE_NANOS));
             }
         }
@@ -172,9 +171,9 @@ final class StragglerPolicy {
 
     /** Returns the number of bytes that at least a quorum of copies has consumed. */
     private long quorumBytes() {
-        long[] taken = runners.stream()
-                .filter(runner -> runner.standing != Standing.OUT)
-                .mapToLong(runner -> runner.takenBytes)
+        long[] taken = copies.stream()
+                .filter(progress -> progress.state != State.DROPPED)
+                .mapToLong(progress -> progress.consumedBytes)
                 .sorted()
                 .toArray();
         return taken.length < quorum ? 0 : taken[taken.length - quorum];

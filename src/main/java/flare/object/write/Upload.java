@@ -61,12 +61,12 @@ final class Upload {
 
     private final ObjectEnvironment environment;
     private final ObjectMetrics metrics;
-    private final UploadSpec request;
+    private final UploadSpec spec;
     private final BodyChecks.Run checks;
     private final ClusterSettings cluster;
     private final ObjectSettings settings;
     private final int quorum;
-    private final AttemptedCopies trace = new AttemptedCopies();
+    private final AttemptedCopies attempts = new AttemptedCopies();
     private final OutstandingBytes outstanding;
     private final AvoidedNodes avoided;
     private final UploadEncryption encryption;
@@ -74,16 +74,16 @@ final class Upload {
     private volatile @Nullable BlobId blob;
     private volatile ByteString inline = ByteString.emptyByteString();
     /** True if the commit command was submitted and is not known to have been rejected. */
-    private volatile boolean outcomeOpen;
+    private volatile boolean outcomeUnknown;
 
-    Upload(ObjectEnvironment environment, ObjectMetrics metrics, OutstandingBytes outstanding, UploadSpec request) {
+    Upload(ObjectEnvironment environment, ObjectMetrics metrics, OutstandingBytes outstanding, UploadSpec spec) {
         this.outstanding = outstanding;
-        this.encryption = UploadEncryption.begin(request);
+        this.encryption = UploadEncryption.begin(spec);
         this.avoided = new AvoidedNodes(environment.settings().copyLagTime(), environment.nanos());
         this.environment = environment;
         this.metrics = metrics;
-        this.request = request;
-        this.checks = request.checks().start();
+        this.spec = spec;
+        this.checks = spec.checks().start();
         this.settings = environment.settings();
         this.cluster = environment.cluster().get();
         this.quorum = Quorum.of(cluster.wantedCopies(), settings.writeQuorum());
@@ -97,35 +97,34 @@ final class Upload {
     }
 
     private CompletionStage<Stored> storeStreamed(Source<ByteString, ?> body) {
-        Digests digests = new Digests(
-                wantsMd5(), request.length(), settings.maxObjectSize().bytes());
+        Digests digests =
+                new Digests(wantsMd5(), spec.length(), settings.maxObjectSize().bytes());
         Source<ByteString, CompletionStage<Digests.Summary>> read =
                 checks.over(body).viaMat(digests, Keep.right());
-        boolean small =
-                request.length().filter(length -> length <= smallBytes()).isPresent();
-        return orAbandon(small ? gather(read) : storeAsItComes(read));
+        boolean small = spec.length().filter(length -> length <= smallBytes()).isPresent();
+        return verifyOrAbandon(small ? collectAndStore(read) : storeInChunks(read));
     }
 
     /** Collects a small body before storing it, because streaming it would gain nothing. */
-    private CompletionStage<Stored> gather(Source<ByteString, CompletionStage<Digests.Summary>> body) {
+    private CompletionStage<Stored> collectAndStore(Source<ByteString, CompletionStage<Digests.Summary>> body) {
         Pair<CompletionStage<Digests.Summary>, CompletionStage<ByteString>> running = body.toMat(
                         Sink.fold(ByteString.emptyByteString(), ByteString::concat), Keep.both())
                 .run(environment.materializer());
-        return running.second().thenCombine(running.first(), this::keepWhole).thenCompose(Function.identity());
+        return running.second().thenCombine(running.first(), this::storeSmall).thenCompose(Function.identity());
     }
 
-    private CompletionStage<Stored> storeAsItComes(Source<ByteString, CompletionStage<Digests.Summary>> body) {
+    private CompletionStage<Stored> storeInChunks(Source<ByteString, CompletionStage<Digests.Summary>> body) {
         Chunker chunker = new Chunker(plainChunkBytes(), settings.inlineLimit().toInt());
         Pair<CompletionStage<Digests.Summary>, CompletionStage<List<ChunkRecord>>> running = body.via(chunker)
-                .mapAsync(settings.uploadChunksInFlight() + 1, this::keep)
+                .mapAsync(settings.uploadChunksInFlight() + 1, this::storeOrInline)
                 .mapConcat(kept -> kept.map(List::of).orElse(List.of()))
                 .toMat(Sink.seq(), Keep.both())
                 .run(environment.materializer());
         return running.second().thenCombine(running.first(), Stored::new);
     }
 
-    private CompletionStage<Stored> orAbandon(CompletionStage<Stored> storing) {
-        return storing.thenApply(this::checked).whenComplete((stored, failure) -> {
+    private CompletionStage<Stored> verifyOrAbandon(CompletionStage<Stored> storing) {
+        return storing.thenApply(this::verify).whenComplete((stored, failure) -> {
             if (failure != null) {
                 abandon();
             }
@@ -144,11 +143,11 @@ final class Upload {
         checks.update(body);
         Optional<byte[]> md5 =
                 wantsMd5() ? Optional.of(Digests.newMd5().digest(body.toArrayUnsafe())) : Optional.empty();
-        return orAbandon(keepWhole(body, new Digests.Summary(body.size(), md5)));
+        return verifyOrAbandon(storeSmall(body, new Digests.Summary(body.size(), md5)));
     }
 
     /** Stores a small body as a single chunk, or keeps it for the commit command if it fits inline. */
-    private CompletionStage<Stored> keepWhole(ByteString body, Digests.Summary summary) {
+    private CompletionStage<Stored> storeSmall(ByteString body, Digests.Summary summary) {
         if (body.size() <= settings.inlineLimit().bytes()) {
             inline = encryption.apply(body);
             return CompletableFuture.completedFuture(new Stored(List.of(), summary));
@@ -157,25 +156,24 @@ final class Upload {
         return storeChunk(
                         0,
                         bytes.size(),
-                        order -> BufferedFanOut.store(environment, metrics, order, trace, outstanding, bytes))
+                        plan -> BufferedFanOut.store(environment, metrics, plan, attempts, outstanding, bytes))
                 .thenApply(chunk -> new Stored(List.of(chunk), summary));
     }
 
     private boolean wantsMd5() {
-        return settings.etag() == ObjectSettings.Etag.MD5
-                || request.contentMd5().isPresent();
+        return settings.etag() == ObjectSettings.Etag.MD5 || spec.contentMd5().isPresent();
     }
 
     /** A stored body. The list of chunks is empty for an inline object. */
     record Stored(List<ChunkRecord> chunks, Digests.Summary body) {}
 
     /** Makes one chunk durable, or keeps it for the commit command if it is the whole body and fits inline. */
-    private CompletionStage<Optional<ChunkRecord>> keep(Chunk chunk) {
+    private CompletionStage<Optional<ChunkRecord>> storeOrInline(Chunk chunk) {
         if (chunk.ordinal() == 0 && chunk.endsBody() && isInline(chunk.whole())) {
             inline = encryption.apply(chunk.whole().orElseThrow());
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return storeChunk(chunk.ordinal(), lengthOf(chunk), order -> fanOut(chunk, order))
+        return storeChunk(chunk.ordinal(), lengthOf(chunk), plan -> fanOut(chunk, plan))
                 .thenApply(Optional::of);
     }
 
@@ -183,9 +181,9 @@ final class Upload {
             int ordinal, long length, Function<ChunkWritePlan, CompletionStage<StoredCopies>> store) {
         ChunkId id = new ChunkId(leasedBlob(), ordinal);
         long startNanos = environment.nanos().getAsLong();
-        CompletionStage<StoredCopies> stored = nodesFor(id)
-                .thenCompose(nodes -> store.apply(new ChunkWritePlan(id, nodes, avoided.now(), quorum, length)));
-        trace.expect(stored);
+        CompletionStage<StoredCopies> stored = place(id)
+                .thenCompose(nodes -> store.apply(new ChunkWritePlan(id, nodes, avoided.current(), quorum, length)));
+        attempts.addChunk(stored);
         return stored.thenApply(copies -> {
             avoided.add(copies.failed());
             metrics.chunkWritten(environment.nanos().getAsLong() - startNanos);
@@ -193,9 +191,9 @@ final class Upload {
         });
     }
 
-    private CompletionStage<StoredCopies> fanOut(Chunk chunk, ChunkWritePlan order) {
-        ChunkFanOut fan = new ChunkFanOut(environment, metrics, order, trace, outstanding);
-        return encryption.apply(chunk, cluster.chunkBytes()).runWith(fan, environment.materializer());
+    private CompletionStage<StoredCopies> fanOut(Chunk chunk, ChunkWritePlan plan) {
+        ChunkFanOut fanOut = new ChunkFanOut(environment, metrics, plan, attempts, outstanding);
+        return encryption.apply(chunk, cluster.chunkBytes()).runWith(fanOut, environment.materializer());
     }
 
     private boolean isInline(Optional<ByteString> whole) {
@@ -218,13 +216,13 @@ final class Upload {
         }
         int chunkBytes = plainChunkBytes();
         long before = (long) chunk.ordinal() * chunkBytes;
-        return request.length()
+        return spec.length()
                 .map(length -> encryption.storedLength(Math.min(chunkBytes, length - before)))
                 .orElse(-1L);
     }
 
-    private CompletionStage<List<NodeId>> nodesFor(ChunkId id) {
-        ExcludedNodes failed = new ExcludedNodes(Set.of(), avoided.now());
+    private CompletionStage<List<NodeId>> place(ChunkId id) {
+        ExcludedNodes failed = new ExcludedNodes(Set.of(), avoided.current());
         return environment.placement().place(id, cluster.wantedCopies(), failed).thenCompose(nodes -> {
             if (nodes.size() >= quorum) {
                 return CompletableFuture.completedFuture(nodes);
@@ -239,13 +237,13 @@ final class Upload {
         });
     }
 
-    private Stored checked(Stored stored) {
+    private Stored verify(Stored stored) {
         long length = stored.chunks().stream().mapToLong(ChunkRecord::length).sum() + inline.size();
         if (length != encryption.storedLength(stored.body().length())) {
             throw new IllegalStateException(
                     "Stored " + length + " bytes for a body of " + stored.body().length() + " bytes");
         }
-        Optional<byte[]> expected = request.contentMd5();
+        Optional<byte[]> expected = spec.contentMd5();
         if (expected.isPresent()
                 && !MessageDigest.isEqual(expected.get(), stored.body().md5().orElseThrow())) {
             throw new FlareException(
@@ -264,24 +262,24 @@ final class Upload {
     }
 
     /** The description of the stored body that goes into the commit command. */
-    record Bytes(long size, String etag, Optional<Checksum> checksum, NewContent content) {}
+    record Description(long size, String etag, Optional<Checksum> checksum, NewContent content) {}
 
     /**
      * Submits the commit command. Fails with UNAVAILABLE after the commit timeout. In that case the blob is settled or
      * abandoned later, when the command's result arrives.
      */
-    <T> CompletionStage<T> commit(Stored written, Function<Bytes, Command<T>> command) {
+    <T> CompletionStage<T> commit(Stored written, Function<Description, Command<T>> command) {
         if (blob != null) {
             CrashPoint.BLOB_DURABLE.reached();
         }
         long startNanos = environment.nanos().getAsLong();
         CommitLimit limit = CommitLimit.begin(environment.metadata(), settings.commitTimeout());
         CompletionStage<T> submitted = CompletableFuture.completedFuture(written)
-                .thenApply(this::stillDurable)
-                .thenCompose(kept -> submit(command.apply(bytes(kept)), limit))
+                .thenApply(this::withoutRemovedNodes)
+                .thenCompose(kept -> submit(command.apply(describe(kept)), limit))
                 .whenComplete((info, failure) -> {
                     metrics.committed(environment.nanos().getAsLong() - startNanos);
-                    conclude(written, failure);
+                    finishBlob(written, failure);
                 });
         return limit.withTimeout(submitted);
     }
@@ -291,11 +289,12 @@ final class Upload {
      * them. Fails if a chunk has fewer copies than the quorum, not counting LOST nodes, because healing covers only
      * committed chunks.
      */
-    private Stored stillDurable(Stored written) {
-        return new Stored(written.chunks().stream().map(this::stillDurable).toList(), written.body());
+    private Stored withoutRemovedNodes(Stored written) {
+        return new Stored(
+                written.chunks().stream().map(this::withoutRemovedNodes).toList(), written.body());
     }
 
-    private ChunkRecord stillDurable(ChunkRecord chunk) {
+    private ChunkRecord withoutRemovedNodes(ChunkRecord chunk) {
         DataNodes nodes = environment.dataNodes();
         long left = chunk.nodes().stream()
                 .filter(node -> nodes.find(node).isPresent())
@@ -314,22 +313,22 @@ final class Upload {
     }
 
     private <T> CompletionStage<T> submit(Command<T> command, CommitLimit limit) {
-        CompletionStage<T> answer = limit.submit(command);
-        outcomeOpen = true;
-        return answer.whenComplete((info, failure) -> outcomeOpen = !isRefusal(failure));
+        CompletionStage<T> result = limit.submit(command);
+        outcomeUnknown = true;
+        return result.whenComplete((info, failure) -> outcomeUnknown = !isRejection(failure));
     }
 
     /** Returns true if the command was definitely rejected. UNAVAILABLE means only that the session has ended. */
-    private static boolean isRefusal(@Nullable Throwable failure) {
+    private static boolean isRejection(@Nullable Throwable failure) {
         return failure != null
-                && FlareException.unwrap(failure) instanceof FlareException refused
-                && refused.fault() != Fault.UNAVAILABLE;
+                && FlareException.unwrap(failure) instanceof FlareException error
+                && error.fault() != Fault.UNAVAILABLE;
     }
 
-    private Bytes bytes(Stored stored) {
+    private Description describe(Stored stored) {
         BlobId leased = blob;
         byte[] content = inline.toArray();
-        return new Bytes(
+        return new Description(
                 stored.body().length(),
                 etag(stored, content),
                 checks.kept(),
@@ -341,15 +340,15 @@ final class Upload {
     }
 
     /** Settles or abandons the blob after the command has completed or could not be submitted. */
-    private void conclude(Stored stored, @Nullable Throwable failure) {
+    private void finishBlob(Stored stored, @Nullable Throwable failure) {
         BlobId leased = blob;
         if (leased == null) {
             return;
         }
         if (failure == null) {
             settle(leased);
-            trace.leaveOver(environment.metadata().session(), leased, stored.chunks(), settings.commitTimeout());
-        } else if (!outcomeOpen) {
+            attempts.reportUnused(environment.metadata().session(), leased, stored.chunks(), settings.commitTimeout());
+        } else if (!outcomeUnknown) {
             abandon();
         } else if (Failures.is(Fault.UNAVAILABLE, failure)) {
             // The session has ended, so the blob can no longer be committed. It may have been committed already, so it
@@ -360,13 +359,14 @@ final class Upload {
     }
 
     private void settle(BlobId leased) {
-        AttemptedCopies.report(() -> environment.metadata().session().settle(leased));
+        AttemptedCopies.ignoreEndedSession(
+                () -> environment.metadata().session().settle(leased));
     }
 
     private String etag(Stored stored, byte[] content) {
         if (settings.etag() == ObjectSettings.Etag.MD5) {
             byte[] md5 = stored.body().md5().orElseThrow();
-            return request.secret() ? Etags.ofSecret(request.key().orElseThrow(), md5) : Etags.ofMd5(md5);
+            return spec.secret() ? Etags.ofSecret(spec.key().orElseThrow(), md5) : Etags.ofMd5(md5);
         }
         BlobId leased = blob;
         return leased == null ? Etags.ofContent(content) : Etags.ofBlob(leased);
@@ -376,7 +376,7 @@ final class Upload {
     void abandon() {
         BlobId leased = blob;
         if (leased != null) {
-            trace.abandon(environment.metadata().session(), leased, settings.commitTimeout());
+            attempts.abandon(environment.metadata().session(), leased, settings.commitTimeout());
         }
     }
 }

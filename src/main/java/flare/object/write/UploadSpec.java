@@ -23,7 +23,7 @@ record UploadSpec(
         this(length, contentMd5, checks, Optional.empty(), false);
     }
 
-    UploadSpec encrypted(SecretKey256 with, WrappedKey.Mode mode) {
-        return new UploadSpec(length, contentMd5, checks, Optional.of(with), mode == WrappedKey.Mode.SSE_C);
+    UploadSpec encrypted(SecretKey256 dataKey, WrappedKey.Mode mode) {
+        return new UploadSpec(length, contentMd5, checks, Optional.of(dataKey), mode == WrappedKey.Mode.SSE_C);
     }
 }

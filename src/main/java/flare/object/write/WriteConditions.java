@@ -19,29 +19,29 @@ final class WriteConditions {
     private WriteConditions() {}
 
     /** Evaluates the conditions with strong comparison (RFC 9110, sections 13.1.1 and 13.1.2). */
-    static boolean hold(WriteCondition condition, Optional<ObjectInfo> current) {
-        return matches(condition, current) && !names(condition.ifNoneMatch(), current);
+    static boolean areMet(WriteCondition condition, Optional<ObjectInfo> current) {
+        return matches(condition, current) && !containsEtag(condition.ifNoneMatch(), current);
     }
 
     private static boolean matches(WriteCondition condition, Optional<ObjectInfo> current) {
-        return condition.ifMatch().isEmpty() || names(condition.ifMatch(), current);
+        return condition.ifMatch().isEmpty() || containsEtag(condition.ifMatch(), current);
     }
 
     /** Returns the same fault that the state machine would return. */
-    static FlareException refusal(WriteCondition condition, Optional<ObjectInfo> current, ObjectKey key) {
+    static FlareException failure(WriteCondition condition, Optional<ObjectInfo> current, ObjectKey key) {
         boolean missing = current.isEmpty() && !condition.ifMatch().isEmpty();
-        FlareException refusal = new FlareException(
+        FlareException error = new FlareException(
                 missing ? Fault.NO_SUCH_KEY : Fault.PRECONDITION_FAILED,
                 "The precondition failed for key " + key
                         + (current.isEmpty()
                                 ? ", which does not exist"
                                 : " with ETag " + current.get().etag()));
         return missing
-                ? refusal.with("Key", key.text())
-                : refusal.with("Condition", matches(condition, current) ? "If-None-Match" : "If-Match");
+                ? error.with("Key", key.text())
+                : error.with("Condition", matches(condition, current) ? "If-None-Match" : "If-Match");
     }
 
-    private static boolean names(List<String> etags, Optional<ObjectInfo> current) {
+    private static boolean containsEtag(List<String> etags, Optional<ObjectInfo> current) {
         return current.isPresent()
                 && (etags.contains(ANY) || etags.contains(current.get().etag()));
     }

@@ -41,9 +41,9 @@ import org.apache.pekko.util.ByteString;
 public final class WritePath {
 
     private static final int MD5_BYTES = 16;
-    private static final double CROWDED_SHARE = 0.75;
+    private static final double PRESSURE_THRESHOLD = 0.75;
     /** Minimum size for which the quota is checked before the body is read. The commit always checks it. */
-    private static final long WORTH_ASKING = 1 << 20;
+    private static final long QUOTA_CHECK_BYTES = 1 << 20;
 
     private final ObjectEnvironment environment;
     private final ObjectMetrics metrics;
@@ -102,10 +102,10 @@ public final class WritePath {
 
     private CompletionStage<ObjectInfo> putInto(
             Query.WriteTarget target, PutRequest request, UploadSpec spec, Body body) {
-        return admitted(target.id(), request)
+        return precheck(target.id(), request)
                 .thenCompose(bucket -> target.encrypts() || request.encryption().isPresent()
                         ? putEncrypted(bucket, request, body)
-                        : upload(spec, body, bytes -> command(bucket, request, bytes)));
+                        : upload(spec, body, stored -> command(bucket, request, stored)));
     }
 
     /** Stores the object with a newly generated data key. */
@@ -117,20 +117,20 @@ public final class WritePath {
                             request.contentMd5(),
                             request.checks().orKeeping(ChecksumAlgorithm.CRC32C))
                     .encrypted(key.key(), key.wrapped().mode());
-            return upload(spec, body, bytes -> command(bucket, request.with(key.wrapped()), bytes));
+            return upload(spec, body, stored -> command(bucket, request.with(key.wrapped()), stored));
         });
     }
 
-    private static Command<ObjectInfo> command(BucketId bucket, PutRequest request, Upload.Bytes bytes) {
-        Checksum checksum = bytes.checksum().orElseGet(() -> BodyCrc.of(bytes.content()));
+    private static Command<ObjectInfo> command(BucketId bucket, PutRequest request, Upload.Description stored) {
+        Checksum checksum = stored.checksum().orElseGet(() -> BodyCrc.of(stored.content()));
         return new Command.PutObject(
                 bucket,
                 request.key(),
-                bytes.size(),
-                bytes.etag(),
+                stored.size(),
+                stored.etag(),
                 request.attributes(),
                 request.extras().withChecksum(Optional.of(checksum)),
-                bytes.content(),
+                stored.content(),
                 request.condition());
     }
 
@@ -157,13 +157,13 @@ public final class WritePath {
                         .thenCompose(partSpec -> upload(
                                 partSpec,
                                 body,
-                                bytes -> new Command.PutPart(
+                                stored -> new Command.PutPart(
                                         request.upload(),
                                         request.number(),
-                                        bytes.size(),
-                                        bytes.etag(),
-                                        bytes.checksum(),
-                                        bytes.content()))));
+                                        stored.size(),
+                                        stored.etag(),
+                                        stored.checksum(),
+                                        stored.content()))));
     }
 
     /** Adds the data key that the multipart upload was created with, if it is encrypted. */
@@ -174,8 +174,8 @@ public final class WritePath {
         }
         CustomerKey.requireForPart(key, customerKey);
         WrappedKey wrapped = key.orElseThrow();
-        return keys.opening(List.of(wrapped), customerKey).thenApply(opening -> {
-            SecretKey256 dataKey = opening.open(wrapped);
+        return keys.opening(List.of(wrapped), customerKey).thenApply(unwrapper -> {
+            SecretKey256 dataKey = unwrapper.open(wrapped);
             keys.requireDurable(wrapped);
             return spec.encrypted(dataKey, wrapped.mode());
         });
@@ -211,17 +211,17 @@ public final class WritePath {
                         .shownToClients();
             }
             return admission.admitUpload(spec.length());
-        } catch (FlareException refusal) {
+        } catch (FlareException e) {
             metrics.uploads.decrementAndGet();
-            throw refusal;
+            throw e;
         }
     }
 
     /** Returns true if uploads are close to being rejected because of their number or their memory use. */
-    public boolean isCrowded() {
+    public boolean isUnderPressure() {
         return admission.isHeapUnderPressure()
                 || metrics.uploads.get()
-                        > CROWDED_SHARE * environment.settings().maxUploads();
+                        > PRESSURE_THRESHOLD * environment.settings().maxUploads();
     }
 
     private void validate(UploadSpec request) {
@@ -243,18 +243,18 @@ public final class WritePath {
     }
 
     /** Checks preconditions and quota early, to avoid receiving a body that the commit would reject. */
-    private CompletionStage<BucketId> admitted(BucketId bucket, PutRequest request) {
-        CompletionStage<BucketId> admitted = admitted(bucket, request.key(), request.condition());
-        return request.length().filter(length -> length >= WORTH_ASKING).isEmpty()
-                ? admitted
-                : admitted.thenCompose(id -> environment
+    private CompletionStage<BucketId> precheck(BucketId bucket, PutRequest request) {
+        CompletionStage<BucketId> checked = precheck(bucket, request.key(), request.condition());
+        return request.length().filter(length -> length >= QUOTA_CHECK_BYTES).isEmpty()
+                ? checked
+                : checked.thenCompose(id -> environment
                                 .metadata()
                                 .read(new Query.CheckQuota(
                                         id, request.key(), request.length().get())))
                         .thenApply(enough -> bucket);
     }
 
-    public CompletionStage<BucketId> admitted(BucketId bucket, ObjectKey key, WriteCondition condition) {
+    public CompletionStage<BucketId> precheck(BucketId bucket, ObjectKey key, WriteCondition condition) {
         if (condition.isNone()) {
             return CompletableFuture.completedFuture(bucket);
         }
@@ -262,14 +262,15 @@ public final class WritePath {
             if (failure != null && !Failures.is(Fault.NO_SUCH_KEY, failure)) {
                 throw Failures.named(failure);
             }
-            if (!WriteConditions.hold(condition, Optional.ofNullable(info))) {
-                throw WriteConditions.refusal(condition, Optional.ofNullable(info), key);
+            if (!WriteConditions.areMet(condition, Optional.ofNullable(info))) {
+                throw WriteConditions.failure(condition, Optional.ofNullable(info), key);
             }
             return bucket;
         });
     }
 
-    private <T> CompletionStage<T> upload(UploadSpec spec, Body body, Function<Upload.Bytes, Command<T>> command) {
+    private <T> CompletionStage<T> upload(
+            UploadSpec spec, Body body, Function<Upload.Description, Command<T>> command) {
         Upload upload = new Upload(environment, metrics, new OutstandingBytes(copyBuffers), spec);
         return upload.store(body)
                 .thenCompose(stored -> upload.commit(stored, command).whenComplete((info, failure) -> {

@@ -83,7 +83,7 @@ final class ExcessCopies {
         while (staying.size() > item.wanted()) {
             NodeId next = last(staying, node -> !good.contains(node))
                     .or(() -> last(staying, leaving::contains))
-                    .orElseGet(() -> plan.spare(item.chunk(), staying, item.wanted()));
+                    .orElseGet(() -> plan.chooseSurplusCopy(item.chunk(), staying, item.wanted()));
             staying.remove(next);
             spare.add(next);
         }

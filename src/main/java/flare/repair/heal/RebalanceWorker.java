@@ -210,7 +210,7 @@ public final class RebalanceWorker implements Worker {
         boolean moved = movedInWalk > 0;
         // Back off if a move failed, because each immediate retry could cost a full copy.
         String obstacle = blocked.isEmpty() && !moved
-                ? plan.obstacle(ReturnWatch.awaited(metadata)).orElse("")
+                ? plan.blockedReason(ReturnWatch.awaited(metadata)).orElse("")
                 : blocked;
         beginWalk();
         if (!obstacle.isEmpty()) {

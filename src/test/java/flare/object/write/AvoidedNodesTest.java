@@ -19,9 +19,9 @@ class AvoidedNodesTest {
         avoided.add(List.of(new NodeId(1)));
         now.set(Duration.ofSeconds(49).toNanos());
         avoided.add(List.of(new NodeId(2)));
-        assertThat(avoided.now()).containsExactlyInAnyOrder(new NodeId(1), new NodeId(2));
+        assertThat(avoided.current()).containsExactlyInAnyOrder(new NodeId(1), new NodeId(2));
         now.set(Duration.ofSeconds(51).toNanos());
-        assertThat(avoided.now()).containsExactly(new NodeId(2));
+        assertThat(avoided.current()).containsExactly(new NodeId(2));
     }
 
     @Test

@@ -14,21 +14,21 @@ class StragglerPolicyTest {
     private static StragglerPolicy race(int copies, int quorum) {
         StragglerPolicy race = new StragglerPolicy(quorum, LIMIT_BYTES, TIME);
         for (int i = 0; i < copies; i++) {
-            race.join(0);
+            race.addCopy(0);
         }
         return race;
     }
 
     private static List<Integer> tooLate(StragglerPolicy race, long nowNanos) {
-        return race.tooLate(nowNanos, copy -> false);
+        return race.findStragglers(nowNanos, copy -> false);
     }
 
     @Test
     void dropsCopyThatStaysBehindQuorumForLagTime() {
         StragglerPolicy race = race(3, 2);
-        race.took(0, 500);
-        race.took(1, 201);
-        race.took(2, 100);
+        race.addProgress(0, 500);
+        race.addProgress(1, 201);
+        race.addProgress(2, 100);
         assertThat(tooLate(race, 0)).isEmpty();
         assertThat(tooLate(race, TIME - 1)).isEmpty();
         assertThat(tooLate(race, TIME)).containsExactly(2);
@@ -37,7 +37,7 @@ class StragglerPolicyTest {
     @Test
     void singleFastCopyDoesNotMakeOthersLate() {
         StragglerPolicy race = race(3, 2);
-        race.took(0, 1_000_000);
+        race.addProgress(0, 1_000_000);
         tooLate(race, 0);
         assertThat(tooLate(race, 10 * TIME)).isEmpty();
     }
@@ -45,14 +45,14 @@ class StragglerPolicyTest {
     @Test
     void catchingUpResetsTheTimer() {
         StragglerPolicy race = race(3, 2);
-        race.took(0, 500);
-        race.took(1, 500);
+        race.addProgress(0, 500);
+        race.addProgress(1, 500);
         tooLate(race, 0);
-        race.took(2, 400);
+        race.addProgress(2, 400);
         assertThat(tooLate(race, TIME)).isEmpty();
-        race.took(0, 500);
-        race.took(1, 500);
-        race.took(2, 1);
+        race.addProgress(0, 500);
+        race.addProgress(1, 500);
+        race.addProgress(2, 1);
         assertThat(tooLate(race, TIME + 1)).isEmpty();
         assertThat(tooLate(race, 2 * TIME)).isEmpty();
         assertThat(tooLate(race, 2 * TIME + 1)).containsExactly(2);
@@ -62,18 +62,18 @@ class StragglerPolicyTest {
     void copyIsSlowIfItTakesTwiceAsLongAfterLastByte() {
         long ms = 1_000_000;
         StragglerPolicy race = race(2, 2);
-        race.good(0, 1_150 * ms);
-        assertThat(race.paces(1_000 * ms)).isEqualTo(Map.of(0, false));
-        race.good(1, 1_310 * ms);
-        race.good(race.join(1_300 * ms), 1_440 * ms);
-        assertThat(race.paces(1_000 * ms)).isEqualTo(Map.of(0, false, 1, true, 2, false));
+        race.markDurable(0, 1_150 * ms);
+        assertThat(race.slowCopies(1_000 * ms)).isEqualTo(Map.of(0, false));
+        race.markDurable(1, 1_310 * ms);
+        race.markDurable(race.addCopy(1_300 * ms), 1_440 * ms);
+        assertThat(race.slowCopies(1_000 * ms)).isEqualTo(Map.of(0, false, 1, true, 2, false));
     }
 
     @Test
     void remainingCopiesGetLagTimeAfterQuorum() {
         StragglerPolicy race = race(3, 2);
-        race.good(0, 0);
-        race.good(1, 500);
+        race.markDurable(0, 0);
+        race.markDurable(1, 500);
         assertThat(tooLate(race, 500 + TIME - 1)).isEmpty();
         assertThat(tooLate(race, 500 + TIME)).containsExactly(2);
     }
@@ -81,11 +81,11 @@ class StragglerPolicyTest {
     @Test
     void replacementCopyGetsFullLagTime() {
         StragglerPolicy race = race(3, 2);
-        race.good(0, 0);
-        race.good(1, 0);
+        race.markDurable(0, 0);
+        race.markDurable(1, 0);
         assertThat(tooLate(race, TIME)).containsExactly(2);
-        race.out(2);
-        race.join(TIME);
+        race.markDropped(2);
+        race.addCopy(TIME);
         assertThat(tooLate(race, 2 * TIME - 1)).isEmpty();
         assertThat(tooLate(race, 2 * TIME)).containsExactly(3);
     }
@@ -93,8 +93,8 @@ class StragglerPolicyTest {
     @Test
     void dropsNoCopyIfQuorumNeedsAll() {
         StragglerPolicy race = race(2, 2);
-        race.took(0, 1_000_000);
-        race.good(0, 0);
+        race.addProgress(0, 1_000_000);
+        race.markDurable(0, 0);
         tooLate(race, 0);
         assertThat(tooLate(race, 100 * TIME)).isEmpty();
     }
@@ -102,22 +102,22 @@ class StragglerPolicyTest {
     @Test
     void droppedCopiesDoNotCountForQuorumProgress() {
         StragglerPolicy race = race(3, 2);
-        race.took(0, 1_000);
-        race.took(1, 1_000);
-        race.out(0);
+        race.addProgress(0, 1_000);
+        race.addProgress(1, 1_000);
+        race.markDropped(0);
         tooLate(race, 0);
         assertThat(tooLate(race, TIME)).isEmpty();
         assertThat(race.runningCopies()).isEqualTo(2);
-        assertThat(race.goodCopies()).isZero();
+        assertThat(race.durableCopies()).isZero();
     }
 
     /** This applies even to a small lag, because memory limits may keep the lag from growing. */
     @Test
     void dropsStalledCopyWhileQuorumProgresses() {
         StragglerPolicy race = race(3, 2);
-        race.took(0, 2);
-        race.took(1, 2);
-        race.took(2, 1);
+        race.addProgress(0, 2);
+        race.addProgress(1, 2);
+        race.addProgress(2, 1);
         assertThat(tooLate(race, 0)).isEmpty();
         assertThat(tooLate(race, TIME - 1)).isEmpty();
         assertThat(tooLate(race, TIME)).containsExactly(2);
@@ -127,16 +127,16 @@ class StragglerPolicyTest {
     void dropsStalledCopyOnUnresponsiveNodeRegardlessOfQuorum() {
         for (int copies = 1; copies <= 3; copies++) {
             StragglerPolicy race = race(copies, copies);
-            race.took(0, 50);
-            assertThat(race.tooLate(0, copy -> true)).isEmpty();
-            assertThat(race.tooLate(TIME - 1, copy -> true)).isEmpty();
-            race.took(0, 1);
+            race.addProgress(0, 50);
+            assertThat(race.findStragglers(0, copy -> true)).isEmpty();
+            assertThat(race.findStragglers(TIME - 1, copy -> true)).isEmpty();
+            race.addProgress(0, 1);
             if (copies > 1) {
-                assertThat(race.tooLate(TIME, copy -> copy == 1)).containsExactly(1);
+                assertThat(race.findStragglers(TIME, copy -> copy == 1)).containsExactly(1);
             }
-            assertThat(race.tooLate(TIME, copy -> copy == 0)).isEmpty();
-            assertThat(race.tooLate(2 * TIME - 1, copy -> copy == 0)).isEmpty();
-            assertThat(race.tooLate(2 * TIME, copy -> copy == 0)).containsExactly(0);
+            assertThat(race.findStragglers(TIME, copy -> copy == 0)).isEmpty();
+            assertThat(race.findStragglers(2 * TIME - 1, copy -> copy == 0)).isEmpty();
+            assertThat(race.findStragglers(2 * TIME, copy -> copy == 0)).containsExactly(0);
             assertThat(tooLate(race, 2 * TIME)).isEmpty();
         }
     }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Collects the reasons why copies of one chunk failed, for metrics and for the error message. */
-final class CopyLosses {
+final class CopyFailures {
 
     private final ObjectMetrics metrics;
     private final Set<NodeId> nodes = new HashSet<>();
@@ -20,17 +20,17 @@ final class CopyLosses {
     private int fullNodes;
     private int busyNodes;
 
-    CopyLosses(ObjectMetrics metrics) {
+    CopyFailures(ObjectMetrics metrics) {
         this.metrics = metrics;
     }
 
     void add(NodeId node, Throwable failure) {
         nodes.add(node);
         reasons.add("node " + node + ": " + failure.getMessage());
-        if (failure instanceof DataNodeException refusal) {
-            fullNodes += refusal.kind() == Kind.FULL ? 1 : 0;
-            busyNodes += refusal.kind() == Kind.BUSY ? 1 : 0;
-            metrics.copyFailed(refusal.kind().name());
+        if (failure instanceof DataNodeException nodeFailure) {
+            fullNodes += nodeFailure.kind() == Kind.FULL ? 1 : 0;
+            busyNodes += nodeFailure.kind() == Kind.BUSY ? 1 : 0;
+            metrics.copyFailed(nodeFailure.kind().name());
         } else {
             metrics.copyFailed("OTHER");
         }
@@ -41,17 +41,17 @@ final class CopyLosses {
     }
 
     /** Returns the error for a missed quorum. Its fault says whether full, busy or unreachable nodes caused it. */
-    FlareException tooMany(ChunkWritePlan order, int copiesLeft) {
+    FlareException quorumFailure(ChunkWritePlan plan, int copiesLeft) {
         return new FlareException(
-                fault(order.quorum() - copiesLeft),
-                "Cannot write the " + order.quorum() + " required copies of chunk " + order.chunk() + ": "
+                fault(plan.quorum() - copiesLeft),
+                "Cannot write the " + plan.quorum() + " required copies of chunk " + plan.chunk() + ": "
                         + String.join("; ", reasons));
     }
 
-    private Fault fault(int lacking) {
-        if (fullNodes >= lacking) {
+    private Fault fault(int missingCopies) {
+        if (fullNodes >= missingCopies) {
             return Fault.INSUFFICIENT_STORAGE;
         }
-        return fullNodes + busyNodes >= lacking ? Fault.SLOW_DOWN : Fault.UNAVAILABLE;
+        return fullNodes + busyNodes >= missingCopies ? Fault.SLOW_DOWN : Fault.UNAVAILABLE;
     }
 }
