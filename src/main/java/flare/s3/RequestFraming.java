@@ -41,9 +41,7 @@ final class RequestFraming {
         }
     }
 
-    /**
-     * Throws MISSING_CONTENT_LENGTH for an upload without a length. Other requests then have no body (RFC 9112 6.3).
-     */
+    /** Throws MISSING_CONTENT_LENGTH for an upload without a length. Other requests may omit it (RFC 9112 6.3). */
     static void requireLength(Operation operation, Headers headers) {
         if (UPLOAD_ROUTES.contains(operation.route()) && headers.has(GuardHeaders.NO_LENGTH)) {
             throw new FlareException(

@@ -74,9 +74,7 @@ import org.slf4j.MDC;
  */
 public final class S3Endpoint implements Function<HttpRequest, CompletionStage<HttpResponse>> {
 
-    /**
-     * Headers removed from console requests. They concern the console's page and login, and its host is not a bucket.
-     */
+    /** Headers removed from console requests, because they describe the console and not the S3 request. */
     private static final Set<String> CONSOLE_HEADERS =
             Set.of("host", GuardHeaders.HOST, "origin", "cookie", "authorization");
 

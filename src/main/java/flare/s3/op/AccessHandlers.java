@@ -217,9 +217,7 @@ public final class AccessHandlers {
         });
     }
 
-    /**
-     * If ACLs are disabled, only an ACL that changes nothing is allowed. It is stored in case they are enabled later.
-     */
+    /** If ACLs are disabled, only an owner-only ACL is allowed. It is stored in case ACLs are enabled later. */
     private static void requireAllowed(BucketAccess access, Acl acl) {
         if (!access.hasAcls()) {
             NewObjectAcl.requireOwnerOnly(access, acl);

@@ -23,10 +23,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/**
- * Handles <a
- * href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_GetObjectAttributes.html">GetObjectAttributes</a>.
- */
+/** Handles GetObjectAttributes. */
 public final class AttributesHandler {
 
     private final ObjectService objects;

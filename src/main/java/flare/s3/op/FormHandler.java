@@ -121,9 +121,7 @@ public final class FormHandler {
         return request.head().ofForm(FormHead.of(request.head().headers(), checked, fields, tags), signed.algorithm());
     }
 
-    /**
-     * Returns the object key. As in S3, a form with a policy needs a key field, because the policy constrains the key.
-     */
+    /** Returns the object key. As in S3, a form with a policy must have a key field. */
     private static String key(FormUpload form, Headers fields) {
         if (fields.has("policy") && !fields.has("key")) {
             throw FlareException.ofArgument(

@@ -40,9 +40,7 @@ public final class NewBucketConfig {
         this.encrypts = settings.encryption().newBuckets();
     }
 
-    /**
-     * Returns the bucket's documents. Throws or fails with {@link FlareException} for invalid or conflicting headers.
-     */
+    /** Returns the bucket's documents. Fails with {@link FlareException} for invalid or conflicting headers. */
     CompletionStage<Map<DocumentKind, Document>> of(AuthorizedRequest request, Map<String, String> tags) {
         Headers headers = request.head().headers();
         Optional<Ownership> requested = headers.first(OWNERSHIP)

@@ -141,10 +141,7 @@ public final class HeaderList {
             // Bucket keys concern only KMS keys, which are rejected.
             "x-amz-server-side-encryption-bucket-key-enabled", Set.of("false", "true"));
 
-    /**
-     * Headers that are ignored if blank, because clients fill them from unset options. Conditions and checksums are
-     * not.
-     */
+    /** Headers that are ignored if blank, because clients fill them from unset options. */
     private static final Set<String> IGNORED_IF_BLANK = Set.of(
             "x-amz-acl",
             "x-amz-grant-full-control",

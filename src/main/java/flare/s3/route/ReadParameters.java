@@ -54,9 +54,7 @@ final class ReadParameters {
                         .noneMatch(other -> belongsTo(parameter, other, route));
     }
 
-    /**
-     * Returns true if the parameter belongs to the other route. A listing that ignored such a marker would never end.
-     */
+    /** Returns true if the other route uses the parameter. Ignoring another listing's marker would loop forever. */
     private static boolean belongsTo(String parameter, S3Route other, S3Route route) {
         boolean sameLevel = other.getClass() == route.getClass();
         return other.rule().selector().filter(parameter::equals).isPresent()

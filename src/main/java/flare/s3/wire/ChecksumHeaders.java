@@ -195,9 +195,7 @@ public final class ChecksumHeaders {
             return expected;
         }
 
-        /**
-         * Requires a checksum with the algorithm that the SDK header names. S3 returns BadDigest for a different one.
-         */
+        /** Requires a checksum with the algorithm in the SDK header. As in S3, a different one causes BadDigest. */
         private void requireSdkAlgorithm(Headers headers) {
             Optional<ChecksumAlgorithm> named = ChecksumHeaders.parseAlgorithm(headers, SDK_ALGORITHM);
             if (named.isEmpty() || algorithm().equals(named)) {

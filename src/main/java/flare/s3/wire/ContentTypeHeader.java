@@ -3,9 +3,7 @@ package flare.s3.wire;
 import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.headers.ModeledCustomHeader;
 
-/**
- * Sends a stored Content-Type verbatim, which Pekko's own header would normalize. Use with NO_CONTENT_TYPE entities.
- */
+/** Sends a stored Content-Type without the normalization that Pekko applies. Use with NO_CONTENT_TYPE entities. */
 final class ContentTypeHeader extends ModeledCustomHeader {
 
     /** The content type that S3 returns for objects stored without one. */

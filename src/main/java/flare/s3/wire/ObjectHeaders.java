@@ -137,9 +137,7 @@ public final class ObjectHeaders {
         return headers;
     }
 
-    /**
-     * Older versions stored entries that are invalid in a header. Those are only counted, to prevent header injection.
-     */
+    /** Counts but omits invalid entries that older versions stored, because they could inject headers. */
     private static List<HttpHeader> metadata(Map<String, String> entries) {
         List<HttpHeader> headers = new ArrayList<>();
         entries.forEach((name, value) -> {

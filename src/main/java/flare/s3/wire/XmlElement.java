@@ -53,9 +53,7 @@ public final class XmlElement {
         return factory;
     }
 
-    /**
-     * Throws MALFORMED_XML unless the document is well-formed UTF-8, has this root and no DTD, and is within limits.
-     */
+    /** Parses a UTF-8 document with the given root element. Throws MALFORMED_XML if it is invalid or too complex. */
     public static XmlElement parse(byte[] document, String root) {
         return parse(document, root, MAX_ELEMENTS);
     }
