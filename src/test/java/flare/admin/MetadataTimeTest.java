@@ -48,14 +48,14 @@ class MetadataTimeTest {
     }
 
     @Test
-    void aServerWhoseClockIsBehindCannotSetTheTimeBeforeTheOthers() {
+    void serverWithSlowClockCannotSetTimeBeforeOtherVoters() {
         assertThatThrownBy(() -> reset(metadata, RIGHT.minus(Duration.ofDays(1))))
                 .hasMessageContaining("the other voters' clocks keep it at " + RIGHT);
         assertThat(metadata.state.query(new Query.GetTime())).isEqualTo(RIGHT);
     }
 
     @Test
-    void votersWhoseClocksAreBehindCannotSetTheTimeBeforeTheServers() {
+    void votersWithSlowClocksCannotSetTimeBeforeServerClock() {
         metadata.now = RIGHT.minus(Duration.ofDays(1));
         assertThat(reset(metadata, RIGHT).after()).isEqualTo(RIGHT.toString());
     }

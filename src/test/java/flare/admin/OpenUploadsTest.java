@@ -93,7 +93,7 @@ class OpenUploadsTest {
     }
 
     @Test
-    void tellsOfEachUploadWhatItHolds() {
+    void reportsPartsAndBytesOfEachUpload() {
         UploadRef upload = begin(OBJECT, "a/key");
         part(upload, 1, 4);
         part(upload, 7, 5);
@@ -105,7 +105,7 @@ class OpenUploadsTest {
     }
 
     @Test
-    void choosesByBucketAgeAndNumber() {
+    void filtersByBucketAgeAndLimit() {
         UploadRef old = begin(OBJECT, "k");
         UploadRef elsewhere = begin(bucket("photos"), "k");
         nowMillis += Duration.ofHours(2).toMillis();
@@ -124,7 +124,7 @@ class OpenUploadsTest {
     }
 
     @Test
-    void abortsOneOrAllThatAreOlder() {
+    void abortsByIdOrByAge() {
         begin(OBJECT, "k");
         UploadRef elsewhere = begin(bucket("photos"), "k");
         nowMillis += Duration.ofHours(2).toMillis();
@@ -136,7 +136,7 @@ class OpenUploadsTest {
     }
 
     @Test
-    void tellsThatMoreAreLeft() {
+    void reportsTruncatedResult() {
         for (int i = 0; i < 3; i++) {
             begin(OBJECT, "k" + i);
         }
@@ -148,7 +148,7 @@ class OpenUploadsTest {
     }
 
     @Test
-    void namesWhatIsNotThere() {
+    void failsForUnknownBucketOrUpload() {
         UploadRef upload = begin(OBJECT, "k");
         assertThatThrownBy(() -> get(uploads().list(filter("bucket", "missing"))))
                 .isInstanceOf(CompletionException.class)
@@ -162,7 +162,7 @@ class OpenUploadsTest {
     }
 
     @Test
-    void neverAbortsWhateverThereIs() {
+    void rejectsAbortWithoutIdOrAge() {
         begin(OBJECT, "k");
         assertThatThrownBy(() -> uploads().abort(filter("bucket", "object")))
                 .isInstanceOf(FlareException.class)

@@ -16,7 +16,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.junit.jupiter.api.Test;
 
-/** What a token of another process is good for on the admin port. */
+/** Tests which admin calls a node token authorizes. */
 class PeerCallsTest {
 
     private static final UUID CLUSTER = new UUID(1, 2);
@@ -42,7 +42,7 @@ class PeerCallsTest {
     }
 
     @Test
-    void isGoodForWhatTheLeaderAloneKnows() {
+    void authorizesListedCalls() {
         assertThat(refusal("GET", "/admin/status", token("GET", "/admin/status")))
                 .isEmpty();
         assertThat(refusal("POST", "/admin/reclaim", token("POST", "/admin/reclaim")))
@@ -50,7 +50,7 @@ class PeerCallsTest {
     }
 
     @Test
-    void isGoodForNothingElse() {
+    void rejectsAllOtherCalls() {
         for (String target :
                 new String[] {"/admin/users", "/admin/metadata/export", "/admin/statuses", "/admin/raft"}) {
             assertThat(refusal("GET", target, token("GET", target))).as(target).isPresent();
@@ -60,7 +60,7 @@ class PeerCallsTest {
     }
 
     @Test
-    void isMadeWithTheSecretForThisProcessOfThisClusterAndForNow() {
+    void requiresMatchingSecretProcessClusterAndTime() {
         String other = "another secret, for tests only: 32 bytes and more";
         String status = "/admin/status";
         assertThat(refusal("GET", status, token(ClusterSecret.of(other), CLUSTER, "GET", status, "a")))

@@ -42,7 +42,7 @@ class SpaceSumsTest {
     }
 
     @Test
-    void aSmallNodeLimitsWhatTheOthersCanTakeWithIt() {
+    void smallNodeLimitsUsableCapacity() {
         assertThat(of(1, disk(1, 100), disk(2, 30)).room().freeBytes()).isEqualTo(130);
         assertThat(of(2, disk(1, 100), disk(2, 30)).room().freeBytes()).isEqualTo(30);
         assertThat(of(2, disk(1, 100), disk(2, 30), disk(3, 20)).room().freeBytes())
@@ -53,9 +53,9 @@ class SpaceSumsTest {
         assertThat(of(1).room().totalBytes()).isZero();
     }
 
-    /** By giving each byte's copies to the fullest disks in turn, which wastes nothing. */
+    /** Compares with a reference that puts each byte's copies on the disks with the most free space. */
     @Test
-    void asMuchFitsAsCanBePlaced() {
+    void capacityMatchesOptimalPlacement() {
         for (long seed = 1; seed <= 200; seed++) {
             Random random = new Random(seed);
             int copies = 1 + random.nextInt(3);
@@ -80,7 +80,7 @@ class SpaceSumsTest {
     }
 
     @Test
-    void nodesOfOneFileSystemShareIt() {
+    void countsSharedFileSystemOnce() {
         SpaceTotals shared = of(2, node(1, "active", true, 45, 100, "v"), node(2, "active", true, 45, 100, "v"));
         assertThat(shared.raw().totalBytes()).isEqualTo(100);
         assertThat(shared.raw().freeBytes()).isEqualTo(45);
@@ -91,7 +91,7 @@ class SpaceSumsTest {
     }
 
     @Test
-    void nodesThatAreAwayTakeNothingNewAndLostOnesAreNotCounted() {
+    void excludesUnusableNodesFromFreeSpaceAndLostNodesFromTotals() {
         SpaceTotals totals = of(
                 1,
                 disk(1, 40),

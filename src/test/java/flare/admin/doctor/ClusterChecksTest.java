@@ -45,7 +45,7 @@ class ClusterChecksTest {
     private final Known metadata = new Known();
     private final List<NodeAnswer.Node> nodes = new ArrayList<>();
 
-    /** What a cluster knows of itself. */
+    /** Fake metadata that serves the test's peers and nodes. */
     private final class Known implements Metadata {
 
         private int copies = 3;
@@ -59,7 +59,7 @@ class ClusterChecksTest {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // the answer's type is the query's own
+        @SuppressWarnings("unchecked") // the result type matches the query
         public <R> CompletionStage<R> read(Query<R> query) {
             if (!readable) {
                 return CompletableFuture.failedStage(new IllegalStateException("no leader"));
@@ -159,7 +159,7 @@ class ClusterChecksTest {
     }
 
     @Test
-    void namesAPeerThatDoesNotAnswer() throws Exception {
+    void reportsUnresponsivePeer() throws Exception {
         peer("a", "leader", true, 0);
         peer("b", "follower", true, 0);
         peer("c", "unreachable", true, -1);
@@ -185,7 +185,7 @@ class ClusterChecksTest {
     }
 
     @Test
-    void aListenerThatDoesNotAnswerOrIsFarBehindIsNoFailure() throws Exception {
+    void onlyWarnsOfUnresponsiveOrLaggingListener() throws Exception {
         threePeers();
         peer("d", "unreachable", false, -1);
         peer("e", "listener", false, 1_000_000);
@@ -207,7 +207,7 @@ class ClusterChecksTest {
     }
 
     @Test
-    void goesOnWithoutALeader() throws Exception {
+    void completesWithoutLeader() throws Exception {
         threePeers();
         metadata.leader = Optional.empty();
         metadata.readable = false;
@@ -215,7 +215,7 @@ class ClusterChecksTest {
     }
 
     @Test
-    void warnsWhereAVoteMayBeForgotten() throws Exception {
+    void warnsIfVotesAreNotDurable() throws Exception {
         threePeers();
         assertThat(onlyBad(look(new RaftCheck(metadata, false, false))).value()).contains("D attribute");
     }
@@ -230,7 +230,7 @@ class ClusterChecksTest {
     }
 
     @Test
-    void warnsWhereAnEmptiedPeerWouldFoundAgain() throws Exception {
+    void warnsIfEmptiedPeerWouldBootstrapAgain() throws Exception {
         peer("a", "leader", true, 0);
         metadata.copies = 1;
         assertThat(bad(look(new RaftCheck(metadata, true, true)))).isEmpty();
@@ -242,7 +242,7 @@ class ClusterChecksTest {
 
     @ParameterizedTest
     @CsvSource({"3, OK", "2, WARN", "1, FAIL"})
-    void wantsAsManyUsableNodesAsCopies(int usable, Severity severity) throws Exception {
+    void requiresAsManyUsableNodesAsCopies(int usable, Severity severity) throws Exception {
         for (int id = 1; id <= usable; id++) {
             healthy(id, "");
         }
@@ -258,7 +258,7 @@ class ClusterChecksTest {
     }
 
     @Test
-    void wantsAsManyZonesAsCopiesWhereThereAreZones() throws Exception {
+    void requiresAsManyZonesAsCopiesIfZonesAreUsed() throws Exception {
         healthy(1, "east");
         healthy(2, "east");
         healthy(3, "west");
@@ -291,7 +291,7 @@ class ClusterChecksTest {
     }
 
     @Test
-    void namesANodeThatDoesNotAnswerAndOneThatIsLost() throws Exception {
+    void reportsUnresponsiveAndLostNodes() throws Exception {
         metadata.copies = 1;
         healthy(1, "");
         nodes.add(new NodeAnswer.Node(
@@ -317,7 +317,7 @@ class ClusterChecksTest {
     }
 
     @Test
-    void blamesTheSecretWhereANodeRefusesToAnswer() throws Exception {
+    void suggestsCheckingSecretIfNodeRejectsRequest() throws Exception {
         metadata.copies = 1;
         healthy(1, "");
         nodes.add(new NodeAnswer.Node(
@@ -330,7 +330,7 @@ class ClusterChecksTest {
 
     @ParameterizedTest
     @CsvSource({"failed, FAIL", "full, FAIL", "filling, WARN", "ok, OK"})
-    void tellsANodesDisk(String disk, Severity severity) throws Exception {
+    void reportsDiskStateOfNode(String disk, Severity severity) throws Exception {
         metadata.copies = 1;
         healthy(1, "");
         node(2, "", NodeState.ACTIVE, Optional.empty(), new NodeAnswer(NOW, disk, 0));
@@ -339,7 +339,7 @@ class ClusterChecksTest {
     }
 
     @Test
-    void tellsTheWayOutOfAFailedDisk() throws Exception {
+    void suggestsRemedyForFailedDisk() throws Exception {
         metadata.copies = 1;
         healthy(1, "");
         node(2, "", NodeState.ACTIVE, Optional.of("its disk failed"), new NodeAnswer(NOW, "failed", 0));
@@ -355,7 +355,7 @@ class ClusterChecksTest {
 
     @ParameterizedTest
     @CsvSource({"0, OK", "-4999, OK", "5001, WARN", "-900001, FAIL"})
-    void tellsANodesClock(long offsetMillis, Severity severity) throws Exception {
+    void reportsClockSkewOfNode(long offsetMillis, Severity severity) throws Exception {
         metadata.copies = 1;
         node(1, "", NodeState.ACTIVE, Optional.empty(), new NodeAnswer(NOW + offsetMillis, "ok", 0));
 
@@ -367,7 +367,7 @@ class ClusterChecksTest {
 
     @ParameterizedTest
     @CsvSource({"ext4, 1, OK", "xfs, 25, WARN", "ext4, 501, FAIL", "tmpfs, 0, WARN"})
-    void tellsHowFastTheDiskOfANodeElsewhereSyncs(String fileSystem, long millis, Severity severity) throws Exception {
+    void reportsFsyncLatencyOfRemoteNode(String fileSystem, long millis, Severity severity) throws Exception {
         metadata.copies = 1;
         SyncTimes times = new SyncTimes(millis * 1_000_000, millis * 2_000_000, 50, fileSystem);
         nodes.add(new NodeAnswer.Node(
@@ -384,7 +384,7 @@ class ClusterChecksTest {
     }
 
     @Test
-    void warnsWhereANodeElsewhereDoesNotMeasure() throws Exception {
+    void warnsIfRemoteNodeCannotMeasureFsync() throws Exception {
         metadata.copies = 1;
         nodes.add(new NodeAnswer.Node(
                 info(1, "", NodeState.ACTIVE),
@@ -396,7 +396,7 @@ class ClusterChecksTest {
     }
 
     @Test
-    void warnsOfCopiesThatAreSetAside() throws Exception {
+    void warnsOfQuarantinedCopies() throws Exception {
         metadata.copies = 1;
         node(1, "", NodeState.ACTIVE, Optional.empty(), new NodeAnswer(NOW, "ok", 3));
         assertThat(onlyBad(nodes()).value()).isEqualTo("3 corrupt copies are quarantined");

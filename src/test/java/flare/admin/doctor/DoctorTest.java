@@ -38,7 +38,7 @@ class DoctorTest {
     }
 
     @Test
-    void makesAFindingOfWhatCanNotBeLookedAt() throws Exception {
+    void reportsFailedCheckAsFinding() throws Exception {
         Doctor doctor = new Doctor(
                 List.of(
                         new Named(
@@ -67,7 +67,7 @@ class DoctorTest {
     }
 
     @Test
-    void measuresOnceForAllWhoAskMeanwhile() throws Exception {
+    void sharesOneRunBetweenConcurrentCallers() throws Exception {
         Doctor doctor = new Doctor(List.of(new Named("slow", this::begun)), Duration.ofSeconds(10));
         CompletionStage<DoctorReport> first = doctor.examine();
         CompletionStage<DoctorReport> second = doctor.examine();
@@ -83,7 +83,7 @@ class DoctorTest {
     }
 
     @Test
-    void aLoneVoterIsARiskOnlyWhereObjectsAreMeantToSurviveIt() {
+    void singleVoterIsRiskOnlyIfChunksWouldSurviveItsDisk() {
         List<URI> here = List.of(URI.create("http://127.0.0.1:9000"));
         List<URI> apart = List.of(here.get(0), URI.create("http://10.0.0.7:9000"));
         assertThat(LoneVoter.risk(1, 1, here)).isEmpty();

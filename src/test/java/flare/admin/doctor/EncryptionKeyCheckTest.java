@@ -16,13 +16,13 @@ class EncryptionKeyCheckTest {
             List.of(new MasterKey("m", "f1", "0".repeat(2 * WrappedKey.BYTES), Instant.EPOCH));
 
     @Test
-    void saysNothingWhereNothingIsEncrypted() {
+    void reportsNothingIfNothingIsEncrypted() {
         assertThat(EncryptionKeyCheck.of(new State(List.of(), List.of(), List.of(), "/k", Optional.empty(), true)))
                 .isEmpty();
     }
 
     @Test
-    void saysWhatTheLossOfTheFileMeans() {
+    void explainsConsequenceOfLosingKeyFile() {
         assertThat(EncryptionKeyCheck.of(new State(KEYS, List.of(), List.of(), "/k", Optional.empty(), false)))
                 .singleElement()
                 .satisfies(finding -> {
@@ -32,14 +32,14 @@ class EncryptionKeyCheckTest {
     }
 
     @Test
-    void warnsOfAKeyBesideItsDataAndFailsWithoutOne() {
+    void warnsOfKeyOnDataDiskAndFailsWithoutKey() {
         assertThat(EncryptionKeyCheck.of(new State(KEYS, List.of("f1"), List.of(), "/k", Optional.empty(), true)))
                 .extracting(Finding::severity)
                 .containsExactly(Severity.FAIL, Severity.WARN);
     }
 
     @Test
-    void saysNotToRestartWhileAKeyIsOnlyInMemory() {
+    void advisesAgainstRestartWhileKeyIsOnlyInMemory() {
         State state = new State(KEYS, List.of("f1"), List.of("f1"), "/k", Optional.of("/k no longer exists"), false);
 
         assertThat(EncryptionKeyCheck.of(state)).singleElement().satisfies(finding -> {

@@ -42,7 +42,7 @@ class MachineChecksTest {
     }
 
     @Test
-    void tellsOfADirectoryThatCanNotBeWrittenAndGoesOn() throws Exception {
+    void reportsUnwritableDirectoryAndContinues() throws Exception {
         List<Finding> findings = look(new DiskCheck(
                 List.of(
                         new CheckedDirectory("gone", directory.resolve("gone"), "flare.raft.reserve", 0.05),
@@ -56,7 +56,7 @@ class MachineChecksTest {
 
     @ParameterizedTest
     @CsvSource({"100, OK", "10, OK", "9, WARN", "5, WARN", "4, FAIL", "0, FAIL"})
-    void judgesWhatIsFreeByTheReserve(long free, Severity severity) {
+    void ratesFreeSpaceAgainstReserve(long free, Severity severity) {
         Finding finding = DiskCheck.space(
                 new CheckedDirectory("metadata", directory, "flare.raft.reserve", 0.05), free << 30, 100L << 30);
 
@@ -67,7 +67,7 @@ class MachineChecksTest {
 
     @ParameterizedTest
     @CsvSource({"10, 3, 5, FAIL", "10, 12, 5, FAIL", "10, 12, 1, WARN", "10, 1048576, 5, OK", "10, unlimited, 5, OK"})
-    void judgesTheOpenFilesByTheLimitAndTheSettings(long needed, String limit, int open, Severity severity)
+    void ratesOpenFilesAgainstLimitAndSettings(long needed, String limit, int open, Severity severity)
             throws Exception {
         int files = severity == Severity.FAIL && limit.equals("12") ? 10 : open;
         proc("Max open files            %-20s 1048576              files     \n".formatted(limit), files);
@@ -91,7 +91,7 @@ class MachineChecksTest {
     }
 
     @Test
-    void readsTheOpenFilesOfThisVeryProcess() throws Exception {
+    void readsOpenFilesOfCurrentProcess() throws Exception {
         assertThat(look(new OpenFilesCheck(Path.of("/proc/self"), 1)).get(0).value())
                 .matches("[0-9]+ of .*|not reported by this operating system");
         assertThat(look(new OpenFilesCheck(directory, 1)).get(0).severity()).isEqualTo(Severity.OK);
@@ -99,7 +99,7 @@ class MachineChecksTest {
 
     @ParameterizedTest
     @CsvSource({"rw-------, OK", "r--------, OK", "rw-r-----, WARN", "rw----r--, WARN"})
-    void wantsTheSecretReadByItsOwnerOnly(String permissions, Severity severity) throws Exception {
+    void requiresSecretToBeReadableOnlyByOwner(String permissions, Severity severity) throws Exception {
         Path file = Files.writeString(directory.resolve("secret"), SECRET);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
 
@@ -109,10 +109,10 @@ class MachineChecksTest {
         assertThat(finding.toString()).doesNotContain(SECRET);
     }
 
-    /** As root:flare, which a server run by flare can't read otherwise. */
+    /** For example, a server that runs as flare needs group access to a file owned by root:flare. */
     @ParameterizedTest
     @CsvSource({"rw-r-----, OK", "rw-r--r--, WARN", "rw-rw----, WARN"})
-    void leavesTheSecretToTheGroupWhereItIsAnotherUsers(String permissions, Severity severity) throws Exception {
+    void allowsGroupReadIfAnotherUserOwnsSecret(String permissions, Severity severity) throws Exception {
         Path file = Files.writeString(directory.resolve("secret"), SECRET);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
 
@@ -125,7 +125,7 @@ class MachineChecksTest {
     }
 
     @Test
-    void knowsASecretThatIsInNoFile() throws Exception {
+    void acceptsSecretFromSettings() throws Exception {
         assertThat(look(new SecretCheck(ClusterSecret.of(SECRET), Optional.empty()))
                         .get(0)
                         .severity())
@@ -137,7 +137,7 @@ class MachineChecksTest {
     }
 
     @Test
-    void tellsWhichSecretsAreInUseAndOfAFileThatCanNotBe() throws Exception {
+    void reportsSecretsInUseAndInvalidFile() throws Exception {
         Path file = Files.writeString(directory.resolve("secret"), SECRET + "\n" + SECRET.toUpperCase(Locale.ROOT));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         ClusterSecretFile followed = new ClusterSecretFile(file);

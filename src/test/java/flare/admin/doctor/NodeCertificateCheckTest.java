@@ -23,7 +23,7 @@ class NodeCertificateCheckTest {
     }
 
     @Test
-    void isContentForMoreThanAWeek() {
+    void passesIfValidForMoreThanAWeek() {
         Finding finding = look("2026-06-01T00:00:00Z", Optional.empty());
         assertThat(finding.severity()).isEqualTo(Severity.OK);
         assertThat(finding.subject()).isEqualTo("CN=node-1");
@@ -43,7 +43,7 @@ class NodeCertificateCheckTest {
     }
 
     @Test
-    void warnsOfFilesThatWouldNotDoAtTheNextStart() {
+    void warnsOfFilesThatWouldFailNextStart() {
         Finding finding = look("2026-06-01T00:00:00Z", Optional.of("node.key: there is no such file"));
         assertThat(finding.severity()).isEqualTo(Severity.WARN);
         assertThat(finding.value()).endsWith("; the files cannot be loaded: node.key: there is no such file");

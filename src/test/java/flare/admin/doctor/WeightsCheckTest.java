@@ -44,7 +44,7 @@ class WeightsCheckTest {
     }
 
     @Test
-    void warnsOfASmallDiskThatWeighsAsMuchAsLargeOnes() {
+    void warnsOfSmallDiskWithSameWeightAsLargeOnes() {
         node(1, 1, "");
         node(1, 4, "");
         node(1, 4, "");
@@ -56,7 +56,7 @@ class WeightsCheckTest {
     }
 
     @Test
-    void hasNothingAgainstWeightsAsTheDisksAre() {
+    void acceptsWeightsProportionalToDisks() {
         node(1, 1, "");
         node(4, 4, "");
         node(0.5, 1, "shared");
@@ -65,7 +65,7 @@ class WeightsCheckTest {
     }
 
     @Test
-    void countsADiskOnceHoweverManyNodesAreOnIt() {
+    void countsSharedDiskOnce() {
         node(1, 1, "shared");
         node(1, 1, "shared");
         node(1, 1, "shared");
@@ -74,7 +74,7 @@ class WeightsCheckTest {
     }
 
     @Test
-    void advisesNoWeightWhereEachNodeHoldsAllThereIs() {
+    void suggestsNoWeightIfEveryNodeStoresEverything() {
         copies = 3;
         node(1, 1, "");
         node(4, 4, "");
@@ -87,7 +87,7 @@ class WeightsCheckTest {
     }
 
     @Test
-    void saysNothingOfNodesThatTellNoSizes() {
+    void ignoresNodesWithUnknownDiskSize() {
         node(1, -1, "");
         assertThat(look()).isEmpty();
     }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 
-/** The admin port of an API process, over metadata and nodes that a test can make fail. */
+/** The admin API of an API process, with fake metadata and nodes that a test can make fail. */
 abstract class AdminPortFixture {
 
     static final AdminAccess LOOPBACK = new AdminAccess(Optional.empty(), true);
@@ -91,7 +91,7 @@ abstract class AdminPortFixture {
                 keys);
     }
 
-    /** No object is anywhere, unless a test has one. */
+    /** Fails unless a test overrides it. */
     CompletionStage<ObjectLocator.Page> locate(ObjectLocator.Question question) {
         return CompletableFuture.failedStage(new UnsupportedOperationException("no object to locate: " + question));
     }

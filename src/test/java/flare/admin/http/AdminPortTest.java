@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who is let in, and which paths and methods there are. */
+/** Tests access control and the handling of paths and methods. */
 class AdminPortTest extends AdminPortFixture {
 
     private static final AdminAccess OPEN_TO_ALL = new AdminAccess(Optional.empty(), false);
@@ -52,7 +52,7 @@ class AdminPortTest extends AdminPortFixture {
         "PUT, /health/live, 405",
         "HEAD, /health/ready, 200",
     })
-    void refusesUnknownPathsAndWrongMethods(String method, String path, int status) {
+    void rejectsUnknownPathsAndWrongMethods(String method, String path, int status) {
         HttpRequest request =
                 HttpRequest.create(path).withMethod(HttpMethods.lookup(method).orElseThrow());
 
@@ -131,7 +131,7 @@ class AdminPortTest extends AdminPortFixture {
         "Bearer swordfish, 200",
         "bearer swordfish, 200",
     })
-    void asksForTheTokenWhereOneIsSet(String authorization, int status) {
+    void requiresTokenIfConfigured(String authorization, int status) {
         HttpRequest request = HttpRequest.GET("/metrics");
         if (authorization != null) {
             request = request.addHeader(RawHeader.create("Authorization", authorization));
@@ -160,7 +160,7 @@ class AdminPortTest extends AdminPortFixture {
         "http://127.0.0.1.example.com:8001, , , 403",
         "http://10.0.0.1:8001, , , 403",
     })
-    void takesNoOrdersFromAWebPageWithoutAToken(String url, String header, String value, int status) {
+    void rejectsRequestsFromWebPagesWithoutToken(String url, String header, String value, int status) {
         HttpRequest request = HttpRequest.GET(url + "/metrics");
         if (header != null) {
             request = request.addHeader(RawHeader.create(header, value));
@@ -178,7 +178,7 @@ class AdminPortTest extends AdminPortFixture {
 
     @ParameterizedTest
     @CsvSource({"flare-violation, 400", "flare-overload, 503"})
-    void refusesWhatTheGuardRefused(String header, int status) {
+    void rejectsRequestsMarkedByTheGuard(String header, int status) {
         HttpResponse response =
                 send(TOKEN, HttpRequest.GET("/health/live").addHeader(RawHeader.create(header, "a sentence")));
 

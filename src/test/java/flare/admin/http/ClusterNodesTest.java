@@ -11,7 +11,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.junit.jupiter.api.Test;
 
-/** Data nodes moved between states, and the moves that are rather a mistake. */
+/** Tests state changes of data nodes, and the safeguards against likely mistakes. */
 class ClusterNodesTest extends AdminPortFixture {
 
     private static final NodeId NODE = new NodeId(2);
@@ -28,7 +28,7 @@ class ClusterNodesTest extends AdminPortFixture {
     }
 
     @Test
-    void drainsNoNodeThatWritesNeedUnlessForced() {
+    void rejectsUnforcedDrainThatWouldStopWrites() {
         HttpResponse refused = order("draining");
 
         assertThat(refused.status().intValue()).isEqualTo(409);
@@ -40,14 +40,14 @@ class ClusterNodesTest extends AdminPortFixture {
     }
 
     @Test
-    void drainsANodeThatWritesCanNotUseAnyhow() {
+    void drainsUnusableNode() {
         health.set(1, new NodeHealth(NODE, false, true, "its disk failed", "", 50, 100, 20, 3, ""));
 
         assertThat(order("draining").status().intValue()).isEqualTo(200);
     }
 
     @Test
-    void saysThatADrainCanNotEndWithoutAnotherNode() {
+    void reportsDrainThatNeedsAnotherNode() {
         health.set(2, healthy(3));
 
         assertThat(json(order("draining")).path("stuck").asText())
@@ -57,7 +57,7 @@ class ClusterNodesTest extends AdminPortFixture {
     }
 
     @Test
-    void countsCopiesThatCanBeReadAsGoneOnlyWhenForced() {
+    void marksReadableNodeLostOnlyWhenForced() {
         metadata.states.put(NODE, NodeState.DRAINING);
         health.set(1, new NodeHealth(NODE, false, true, "draining", "", 50, 100, 20, 3, ""));
 
@@ -73,7 +73,7 @@ class ClusterNodesTest extends AdminPortFixture {
     }
 
     @Test
-    void marksASilentNodeLostWithinTheLimit() {
+    void marksUnresponsiveNodeLostWithoutForce() {
         health.set(1, new NodeHealth(NODE, false, false, "gave no answer", "", 50, 100, 20, 3, ""));
 
         assertThat(order("lost").status().intValue()).isEqualTo(200);
@@ -81,7 +81,7 @@ class ClusterNodesTest extends AdminPortFixture {
     }
 
     @Test
-    void removesNoNodeWithoutWhichRepairWouldStop() {
+    void rejectsRemovalThatWouldStopRepair() {
         metadata.states.put(new NodeId(1), NodeState.LOST);
 
         HttpResponse refused = order("removed");

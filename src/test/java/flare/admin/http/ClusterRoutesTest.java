@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The cluster's status, and its Raft peers, nodes and settings, shown and changed. */
+/** Tests the routes for the cluster's status, Raft peers, nodes and settings. */
 class ClusterRoutesTest extends AdminPortFixture {
 
     @Test
@@ -37,7 +37,7 @@ class ClusterRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void saysWhyNothingCanBeWrittenThoughTheMetadataIsRead() {
+    void reportsNotReadyReasonsWhileMetadataIsReadable() {
         health.removeIf(NodeHealth::usable);
         metadata.sessionLive = false;
 
@@ -53,7 +53,7 @@ class ClusterRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void showsItsOwnViewOfTheLogWhenTheMetadataCanNotBeRead() {
+    void showsLocalRaftStateWhenMetadataIsUnreadable() {
         metadata.leaderless = true;
 
         JsonNode status = json(get(LOOPBACK, "/admin/status"));
@@ -65,7 +65,7 @@ class ClusterRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void warnsOfALoneVoterWhereObjectsAreToSurviveADisk() {
+    void warnsOfSingleVoterWithSeveralCopies() {
         assertThat(json(get(LOOPBACK, "/admin/status")).path("warnings")).isEmpty();
         metadata.voters = Set.of("api-1");
 
@@ -94,7 +94,7 @@ class ClusterRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void addsANodeAndSetsItsPlace() {
+    void addsNodeAndSetsZoneAndWeight() {
         AdminPort port = port(LOOPBACK);
         HttpResponse added = await(port.handle(HttpRequest.POST("/admin/nodes/add?url=http://h:9003&zone=r%201")));
         assertThat(json(added).path("id").asInt()).isEqualTo(3);
@@ -119,14 +119,14 @@ class ClusterRoutesTest extends AdminPortFixture {
         "/admin/nodes/add?url=http://h:9003&weight=much, Invalid weight 'much'; expected a number greater than 0",
         "/admin/nodes/2/place, Nothing to change: specify a zone"
     })
-    void refusesAPlaceThatIsNone(String target, String why) {
+    void rejectsInvalidNodeParameters(String target, String why) {
         HttpResponse refused = await(port(LOOPBACK).handle(HttpRequest.POST(target)));
         assertThat(refused.status().intValue()).isEqualTo(400);
         assertThat(json(refused).path("error").asText()).startsWith(why);
     }
 
     @Test
-    void saysWhyANodeMayNotLeave() {
+    void explainsWhyNodeCannotBeRemoved() {
         HttpResponse response = send(LOOPBACK, HttpRequest.POST("/admin/nodes/2/removed"));
 
         assertThat(response.status().intValue()).isEqualTo(409);
@@ -153,7 +153,7 @@ class ClusterRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void raisesTheFeatureLevelOnceEveryVoterIsThere() {
+    void raisesFeatureLevelOnceAllVotersSupportIt() {
         HttpResponse refused = send(LOOPBACK, HttpRequest.POST("/admin/settings?feature-level=2"));
         assertThat(refused.status().intValue()).isEqualTo(409);
         assertThat(json(refused).path("error").asText())

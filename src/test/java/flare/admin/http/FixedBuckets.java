@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Keeps the documents of one bucket as they come. */
+/** Stores the documents of one bucket without validating them. */
 final class FixedBuckets implements BucketDocuments {
 
     final Map<String, String> documents = new TreeMap<>();

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Master keys that open nothing, under a key in a file that there is not. */
+/** Fake master keys, encrypted with a key whose file does not exist. */
 final class FixedKeys implements EncryptionKeys {
 
     static final ClusterSecret SECRET = ClusterSecret.of("a secret that nobody guesses at all");

@@ -35,30 +35,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Metadata of a cluster with three copies on three nodes, which can be made to fail or to hang. */
+/** Fake metadata of a cluster with three copies on three nodes. A test can make it fail or hang. */
 final class FixedMetadata implements Metadata {
 
     private static final ClusterState CLUSTER =
             new ClusterState(new UUID(0, 7), 1, 2, new ClusterSettings(3, 1 << 23, "round-robin"));
 
-    /** Of the one live session, which is this process's. */
+    /** The process id of the only live session, which belongs to this process. */
     static final String PROCESS = Command.OpenSession.processOf("api-1").toString();
 
     boolean leaderless;
     boolean hanging;
     boolean sessionLive = true;
     boolean counted = true;
-    /** As after a restore: nothing is deleted. */
+    /** Whether deletion is suspended, as it is after a restore. */
     boolean restored;
 
     Set<String> voters = Set.of("api-1", "api-2", "api-3");
     final List<Command<?>> submitted = new ArrayList<>();
     final List<RaftChange> raftChanges = new ArrayList<>();
-    /** Of nodes that are not ACTIVE. */
+    /** The states of the nodes that are not active. */
     final Map<NodeId, NodeState> states = new HashMap<>();
 
     @Override
-    @SuppressWarnings("unchecked") // the answer's type is the command's own
+    @SuppressWarnings("unchecked") // the result type matches the command
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
         submitted.add(command);
         if (command instanceof Command.SetNodeState set && set.state() == NodeState.REMOVED) {
@@ -100,7 +100,7 @@ final class FixedMetadata implements Metadata {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the answer's type is the query's own
+    @SuppressWarnings("unchecked") // the result type matches the query
     public <R> CompletionStage<R> read(Query<R> query) {
         if (hanging) {
             return new CompletableFuture<>();

@@ -12,11 +12,11 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.junit.jupiter.api.Test;
 
-/** Whether a process is live and ready, and why it is not. */
+/** Tests liveness, readiness and the reasons for not being ready. */
 class HealthRoutesTest extends AdminPortFixture {
 
     @Test
-    void isLiveAsSoonAsItAnswers() {
+    void isLiveAsSoonAsItResponds() {
         assertThat(get(LOOPBACK, "/health/live").status().intValue()).isEqualTo(200);
     }
 
@@ -29,7 +29,7 @@ class HealthRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void isNotReadyWithTooFewNodesAndSaysWhichAndWhy() {
+    void listsUnusableNodesWhenTooFewAreUsable() {
         health.set(1, new NodeHealth(new NodeId(2), false, false, "its disk failed", "", -1, -1, -1, -1, ""));
 
         HttpResponse response = get(LOOPBACK, "/health/ready");
@@ -41,7 +41,7 @@ class HealthRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void isNotReadyWhenTheMetadataAnswersNothingInTime() {
+    void isNotReadyWhenMetadataTimesOut() {
         metadata.hanging = true;
 
         HttpResponse response = get(LOOPBACK, "/health/ready");
@@ -99,7 +99,7 @@ class HealthRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void isNotReadyWhileADataNodeOfItsOwnCannotReadItsPacks() {
+    void isNotReadyWhileLocalDataNodeCannotReadPacks() {
         localObstacles.add("data node 1 cannot read small chunks");
 
         HttpResponse response = get(LOOPBACK, "/health/ready");
@@ -109,7 +109,7 @@ class HealthRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void tellsNoPathsOrSecretsInItsHealth() {
+    void exposesNoPathsOrSecrets() {
         assertThat(text(get(TOKEN, "/health/live"))).isEqualTo("{\"live\":true}");
         assertThat(text(get(TOKEN, "/health/ready"))).isEqualTo("{\"ready\":true,\"reasons\":[]}");
     }

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Background work that stands still: it tells the same figures each time, and only answers to orders. */
+/** Fake background work that reports fixed progress and acknowledges every request. */
 final class IdleWork implements BackgroundWork {
 
     @Override

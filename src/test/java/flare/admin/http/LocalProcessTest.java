@@ -11,11 +11,11 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.junit.jupiter.api.Test;
 
-/** The admin port of a process that knows nothing of the cluster: it keeps chunks only, or still starts. */
+/** Tests the admin API of a process without metadata: a data-only process or one that is starting. */
 class LocalProcessTest extends AdminPortFixture {
 
     @Test
-    void sendsAnOperatorOfADataProcessElsewhere() {
+    void dataOnlyProcessRefersToAnApiProcess() {
         AdminPort port = new AdminPort(
                 kit.system(),
                 LOOPBACK,
@@ -32,7 +32,7 @@ class LocalProcessTest extends AdminPortFixture {
     }
 
     @Test
-    void tellsWhatAStartWaitsFor() {
+    void reportsCurrentStartupStep() {
         AdminPort port = new AdminPort(
                 kit.system(), LOOPBACK, LocalProcess.starting(() -> "waits for the other founders"), doctor, scrape());
 
@@ -53,7 +53,7 @@ class LocalProcessTest extends AdminPortFixture {
     }
 
     @Test
-    void aDataProcessThatIsWellHasNoProblem() {
+    void dataOnlyProcessReportsProblemOnlyWhenNotReady() {
         List<String> obstacles = new ArrayList<>();
         AdminPort port = new AdminPort(
                 kit.system(),

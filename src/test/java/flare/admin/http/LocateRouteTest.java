@@ -35,12 +35,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Where the bytes of an object are. */
+/** Tests the routes that locate objects and list open uploads. */
 class LocateRouteTest extends AdminPortFixture {
 
     private final Located located = new Located();
 
-    /** An object of two chunks, of which the second is on a node that lost it. */
+    /** Locates one chunk of an object. The chunk's only copy is missing from its node. */
     private static final class Located {
 
         private ObjectLocator.@Nullable Question asked;
@@ -98,7 +98,7 @@ class LocateRouteTest extends AdminPortFixture {
     }
 
     @Test
-    void saysWhyACopyThatWasNotLookedAtCantBeReadNow() throws Exception {
+    void explainsWhyUnverifiedCopyIsUnreadable() throws Exception {
         ObjectLocator.Question question =
                 new ObjectLocator.Question(new BucketName("photos"), ObjectKey.of("a"), Optional.empty(), 0, 1, false);
         ObjectLocator.Page page = located.get(question).toCompletableFuture().get();
@@ -133,7 +133,7 @@ class LocateRouteTest extends AdminPortFixture {
                 "bucket=photos&key=a&version=x | 400 | Invalid version id 'x'",
                 "bucket=photos&key=a&versoin=x | 400 | Unknown parameter 'versoin'; expected one of bucket, key, version, from, limit, verify",
             })
-    void refusesToLocateWhatIsNoObject(String query, int status, String sentence) {
+    void rejectsInvalidLocateRequest(String query, int status, String sentence) {
         HttpResponse response = get(LOOPBACK, "/admin/objects/locate?" + query);
 
         assertThat(response.status().intValue()).isEqualTo(status);

@@ -8,11 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.junit.jupiter.api.Test;
 
-/** What a scrape of {@code /metrics} finds. */
+/** Tests the content of {@code /metrics}. */
 class ScrapeTest extends AdminPortFixture {
 
     @Test
-    void scrapesTheClustersFigures() {
+    void exportsClusterMetrics() {
         String scraped = text(get(LOOPBACK, "/metrics"));
 
         assertThat(scraped)
@@ -24,7 +24,7 @@ class ScrapeTest extends AdminPortFixture {
     }
 
     @Test
-    void showsAGapAndNoOldFigureWhenTheMetadataCanNotBeRead() {
+    void exportsNaNInsteadOfStaleValuesWhenMetadataIsUnreadable() {
         AdminPort port = port(LOOPBACK);
         await(port.handle(HttpRequest.GET("/metrics")));
         metadata.leaderless = true;
@@ -38,7 +38,7 @@ class ScrapeTest extends AdminPortFixture {
     }
 
     @Test
-    void scrapesSumsAndTheFirstBuckets() {
+    void exportsSpaceTotalsAndFirstBuckets() {
         assertThat(text(get(LOOPBACK, "/metrics")))
                 .contains("flare_space_stored_object_bytes 5000.0")
                 .contains("flare_space_stored_older_bytes 600.0")
@@ -51,7 +51,7 @@ class ScrapeTest extends AdminPortFixture {
     }
 
     @Test
-    void scrapesADataProcessesOwnDisksAndNoFigureItCanNotKnow() {
+    void dataOnlyProcessExportsItsDisksAndNoClusterMetrics() {
         AdminPort port = new AdminPort(
                 kit.system(),
                 LOOPBACK,

@@ -40,14 +40,14 @@ class SlowResponsesTest {
     }
 
     @Test
-    void whatIsDoneInTimeIsAnsweredAsItIs() throws Exception {
+    void returnsFastResponseUnchanged() throws Exception {
         HttpResponse refusal = refusal();
         work.complete(refusal);
         assertThat(await(answers.answer(work))).isSameAs(refusal);
     }
 
     @Test
-    void whatTakesLongerIsKeptAliveUntilItsJsonIsThere() throws Exception {
+    void keepsSlowResponseAliveUntilItCompletes() throws Exception {
         HttpResponse begun = await(answers.answer(work));
         assertThat(begun.status().intValue()).isEqualTo(200);
         CompletableFuture<String> body = begun.entity()
@@ -59,7 +59,7 @@ class SlowResponsesTest {
     }
 
     @Test
-    void aLineThatTakesLongIsKeptAlive() throws Exception {
+    void keepsConnectionAliveBetweenSlowLines() throws Exception {
         Iterator<Integer> slow = new Iterator<>() {
             private int last;
 

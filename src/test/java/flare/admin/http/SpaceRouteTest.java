@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is stored, the space that it takes, and what holds space back. */
+/** Tests the report of space usage and of space that has not been reclaimed yet. */
 class SpaceRouteTest extends AdminPortFixture {
 
     @Test
-    void tellsWhatIsStoredWhatItTakesAndWhatHoldsSpaceBack() {
+    void reportsUsageAndUnreclaimedSpace() {
         JsonNode space = json(get(LOOPBACK, "/admin/space?limit=2&after=a-"));
 
         assertThat(space.path("totals").path("stored").path("objectBytes").asLong())
@@ -45,7 +45,7 @@ class SpaceRouteTest extends AdminPortFixture {
     }
 
     @Test
-    void tellsThatNothingIsDeletedAfterARestore() {
+    void reportsThatDeletionIsSuspendedAfterRestore() {
         metadata.restored = true;
 
         assertThat(json(get(LOOPBACK, "/admin/space")).path("waiting").toString())
@@ -55,7 +55,7 @@ class SpaceRouteTest extends AdminPortFixture {
     }
 
     @Test
-    void tellsNoSumBeforeAllIsCounted() {
+    void omitsTotalsUntilCountingHasFinished() {
         metadata.counted = false;
 
         assertThat(json(get(LOOPBACK, "/admin/space")).path("waiting").toString())
@@ -69,7 +69,7 @@ class SpaceRouteTest extends AdminPortFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"limit=0", "limit=10001", "limit=x", "before=a"})
-    void refusesAPageOfBucketsThatIsNone(String query) {
+    void rejectsInvalidPageParameters(String query) {
         HttpResponse response = get(LOOPBACK, "/admin/space?" + query);
 
         assertThat(response.status().intValue()).isEqualTo(400);

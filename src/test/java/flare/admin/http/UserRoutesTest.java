@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Users through the admin port. */
 class UserRoutesTest extends AdminPortFixture {
 
     private static final String SECRET = "a secret of anna";
@@ -69,7 +68,7 @@ class UserRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void addsAUserAndTellsTheSecretOnce() throws Exception {
+    void addsUserAndReturnsSecretKeyOnce() throws Exception {
         JsonNode issued = add("anna", "{\"displayName\":\"Anna\"}");
         assertThat(status).isEqualTo(200);
         assertThat(issued.path("accessKey").asText()).matches("[A-Z2-7]{20}");
@@ -88,7 +87,7 @@ class UserRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void takesAKeyPairAndAnIdThatWereThereBefore() throws Exception {
+    void acceptsExistingCredentialsAndId() throws Exception {
         String id = "b".repeat(64);
         JsonNode issued =
                 add("anna", "{\"id\":\"" + id + "\",\"accessKey\":\"ANNA\",\"secretKey\":\"" + SECRET + "\"}");
@@ -116,7 +115,7 @@ class UserRoutesTest extends AdminPortFixture {
                 "{'secretKey':['a secret of anna']} | The request body must be a JSON object with only these optional string fields: id, displayName, email,",
                 "{'email':' '} | Invalid email address ' '",
             })
-    void refusesWhatIsNoUser(String body, String saying) throws Exception {
+    void rejectsInvalidUser(String body, String saying) throws Exception {
         assertThat(refused(400, add("anna", body.replace('\'', '"'))))
                 .startsWith(saying)
                 .doesNotContain(SECRET);
@@ -125,7 +124,7 @@ class UserRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void refusesWhatIsTheRoots() throws Exception {
+    void rejectsRootIdAndRootAccessKey() throws Exception {
         assertThat(refused(400, add("anna", "{\"id\":\"" + settings.s3().rootId() + "\"}")))
                 .contains("belongs to the root account");
         assertThat(refused(409, add("anna", "{\"accessKey\":\"ROOT\",\"secretKey\":\"" + SECRET + "\"}")))
@@ -133,7 +132,7 @@ class UserRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void refusesASecondOfTheSameName() throws Exception {
+    void rejectsDuplicateName() throws Exception {
         add("anna", "{}");
         assertThat(refused(409, add("anna", "{}"))).isNotEmpty();
     }
@@ -202,7 +201,7 @@ class UserRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void takesAnOrderOnlyAsJsonAndByItsMethod() throws Exception {
+    void rejectsWrongContentTypeMethodPathAndSize() throws Exception {
         add("anna", "{}");
         HttpRequest plain = HttpRequest.POST("/admin/users/anna/keys")
                 .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, "{}"));

@@ -9,11 +9,11 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.junit.jupiter.api.Test;
 
-/** Background work and checks, shown and ordered. */
+/** Tests the routes for background work and consistency checks. */
 class WorkRoutesTest extends AdminPortFixture {
 
     @Test
-    void showsStartsAndCallsOffRebalancing() {
+    void showsStartsAndCancelsRebalance() {
         JsonNode shown = json(send(LOOPBACK, HttpRequest.GET("/admin/rebalance")));
         assertThat(shown.path("state").asText()).isEqualTo("moving");
         assertThat(shown.path("nodes").get(0).path("shareBytes").asLong()).isEqualTo(20 << 20);
@@ -36,7 +36,7 @@ class WorkRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void showsRepairAndPassesOnOrders() {
+    void showsPausesAndResumesRepair() {
         assertThat(json(get(LOOPBACK, "/admin/repair")).path("lacking").asLong())
                 .isEqualTo(5);
         assertThat(json(send(LOOPBACK, HttpRequest.POST("/admin/repair/pause")))
@@ -61,7 +61,7 @@ class WorkRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void showsScrubbingAndPassesOnOrders() {
+    void showsAndControlsScrub() {
         assertThat(json(get(LOOPBACK, "/admin/scrub")).path("heldCopies").asLong())
                 .isEqualTo(7);
         for (String order : List.of("start", "pause", "resume")) {
@@ -76,7 +76,7 @@ class WorkRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void showsWhatExpiresAndPausesIt() {
+    void showsPausesAndResumesLifecycle() {
         JsonNode shown = json(get(LOOPBACK, "/admin/lifecycle"));
         assertThat(shown.path("buckets").asLong()).isEqualTo(3);
         assertThat(shown.path("last").path("noncurrent").asLong()).isEqualTo(4);
@@ -96,7 +96,7 @@ class WorkRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void hasTheMetadataChecked() {
+    void runsMetadataFsck() {
         JsonNode result = json(send(LOOPBACK, HttpRequest.POST("/admin/fsck")));
 
         assertThat(result.toString()).isEqualTo("{\"index\":7,\"rows\":70,\"problems\":1,\"first\":[\"a problem\"]}");
@@ -104,7 +104,7 @@ class WorkRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void tellsOfAComparisonWithTheDisksALineAStep() {
+    void streamsOneLinePerDiskComparisonStep() {
         HttpResponse response = send(LOOPBACK, HttpRequest.POST("/admin/fsck/disks"));
 
         assertThat(response.entity().getContentType().toString()).isEqualTo("application/x-ndjson");
@@ -120,7 +120,7 @@ class WorkRoutesTest extends AdminPortFixture {
     }
 
     @Test
-    void tellsWhatTheDoctorFinds() {
+    void returnsDoctorFindings() {
         JsonNode report = json(get(LOOPBACK, "/admin/doctor"));
 
         assertThat(report.path("worst").asText()).isEqualTo("FAIL");
