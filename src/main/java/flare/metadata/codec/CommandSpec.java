@@ -23,7 +23,7 @@ public final class CommandSpec<R, C extends Command<R>> {
 
     /** Special handling that some commands need. */
     public enum Trait {
-        /** Has no operation id, because it opens or ends a session or runs without one. Must be idempotent. */
+        /** Runs without a session and an operation id, and must therefore be safe to apply twice. */
         WITHOUT_SESSION,
 
         /** Needs its own log entry, because release 0.1.0 ignores sessions that the same entry opens or ends. */

@@ -43,7 +43,7 @@ final class CopyRulesTest extends ChunkRulesFixture {
 
         accept(new Command.PlanCopy(chunk, NODE_3, TERM));
         accept(new Command.RenewSession(session, 2, index, List.of(blob(1, NODE_3))));
-        assertThat(freed(NODE_3)).as("repair is at it").isEmpty();
+        assertThat(freed(NODE_3)).as("repair is using the copy").isEmpty();
     }
 
     @Test
@@ -86,7 +86,7 @@ final class CopyRulesTest extends ChunkRulesFixture {
         accept(new Command.ClearFreed(freed(NODE_1)));
         assertThat(chunks(blob)).hasSize(1);
         assertThat(chunks(blob).get(0).nodes())
-                .as("where a read under a pin goes on")
+                .as("the nodes that a pinned read continues on")
                 .contains(NODE_2);
         accept(new Command.ClearFreed(freed(NODE_2)));
         assertThat(chunks(blob)).isEmpty();

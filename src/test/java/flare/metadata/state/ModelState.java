@@ -67,12 +67,12 @@ public final class ModelState implements ReplicatedState {
 
     @Override
     public void checkpoint(Path directory) {
-        throw new UnsupportedOperationException("the model lives in memory");
+        throw new UnsupportedOperationException("The in-memory model has no checkpoints");
     }
 
     @Override
     public void check(Path checkpoint, Position position, Collection<String> files) {
-        throw new UnsupportedOperationException("the model lives in memory");
+        throw new UnsupportedOperationException("The in-memory model has no checkpoints");
     }
 
     @Override

@@ -271,7 +271,7 @@ final class SpaceRulesTest {
         } while (accept(new Command.CountSpace(1, TERM)));
         assertThat(steps).isGreaterThan(5);
         assertThat(space())
-                .as("copies freed before are told without their bytes")
+                .as("copies freed before counting are reported without their bytes")
                 .isEqualTo(new Query.Space(true, 1_003, 0, 300, 1_000, 400, 0, List.of(freed, other)));
         assertThat(accept(new Command.CountSpace(1, TERM))).isFalse();
         assertThat(space().bytes()).isEqualTo(1_003);

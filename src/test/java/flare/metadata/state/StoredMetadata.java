@@ -80,7 +80,7 @@ public final class StoredMetadata implements Metadata, AutoCloseable {
 
     @Override
     public Session session() {
-        throw new UnsupportedOperationException("nothing is written by sessions here");
+        throw new UnsupportedOperationException("This implementation has no session");
     }
 
     @Override

@@ -169,10 +169,10 @@ final class UploadRulesTest {
         refuse(Fault.CONFLICT, new Command.ExpireUploads(List.of(second.id()), Long.MAX_VALUE, TERM - 1));
         accept(new Command.ExpireUploads(List.of(second.id()), nowMillis, TERM));
         assertThat(state.query(new Query.StatUpload(second)).open())
-                .as("not begun before")
+                .as("the upload did not start before the cutoff")
                 .isPresent();
         accept(new Command.ExpireUploads(List.of(second.id(), second.id()), nowMillis + 1, TERM));
-        assertThat(dead()).as("the object still counts on its blob").isZero();
+        assertThat(dead()).as("the object still refers to its blob").isZero();
     }
 
     // ---- helpers

@@ -126,7 +126,7 @@ final class VersionRulesTest extends VersionRulesFixture {
         assertThat(fault(Optional.of(new VersionId(5))).fault()).isEqualTo(Fault.NO_SUCH_VERSION);
         long number = stat(Optional.empty()).version();
         assertThat(fault(Optional.of(new VersionId(number))).fault())
-                .as("the null version has no other name")
+                .as("the null version cannot be found by its internal number")
                 .isEqualTo(Fault.NO_SUCH_VERSION);
     }
 
