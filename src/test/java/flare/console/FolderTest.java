@@ -201,4 +201,25 @@ class FolderTest {
         assertThat(files).hasSize(2).containsEntry("open", "open");
         assertThat(files.get("NOT IN THIS ARCHIVE.txt")).startsWith("mixed/secret: ");
     }
+
+    @Test
+    void searchAppliesConditionsOnTheClientsConnection() throws IOException {
+        Map<String, String> json = Map.of("Content-Type", "application/json");
+        page.send("PUT", "/console/admin/users/remote", json, """
+                {"accessKey": "remote-key", "secretKey": "remote secret"}""");
+        page.send("PUT", "/console/admin/users/remote/policies/some", json, """
+                {"Version": "2012-10-17", "Statement": [
+                 {"Effect": "Allow", "Action": "s3:ListBucket", "Resource": "*", "Condition": {
+                  "StringEquals": {"s3:prefix": "local/"}, "IpAddress": {"aws:SourceIp": ["127.0.0.0/8", "::1"]}}},
+                 {"Effect": "Allow", "Action": "s3:ListBucket", "Resource": "*", "Condition": {
+                  "StringEquals": {"s3:prefix": "tls/"}, "Bool": {"aws:SecureTransport": "true"}}}]}""");
+        Page remote = new Browser().page(flare.admin(), "remote-key");
+        remote.login("remote-key", "remote secret");
+        String search = "/console/search?bucket=mine&contains=a&prefix=";
+
+        assertThat(remote.get(search + "local/").status()).isEqualTo(200);
+        assertThat(remote.get(search + "tls/").status()).isEqualTo(403);
+        assertThat(remote.get(search + "tls/").error())
+                .endsWith("user remote is not authorized to perform s3:ListBucket");
+    }
 }
