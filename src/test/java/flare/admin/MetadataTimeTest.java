@@ -32,7 +32,7 @@ class MetadataTimeTest {
     void startOnceWithAClockThatIsAhead(@TempDir Path directory) throws Exception {
         metadata = new StoredMetadata(directory.resolve("state"));
         metadata.now = AHEAD;
-        metadata.order(new Command.CreateBucket(new BucketName("future")));
+        metadata.execute(new Command.CreateBucket(new BucketName("future")));
         metadata.now = RIGHT;
     }
 

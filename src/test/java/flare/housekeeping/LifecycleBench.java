@@ -63,7 +63,7 @@ public final class LifecycleBench {
 
     private void run(int bucketCount, int objects) {
         for (int i = 0; i < bucketCount; i++) {
-            BucketId bucket = metadata.order(new Command.CreateBucket(new BucketName("bucket-" + i)));
+            BucketId bucket = metadata.execute(new Command.CreateBucket(new BucketName("bucket-" + i)));
             buckets.add(bucket);
         }
         long start = System.nanoTime();
@@ -76,7 +76,7 @@ public final class LifecycleBench {
             metadata.now = metadata.now.plus(Duration.ofDays(1));
         }
         print("written", System.nanoTime() - start, (long) bucketCount * objects);
-        buckets.forEach(bucket -> metadata.order(new Command.SetLifecycle(bucket, Optional.of(rules))));
+        buckets.forEach(bucket -> metadata.execute(new Command.SetLifecycle(bucket, Optional.of(rules))));
         pass("ages of all entered");
         metadata.now = metadata.now.plus(Duration.ofDays(1));
         pass("a midnight at which nothing is due");
@@ -87,7 +87,7 @@ public final class LifecycleBench {
     }
 
     private void put(BucketId bucket, int i) {
-        metadata.order(new Command.PutObject(
+        metadata.execute(new Command.PutObject(
                 bucket,
                 ObjectKey.of(String.format(Locale.ROOT, "data/%08d/some-name-of-usual-length.bin", i)),
                 0,
@@ -98,7 +98,7 @@ public final class LifecycleBench {
     }
 
     private void pass(String what) {
-        metadata.order(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
+        metadata.execute(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         LifecycleWorker worker = new LifecycleWorker(
                 new BlockingMetadata(metadata, Duration.ofMinutes(1)),

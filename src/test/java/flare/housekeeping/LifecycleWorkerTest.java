@@ -70,7 +70,7 @@ class LifecycleWorkerTest {
     void start(@TempDir Path directory) throws Exception {
         metadata = new StoredMetadata(directory.resolve("state"));
         ask = new BlockingMetadata(metadata, Duration.ofSeconds(5));
-        bucket = metadata.order(new Command.CreateBucket(new BucketName("expiring")));
+        bucket = metadata.execute(new Command.CreateBucket(new BucketName("expiring")));
         lead();
     }
 
@@ -92,7 +92,7 @@ class LifecycleWorkerTest {
     private void pass(int days) {
         metadata.now = metadata.now.plus(Duration.ofDays(days));
         // Log time advances only when an entry is appended.
-        metadata.order(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
+        metadata.execute(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
         for (int step = 0; !(worker.step() instanceof Step.Idle); step++) {
             assertThat(step).isLessThan(10_000);
         }
@@ -104,7 +104,7 @@ class LifecycleWorkerTest {
     }
 
     private ObjectInfo put(ObjectKey key, ObjectExtras extras) {
-        return metadata.order(new Command.PutObject(
+        return metadata.execute(new Command.PutObject(
                 bucket,
                 key,
                 1,
@@ -116,11 +116,11 @@ class LifecycleWorkerTest {
     }
 
     private void delete(ObjectKey key) {
-        metadata.order(new Command.DeleteObject(bucket, key, WriteCondition.NONE));
+        metadata.execute(new Command.DeleteObject(bucket, key, WriteCondition.NONE));
     }
 
     private void versioned() {
-        metadata.order(new Command.SetVersioning(bucket, true));
+        metadata.execute(new Command.SetVersioning(bucket, true));
     }
 
     private List<ObjectInfo> versions() {
@@ -130,7 +130,7 @@ class LifecycleWorkerTest {
     }
 
     private void rules(LifecycleRule... rules) {
-        metadata.order(new Command.SetLifecycle(bucket, Optional.of(new LifecycleRules(List.of(rules)))));
+        metadata.execute(new Command.SetLifecycle(bucket, Optional.of(new LifecycleRules(List.of(rules)))));
     }
 
     private static LifecycleRule expire(Filter filter, int days) {
@@ -222,7 +222,7 @@ class LifecycleWorkerTest {
 
     @Test
     void aLockedVersionStaysUntilItsLockEnds() {
-        bucket = metadata.order(new Command.CreateBucket(new BucketName("locked"), "", Map.of(), true));
+        bucket = metadata.execute(new Command.CreateBucket(new BucketName("locked"), "", Map.of(), true));
         Retention retention = new Retention(Mode.GOVERNANCE, metadata.now.plus(Duration.ofDays(10)));
         ObjectInfo retained =
                 put(KEY, ObjectExtras.NONE.withLock(new VersionLock(Optional.of(retention), Optional.empty())));
@@ -233,7 +233,7 @@ class LifecycleWorkerTest {
         rules(noncurrent(1, null));
         pass(9);
         assertThat(versions()).extracting(ObjectInfo::version).contains(retained.version(), held.version());
-        metadata.order(new Command.SetLegalHold(bucket, other, Optional.of(held.versionId()), false));
+        metadata.execute(new Command.SetLegalHold(bucket, other, Optional.of(held.versionId()), false));
         pass(1);
         assertThat(versions()).extracting(ObjectInfo::version).contains(retained.version());
         assertThat(versions()).extracting(ObjectInfo::version).doesNotContain(held.version());
@@ -249,7 +249,7 @@ class LifecycleWorkerTest {
         rules(expire(tagged, 3));
         pass(30);
         assertThat(versions()).hasSize(1);
-        metadata.order(new Command.AmendVersion(
+        metadata.execute(new Command.AmendVersion(
                 bucket, KEY, NEWEST, Optional.of(Map.of("temporary", "yes")), Optional.empty()));
         pass(1);
         assertThat(versions()).isEmpty();
@@ -263,20 +263,20 @@ class LifecycleWorkerTest {
         List<Runnable> changes = List.of(
                 () -> put(KEY),
                 () -> rules(expire(Filter.prefix("else"), 1)),
-                () -> metadata.order(new Command.SetLifecycle(bucket, Optional.empty())),
-                () -> metadata.order(
+                () -> metadata.execute(new Command.SetLifecycle(bucket, Optional.empty())),
+                () -> metadata.execute(
                         new Command.AmendVersion(bucket, KEY, NEWEST, Optional.of(Map.of()), Optional.empty())));
         for (int i = 0; i < changes.size(); i++) {
             put(KEY, ObjectExtras.NONE.withTags(Map.of("temporary", "yes")));
             rules(expire(tagged, 1));
             pass(0);
             metadata.now = metadata.now.plus(Duration.ofDays(2));
-            metadata.order(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
+            metadata.execute(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
             Runnable change = changes.get(i);
             // The first step lists the buckets, the second starts a pass, and the third reads and then submits.
             worker.step();
             worker.step();
-            metadata.meanwhile = change;
+            metadata.beforeNextCommand = change;
             try {
                 worker.step();
             } catch (FlareException refused) {
@@ -292,14 +292,14 @@ class LifecycleWorkerTest {
         put(KEY);
         rules(expire(Filter.prefix(""), 1));
         pass(0);
-        metadata.doubt = Duration.ofDays(30);
+        metadata.clockUncertainty = Duration.ofDays(30);
         metadata.now = metadata.now.plus(Duration.ofDays(20));
-        metadata.order(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
+        metadata.execute(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
         worker.step();
         worker.step();
         assertThatThrownBy(() -> worker.step()).hasMessageContaining("a clock went ahead");
         assertThat(versions()).hasSize(1);
-        metadata.doubt = Duration.ZERO;
+        metadata.clockUncertainty = Duration.ZERO;
         pass(0);
         assertThat(versions()).isEmpty();
     }
@@ -308,13 +308,13 @@ class LifecycleWorkerTest {
     private void withClockAhead(Duration ahead, Runnable action) {
         Instant right = metadata.now;
         metadata.now = right.plus(ahead);
-        metadata.order(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
+        metadata.execute(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
         action.run();
         metadata.now = right;
     }
 
     private void resetTime() {
-        metadata.order(new Command.ResetTime(metadata.now));
+        metadata.execute(new Command.ResetTime(metadata.now));
     }
 
     @Test
@@ -360,7 +360,7 @@ class LifecycleWorkerTest {
 
     @Test
     void aLockThatExpiredUnderAWrongClockAppliesAgainAfterAReset() {
-        bucket = metadata.order(new Command.CreateBucket(new BucketName("locked"), "", Map.of(), true));
+        bucket = metadata.execute(new Command.CreateBucket(new BucketName("locked"), "", Map.of(), true));
         Retention retention = new Retention(Mode.COMPLIANCE, metadata.now.plus(Duration.ofDays(10)));
         put(KEY, ObjectExtras.NONE.withLock(new VersionLock(Optional.of(retention), Optional.empty())));
         rules(noncurrent(1, null));
@@ -398,7 +398,7 @@ class LifecycleWorkerTest {
         }
         rules(expire(Filter.prefix(""), 5));
         pass(1);
-        metadata.order(new Command.SetLifecycle(bucket, Optional.empty()));
+        metadata.execute(new Command.SetLifecycle(bucket, Optional.empty()));
         pass(1);
         assertThat(metadata.state
                         .query(new Query.ListLifecycleBuckets(Optional.empty(), 10))
@@ -428,7 +428,7 @@ class LifecycleWorkerTest {
                 .hasValueSatisfying(last -> assertThat(last.objects()).isEqualTo(1));
         assertThat(ask.await(door.pause(true)).state()).isEqualTo(LifecycleReport.State.PAUSED);
         assertThat(ask.await(door.pause(false)).state()).isEqualTo(LifecycleReport.State.WAITING);
-        metadata.order(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
+        metadata.execute(new Command.ControlWorker(WorkerCursor.RECLAIM, Command.WorkerAction.PAUSE));
         assertThat(ask.await(door.report()).state()).isEqualTo(LifecycleReport.State.RESTORED);
     }
 
@@ -456,7 +456,7 @@ class LifecycleWorkerTest {
     }
 
     private UploadId upload(String key) {
-        return metadata.order(new Command.CreateUpload(
+        return metadata.execute(new Command.CreateUpload(
                 bucket,
                 ObjectKey.of(key),
                 ObjectAttributes.NONE,
@@ -483,7 +483,7 @@ class LifecycleWorkerTest {
     void removesExactlyWhatAFullScanWouldRemove() {
         for (int seed = 1; seed <= 20; seed++) {
             Random random = new Random(seed);
-            bucket = metadata.order(
+            bucket = metadata.execute(
                     new Command.CreateBucket(new BucketName("random" + seed), "", Map.of(), random.nextInt(3) == 0));
             boolean locks = metadata.state
                     .query(new Query.GetBucket(new BucketName("random" + seed)))
@@ -498,7 +498,7 @@ class LifecycleWorkerTest {
                 }
                 if (random.nextInt(6) == 0 || day == 0) {
                     rules = random(random);
-                    metadata.order(new Command.SetLifecycle(bucket, Optional.of(rules)));
+                    metadata.execute(new Command.SetLifecycle(bucket, Optional.of(rules)));
                 }
                 if (seed % 2 == 0 && random.nextInt(5) == 0) {
                     withClockAhead(Duration.ofHours(1 + random.nextInt(200)), () -> {
@@ -518,7 +518,7 @@ class LifecycleWorkerTest {
 
     private void midnight(LifecycleRules rules, String where) {
         metadata.now = LifecycleDays.REAL.after(metadata.now, 0);
-        metadata.order(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
+        metadata.execute(new Command.ControlWorker("clock", Command.WorkerAction.RESUME));
         List<ObjectInfo> before = versions();
         Set<Long> due = due(before, rules, Set.of());
         pass(0);
@@ -597,19 +597,19 @@ class LifecycleWorkerTest {
             switch (random.nextInt(10)) {
                 case 0, 1 -> delete(key);
                 case 2 ->
-                    one.ifPresent(info -> metadata.order(new Command.DeleteObject(
+                    one.ifPresent(info -> metadata.execute(new Command.DeleteObject(
                             bucket, info.key(), Optional.of(info.versionId()), WriteCondition.NONE)));
                 case 3 ->
-                    one.ifPresent(info -> metadata.order(new Command.AmendVersion(
+                    one.ifPresent(info -> metadata.execute(new Command.AmendVersion(
                             bucket,
                             info.key(),
                             Optional.of(info.versionId()),
                             Optional.of(Map.of("t", "" + random.nextInt(2))),
                             Optional.empty())));
-                case 4 -> metadata.order(new Command.SetVersioning(bucket, locks || random.nextInt(3) > 0));
+                case 4 -> metadata.execute(new Command.SetVersioning(bucket, locks || random.nextInt(3) > 0));
                 case 5 -> {
                     Instant until = metadata.now.plus(Duration.ofHours(1 + random.nextInt(100)));
-                    one.ifPresent(info -> metadata.order(new Command.SetRetention(
+                    one.ifPresent(info -> metadata.execute(new Command.SetRetention(
                             bucket,
                             info.key(),
                             Optional.of(info.versionId()),
@@ -617,7 +617,7 @@ class LifecycleWorkerTest {
                             true)));
                 }
                 case 6 ->
-                    one.ifPresent(info -> metadata.order(new Command.SetLegalHold(
+                    one.ifPresent(info -> metadata.execute(new Command.SetLegalHold(
                             bucket, info.key(), Optional.of(info.versionId()), random.nextBoolean())));
                 default -> put(key, ObjectExtras.NONE.withTags(Map.of("t", "" + random.nextInt(2))));
             }

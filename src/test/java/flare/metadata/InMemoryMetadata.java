@@ -36,7 +36,7 @@ public final class InMemoryMetadata implements Metadata {
     private final ModelState state = new ModelState();
     private final LongSupplier clockMillis;
     private long sequence;
-    private boolean refusing;
+    private boolean unavailable;
     private MemorySession session;
 
     /** Creates a cluster with these settings, an open session and the bucket {@code object}, which has id 1. */
@@ -73,8 +73,8 @@ public final class InMemoryMetadata implements Metadata {
     }
 
     /** While true, commands and queries fail with UNAVAILABLE and have no effect, as if there were no leader. */
-    public synchronized void refuse(boolean on) {
-        refusing = on;
+    public synchronized void setUnavailable(boolean on) {
+        unavailable = on;
     }
 
     /** Returns the term that coordinator commands must carry. */
@@ -110,7 +110,7 @@ public final class InMemoryMetadata implements Metadata {
 
     @Override
     public synchronized <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-        if (refusing) {
+        if (unavailable) {
             return CompletableFuture.failedFuture(new FlareException(Fault.UNAVAILABLE, "no leader"));
         }
         try {
@@ -126,7 +126,7 @@ public final class InMemoryMetadata implements Metadata {
 
     @Override
     public synchronized <R> CompletionStage<R> read(Query<R> query) {
-        if (refusing) {
+        if (unavailable) {
             return CompletableFuture.failedFuture(new FlareException(Fault.UNAVAILABLE, "no leader"));
         }
         try {

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 class MeteredMetadataTest {
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    private final Answering answering = new Answering();
+    private final ManualMetadata answering = new ManualMetadata();
     private long now;
     private final Metadata metadata = new MeteredMetadata(answering, registry, () -> now);
 
     /** A fake whose responses are completed by the test. */
-    private static final class Answering implements Metadata {
+    private static final class ManualMetadata implements Metadata {
 
         private final CompletableFuture<Object> answer = new CompletableFuture<>();
         private Duration limit = Duration.ZERO;

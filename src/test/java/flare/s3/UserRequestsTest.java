@@ -59,7 +59,7 @@ class UserRequestsTest {
 
     @BeforeEach
     void start() {
-        metadata.refuse(false);
+        metadata.setUnavailable(false);
         for (UserService.KeyHolder holder : users.findAccessKey("ANNA").toCompletableFuture().join().stream()
                 .toList()) {
             await(users.remove(holder.user().id()));
@@ -170,7 +170,7 @@ class UserRequestsTest {
     /** I11: a key that may have been removed is not accepted. Root's credentials come from the settings. */
     @Test
     void withoutALeaderUsersWaitAndRootDoesNot() throws IOException {
-        metadata.refuse(true);
+        metadata.setUnavailable(true);
         refused(asAnna("GET", "/"), 503, "ServiceUnavailable", "cannot reach its data or metadata");
         assertThat(asRoot("GET", "/").status()).isEqualTo(200);
     }

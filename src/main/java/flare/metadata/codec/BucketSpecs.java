@@ -93,12 +93,12 @@ final class BucketSpecs {
     }
 
     private static void write(Command.CreateBucket create, Operation.Builder to) {
-        CreateBucketOrder.Builder order = to.getCreateBucketBuilder()
+        CreateBucketOrder.Builder message = to.getCreateBucketBuilder()
                 .setName(create.name().value())
                 .setOwner(create.owner())
                 .setObjectLock(create.objectLock());
         create.documents()
-                .forEach((kind, document) -> order.addDocumentsBuilder()
+                .forEach((kind, document) -> message.addDocumentsBuilder()
                         .setKind(kind.name())
                         .setDocument(ByteString.copyFrom(document.bytes())));
     }
@@ -129,10 +129,10 @@ final class BucketSpecs {
     }
 
     private static void write(Command.SetDocument set, Operation.Builder to) {
-        SetDocumentOrder.Builder order = to.getSetDocumentBuilder()
+        SetDocumentOrder.Builder message = to.getSetDocumentBuilder()
                 .setBucket(set.bucket().value())
                 .setKind(set.kind().name());
-        set.document().ifPresent(document -> order.setDocument(ByteString.copyFrom(document.bytes())));
+        set.document().ifPresent(document -> message.setDocument(ByteString.copyFrom(document.bytes())));
     }
 
     private static Command.SetDocument read(SetDocumentOrder set) throws MalformedEntryException {

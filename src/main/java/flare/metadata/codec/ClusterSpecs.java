@@ -64,9 +64,9 @@ final class ClusterSpecs {
     }
 
     private static void write(Command.SetClusterSettings set, Operation.Builder to) {
-        SetClusterSettingsOrder.Builder order = to.getSetClusterSettingsBuilder();
-        set.copies().ifPresent(order::setWantedCopies);
-        set.strategy().ifPresent(order::setPlacementStrategy);
+        SetClusterSettingsOrder.Builder message = to.getSetClusterSettingsBuilder();
+        set.copies().ifPresent(message::setWantedCopies);
+        set.strategy().ifPresent(message::setPlacementStrategy);
     }
 
     private static Command.SetClusterSettings read(SetClusterSettingsOrder set) {

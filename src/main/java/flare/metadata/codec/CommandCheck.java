@@ -38,8 +38,8 @@ public final class CommandCheck {
     private CommandCheck() {}
 
     /** Checks the length of a list in a command. */
-    static void rows(String what, int number) {
-        require(number <= MAX_ROWS, "number of " + what, number);
+    static void rows(String items, int number) {
+        require(number <= MAX_ROWS, "number of " + items, number);
     }
 
     /** Checks the number of rows that a command may change. */
@@ -88,9 +88,9 @@ public final class CommandCheck {
     }
 
     static void content(Command.NewContent content, long size) {
-        if (content instanceof Command.NewContent.Encrypted sealed) {
+        if (content instanceof Command.NewContent.Encrypted encrypted) {
             require(size > 0, "size of encrypted bytes", size);
-            content(sealed.stored(), CiphertextSize.of(size), CiphertextSize.of(ObjectSettings.MAX_INLINE.bytes()));
+            content(encrypted.stored(), CiphertextSize.of(size), CiphertextSize.of(ObjectSettings.MAX_INLINE.bytes()));
         } else {
             content(content, size, ObjectSettings.MAX_INLINE.bytes());
         }

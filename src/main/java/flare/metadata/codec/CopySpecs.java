@@ -125,8 +125,8 @@ final class CopySpecs {
     }
 
     private static void write(Command.ClearFreed clear, Operation.Builder to) {
-        ClearFreedOrder.Builder order = to.getClearFreedBuilder();
-        clear.copies().forEach(copy -> order.addCopies(ValueCodec.encode(copy)));
+        ClearFreedOrder.Builder message = to.getClearFreedBuilder();
+        clear.copies().forEach(copy -> message.addCopies(ValueCodec.encode(copy)));
     }
 
     private static Command.ClearFreed read(ClearFreedOrder clear) throws MalformedEntryException {
@@ -157,8 +157,8 @@ final class CopySpecs {
     }
 
     private static void write(Command.DropCopy drop, Operation.Builder to) {
-        CopyOrder.Builder order = write(drop.chunk(), drop.node(), 0, to.getDropCopyBuilder());
-        drop.checkedAt().ifPresent(order::setCheckedAt);
+        CopyOrder.Builder message = write(drop.chunk(), drop.node(), 0, to.getDropCopyBuilder());
+        drop.checkedAt().ifPresent(message::setCheckedAt);
     }
 
     private static Command.DropCopy drop(CopyOrder drop) throws MalformedEntryException {
@@ -169,11 +169,11 @@ final class CopySpecs {
     }
 
     private static void write(Command.RetireCopy retire, Operation.Builder to) {
-        RetireCopyOrder.Builder order = to.getRetireCopyBuilder()
+        RetireCopyOrder.Builder message = to.getRetireCopyBuilder()
                 .setChunk(ValueCodec.encode(retire.chunk()))
                 .setNode(retire.node().value())
                 .setTerm(retire.term());
-        retire.others().forEach(node -> order.addOthers(node.value()));
+        retire.others().forEach(node -> message.addOthers(node.value()));
     }
 
     private static Command.RetireCopy read(RetireCopyOrder retire) throws MalformedEntryException {

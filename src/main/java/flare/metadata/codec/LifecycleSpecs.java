@@ -75,9 +75,9 @@ final class LifecycleSpecs {
     }
 
     private static void write(Command.SetLifecycle set, Operation.Builder to) {
-        SetLifecycleOrder.Builder order =
+        SetLifecycleOrder.Builder message =
                 to.getSetLifecycleBuilder().setBucket(set.bucket().value());
-        set.rules().ifPresent(rules -> order.setRules(LifecycleCodec.encode(rules)));
+        set.rules().ifPresent(rules -> message.setRules(LifecycleCodec.encode(rules)));
     }
 
     private static Command.SetLifecycle read(SetLifecycleOrder set) throws MalformedEntryException {
@@ -94,26 +94,26 @@ final class LifecycleSpecs {
     }
 
     private static void write(Command.ExpireVersions expire, Operation.Builder to) {
-        ExpireVersionsOrder.Builder order = to.getExpireVersionsBuilder()
+        ExpireVersionsOrder.Builder message = to.getExpireVersionsBuilder()
                 .setBucket(expire.bucket().value())
                 .setTerm(expire.term())
                 .setRules(expire.rules())
                 .setMidnightMillis(expire.midnight().toEpochMilli())
                 .setLast(expire.last());
         for (Command.Expiry expiry : expire.expiries()) {
-            order.addExpiriesBuilder()
+            message.addExpiriesBuilder()
                     .setKey(ValueCodec.bytes(expiry.key()))
                     .setVersion(expiry.version())
                     .setSuccessor(expiry.successor())
                     .setNewerKept(expiry.newerKept())
                     .addAllTags(ValueCodec.encode(expiry.tags()).getTagsList());
         }
-        for (Command.Recheck look : expire.rechecks()) {
-            order.addLooksBuilder()
-                    .setKey(ValueCodec.bytes(look.key()))
-                    .setMillis(look.millis())
-                    .setVersion(look.version())
-                    .setAsked(look.requestedAt());
+        for (Command.Recheck recheck : expire.rechecks()) {
+            message.addLooksBuilder()
+                    .setKey(ValueCodec.bytes(recheck.key()))
+                    .setMillis(recheck.millis())
+                    .setVersion(recheck.version())
+                    .setAsked(recheck.requestedAt());
         }
     }
 
@@ -127,26 +127,26 @@ final class LifecycleSpecs {
                     expiry.getNewerKept(),
                     ValueCodec.map(expiry.getTagsList())));
         }
-        List<Command.Recheck> looks = new ArrayList<>();
-        for (LookValue look : expire.getLooksList()) {
-            looks.add(new Command.Recheck(
-                    Field.key(look.getKey()), look.getMillis(), look.getVersion(), look.getAsked()));
+        List<Command.Recheck> rechecks = new ArrayList<>();
+        for (LookValue recheck : expire.getLooksList()) {
+            rechecks.add(new Command.Recheck(
+                    Field.key(recheck.getKey()), recheck.getMillis(), recheck.getVersion(), recheck.getAsked()));
         }
         return new Command.ExpireVersions(
                 Field.bucket(expire.getBucket()),
                 expire.getRules(),
                 Instant.ofEpochMilli(expire.getMidnightMillis()),
                 expiries,
-                looks,
+                rechecks,
                 expire.getLast(),
                 expire.getTerm());
     }
 
     private static void write(Command.PassMidnight pass, Operation.Builder to) {
-        PassMidnightOrder.Builder order = to.getPassMidnightBuilder()
+        PassMidnightOrder.Builder message = to.getPassMidnightBuilder()
                 .setMidnightMillis(pass.midnight().toEpochMilli())
                 .setTerm(pass.term());
-        pass.buckets().forEach(one -> order.addBuckets(one.bucket().value()).addRules(one.rules()));
+        pass.buckets().forEach(one -> message.addBuckets(one.bucket().value()).addRules(one.rules()));
     }
 
     private static Command.PassMidnight read(PassMidnightOrder pass) throws MalformedEntryException {

@@ -70,12 +70,12 @@ final class NodeSpecs {
             CommandSpec.of(
                             Command.ReturnNode.class,
                             CommandCase.RETURN_NODE,
-                            (back, to) -> to.getReturnNodeBuilder()
-                                    .setNode(back.node().value())
-                                    .setIncarnation(back.incarnation())
-                                    .setTerm(back.term()),
+                            (command, to) -> to.getReturnNodeBuilder()
+                                    .setNode(command.node().value())
+                                    .setIncarnation(command.incarnation())
+                                    .setTerm(command.term()),
                             from -> read(from.getReturnNode()))
-                    .checked(back -> incarnation(back.incarnation())));
+                    .checked(command -> incarnation(command.incarnation())));
 
     private NodeSpecs() {}
 
@@ -103,10 +103,10 @@ final class NodeSpecs {
     }
 
     private static void write(Command.PlaceNode place, Operation.Builder to) {
-        PlaceNodeOrder.Builder order =
+        PlaceNodeOrder.Builder message =
                 to.getPlaceNodeBuilder().setNode(place.node().value());
-        place.zone().ifPresent(order::setZone);
-        place.weight().ifPresent(order::setWeight);
+        place.zone().ifPresent(message::setZone);
+        place.weight().ifPresent(message::setWeight);
     }
 
     private static Command.PlaceNode read(PlaceNodeOrder place) throws MalformedEntryException {
@@ -117,9 +117,9 @@ final class NodeSpecs {
     }
 
     private static void write(Command.MarkLost mark, Operation.Builder to) {
-        MarkLostOrder.Builder order =
+        MarkLostOrder.Builder message =
                 to.getMarkLostBuilder().setNode(mark.node().value());
-        mark.term().ifPresent(order::setTerm);
+        mark.term().ifPresent(message::setTerm);
     }
 
     private static Command.MarkLost read(MarkLostOrder mark) throws MalformedEntryException {
@@ -127,7 +127,7 @@ final class NodeSpecs {
                 Field.node(mark.getNode()), mark.hasTerm() ? OptionalLong.of(mark.getTerm()) : OptionalLong.empty());
     }
 
-    private static Command.ReturnNode read(ReturnNodeOrder back) throws MalformedEntryException {
-        return new Command.ReturnNode(Field.node(back.getNode()), back.getIncarnation(), back.getTerm());
+    private static Command.ReturnNode read(ReturnNodeOrder command) throws MalformedEntryException {
+        return new Command.ReturnNode(Field.node(command.getNode()), command.getIncarnation(), command.getTerm());
     }
 }

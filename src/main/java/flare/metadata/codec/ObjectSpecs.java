@@ -88,12 +88,12 @@ final class ObjectSpecs {
     }
 
     private static void write(Command.SetRetention set, Operation.Builder to) {
-        SetRetentionOrder.Builder order = to.getSetRetentionBuilder()
+        SetRetentionOrder.Builder message = to.getSetRetentionBuilder()
                 .setBucket(set.bucket().value())
                 .setKey(ValueCodec.bytes(set.key()))
                 .setBypass(set.bypass());
-        set.version().ifPresent(id -> order.setVersion(ValueCodec.encode(id)));
-        set.retention().ifPresent(retention -> order.setRetention(LockCodec.encode(retention)));
+        set.version().ifPresent(id -> message.setVersion(ValueCodec.encode(id)));
+        set.retention().ifPresent(retention -> message.setRetention(LockCodec.encode(retention)));
     }
 
     private static Command.SetRetention read(SetRetentionOrder set) throws MalformedEntryException {
@@ -106,11 +106,11 @@ final class ObjectSpecs {
     }
 
     private static void write(Command.SetLegalHold set, Operation.Builder to) {
-        SetLegalHoldOrder.Builder order = to.getSetLegalHoldBuilder()
+        SetLegalHoldOrder.Builder message = to.getSetLegalHoldBuilder()
                 .setBucket(set.bucket().value())
                 .setKey(ValueCodec.bytes(set.key()))
                 .setOn(set.on());
-        set.version().ifPresent(id -> order.setVersion(ValueCodec.encode(id)));
+        set.version().ifPresent(id -> message.setVersion(ValueCodec.encode(id)));
     }
 
     private static Command.SetLegalHold read(SetLegalHoldOrder set) throws MalformedEntryException {
@@ -122,7 +122,7 @@ final class ObjectSpecs {
     }
 
     private static void write(Command.PutObject put, Operation.Builder to) {
-        PutObjectOrder.Builder order = to.getPutObjectBuilder()
+        PutObjectOrder.Builder message = to.getPutObjectBuilder()
                 .setBucket(put.bucket().value())
                 .setKey(ValueCodec.bytes(put.key()))
                 .setSize(put.size())
@@ -130,9 +130,9 @@ final class ObjectSpecs {
                 .setAttributes(ValueCodec.encode(put.attributes()))
                 .setCondition(write(put.condition()));
         if (!put.extras().isNone()) {
-            order.setExtras(ValueCodec.encode(put.extras()));
+            message.setExtras(ValueCodec.encode(put.extras()));
         }
-        ContentCodec.write(put.content(), order::setInline, order::setBlob, order::setSalt);
+        ContentCodec.write(put.content(), message::setInline, message::setBlob, message::setSalt);
     }
 
     private static Command.PutObject read(PutObjectOrder put) throws MalformedEntryException {
@@ -162,22 +162,22 @@ final class ObjectSpecs {
     }
 
     private static void write(Command.CopyObject copy, Operation.Builder to) {
-        CopyObjectOrder.Builder order = to.getCopyObjectBuilder()
+        CopyObjectOrder.Builder message = to.getCopyObjectBuilder()
                 .setSource(write(copy.source()))
                 .setBucket(copy.bucket().value())
                 .setKey(ValueCodec.bytes(copy.key()))
                 .setCondition(write(copy.condition()));
-        copy.attributes().ifPresent(attributes -> order.setAttributes(ValueCodec.encode(attributes)));
-        copy.tags().ifPresent(tags -> order.setTags(ValueCodec.encode(tags)));
-        copy.checksum().ifPresent(checksum -> order.setChecksum(ValueCodec.encode(checksum)));
-        copy.owner().ifPresent(order::setOwner);
-        copy.acl().ifPresent(order::setAcl);
+        copy.attributes().ifPresent(attributes -> message.setAttributes(ValueCodec.encode(attributes)));
+        copy.tags().ifPresent(tags -> message.setTags(ValueCodec.encode(tags)));
+        copy.checksum().ifPresent(checksum -> message.setChecksum(ValueCodec.encode(checksum)));
+        copy.owner().ifPresent(message::setOwner);
+        copy.acl().ifPresent(message::setAcl);
         if (!copy.lock().isNone()) {
-            order.setLock(LockCodec.encode(copy.lock()));
+            message.setLock(LockCodec.encode(copy.lock()));
         }
         copy.keys().ifPresent(keys -> {
-            keys.own().ifPresent(own -> order.getKeysBuilder().setOwn(KeyCodec.encode(own)));
-            order.getKeysBuilder()
+            keys.own().ifPresent(own -> message.getKeysBuilder().setOwn(KeyCodec.encode(own)));
+            message.getKeysBuilder()
                     .addAllContent(keys.content().stream().map(KeyCodec::encode).toList());
         });
     }
@@ -211,11 +211,11 @@ final class ObjectSpecs {
     }
 
     private static void write(Command.AmendVersion amend, Operation.Builder to) {
-        AmendVersionOrder.Builder order =
+        AmendVersionOrder.Builder message =
                 to.getAmendVersionBuilder().setBucket(amend.bucket().value()).setKey(ValueCodec.bytes(amend.key()));
-        amend.version().ifPresent(id -> order.setVersion(ValueCodec.encode(id)));
-        amend.tags().ifPresent(tags -> order.setTags(ValueCodec.encode(tags)));
-        amend.acl().ifPresent(order::setAcl);
+        amend.version().ifPresent(id -> message.setVersion(ValueCodec.encode(id)));
+        amend.tags().ifPresent(tags -> message.setTags(ValueCodec.encode(tags)));
+        amend.acl().ifPresent(message::setAcl);
     }
 
     private static Command.AmendVersion read(AmendVersionOrder amend) throws MalformedEntryException {
@@ -228,12 +228,12 @@ final class ObjectSpecs {
     }
 
     private static void write(Command.DeleteObject delete, Operation.Builder to) {
-        DeleteObjectOrder.Builder order = to.getDeleteObjectBuilder()
+        DeleteObjectOrder.Builder message = to.getDeleteObjectBuilder()
                 .setBucket(delete.bucket().value())
                 .setKey(ValueCodec.bytes(delete.key()))
                 .setBypass(delete.bypass())
                 .setCondition(write(delete.condition()));
-        delete.version().ifPresent(id -> order.setVersion(ValueCodec.encode(id)));
+        delete.version().ifPresent(id -> message.setVersion(ValueCodec.encode(id)));
     }
 
     private static Command.DeleteObject read(DeleteObjectOrder delete) throws MalformedEntryException {

@@ -48,10 +48,10 @@ final class SessionSpecs {
     private SessionSpecs() {}
 
     private static void write(Command.OpenSession open, Operation.Builder to) {
-        OpenSessionOrder.Builder order = to.getOpenSessionBuilder()
+        OpenSessionOrder.Builder message = to.getOpenSessionBuilder()
                 .setProcess(ValueCodec.encode(open.process()))
                 .setFeatureLevel(open.featureLevel());
-        open.url().ifPresent(url -> order.setUrl(url.toString()));
+        open.url().ifPresent(url -> message.setUrl(url.toString()));
     }
 
     private static Command.OpenSession read(OpenSessionOrder open) throws MalformedEntryException {
@@ -62,11 +62,11 @@ final class SessionSpecs {
     }
 
     private static void write(Command.RenewSession renew, Operation.Builder to) {
-        RenewSessionOrder.Builder order = to.getRenewSessionBuilder()
+        RenewSessionOrder.Builder message = to.getRenewSessionBuilder()
                 .setSession(renew.session())
                 .setWriteMark(renew.writeMark())
                 .setReadMark(renew.readMark());
-        renew.abandoned().forEach(blob -> order.addAbandoned(ValueCodec.encode(blob)));
+        renew.abandoned().forEach(blob -> message.addAbandoned(ValueCodec.encode(blob)));
     }
 
     private static Command.RenewSession read(RenewSessionOrder renew) throws MalformedEntryException {

@@ -79,13 +79,13 @@ final class UploadSpecs {
     private UploadSpecs() {}
 
     private static void write(Command.CreateUpload create, Operation.Builder to) {
-        CreateUploadOrder.Builder order = to.getCreateUploadBuilder()
+        CreateUploadOrder.Builder message = to.getCreateUploadBuilder()
                 .setBucket(create.bucket().value())
                 .setKey(ValueCodec.bytes(create.key()))
                 .setAttributes(ValueCodec.encode(create.attributes()))
                 .setExtras(ValueCodec.encode(create.extras()))
                 .setChecksumComposite(create.checksumType() == Checksum.Type.COMPOSITE);
-        create.algorithm().ifPresent(algorithm -> order.setChecksumAlgorithm(algorithm.name()));
+        create.algorithm().ifPresent(algorithm -> message.setChecksumAlgorithm(algorithm.name()));
     }
 
     private static Command.CreateUpload read(CreateUploadOrder create) throws MalformedEntryException {
@@ -104,13 +104,13 @@ final class UploadSpecs {
     }
 
     private static void write(Command.PutPart put, Operation.Builder to) {
-        PutPartOrder.Builder order = to.getPutPartBuilder()
+        PutPartOrder.Builder message = to.getPutPartBuilder()
                 .setUpload(write(put.upload()))
                 .setNumber(put.number())
                 .setSize(put.size())
                 .setEtag(put.etag());
-        put.checksum().ifPresent(checksum -> order.setChecksum(ValueCodec.encode(checksum)));
-        ContentCodec.write(put.content(), order::setInline, order::setBlob, order::setSalt);
+        put.checksum().ifPresent(checksum -> message.setChecksum(ValueCodec.encode(checksum)));
+        ContentCodec.write(put.content(), message::setInline, message::setBlob, message::setSalt);
     }
 
     private static Command.PutPart read(PutPartOrder put) throws MalformedEntryException {
@@ -135,15 +135,15 @@ final class UploadSpecs {
     }
 
     private static void write(Command.CopyPart copy, Operation.Builder to) {
-        CopyPartOrder.Builder order = to.getCopyPartBuilder()
+        CopyPartOrder.Builder message = to.getCopyPartBuilder()
                 .setUpload(write(copy.upload()))
                 .setNumber(copy.number())
                 .setSource(ObjectSpecs.write(copy.source()))
                 .setOffset(copy.range().offset())
                 .setLength(copy.range().length());
-        copy.etag().ifPresent(order::setEtag);
-        copy.checksum().ifPresent(checksum -> order.setChecksum(ValueCodec.encode(checksum)));
-        copy.keys().forEach(key -> order.addKeys(KeyCodec.encode(key)));
+        copy.etag().ifPresent(message::setEtag);
+        copy.checksum().ifPresent(checksum -> message.setChecksum(ValueCodec.encode(checksum)));
+        copy.keys().forEach(key -> message.addKeys(KeyCodec.encode(key)));
     }
 
     private static Command.CopyPart read(CopyPartOrder copy) throws MalformedEntryException {
@@ -164,12 +164,12 @@ final class UploadSpecs {
     }
 
     private static void write(Command.CompleteUpload complete, Operation.Builder to) {
-        CompleteUploadOrder.Builder order = to.getCompleteUploadBuilder()
+        CompleteUploadOrder.Builder message = to.getCompleteUploadBuilder()
                 .setUpload(write(complete.upload()))
                 .setEtag(complete.etag())
                 .setCondition(ObjectSpecs.write(complete.condition()));
-        complete.parts().forEach(part -> order.addNumbers(part.number()).addVersions(part.version()));
-        complete.checksum().ifPresent(checksum -> order.setChecksum(ValueCodec.encode(checksum)));
+        complete.parts().forEach(part -> message.addNumbers(part.number()).addVersions(part.version()));
+        complete.checksum().ifPresent(checksum -> message.setChecksum(ValueCodec.encode(checksum)));
     }
 
     private static Command.CompleteUpload read(CompleteUploadOrder complete) throws MalformedEntryException {
@@ -206,11 +206,11 @@ final class UploadSpecs {
     }
 
     private static void write(Command.ExpireUploads expire, Operation.Builder to) {
-        ExpireUploadsOrder.Builder order = to.getExpireUploadsBuilder()
+        ExpireUploadsOrder.Builder message = to.getExpireUploadsBuilder()
                 .setCreatedBeforeMillis(expire.createdBeforeMillis())
                 .setTerm(expire.term())
                 .setRules(expire.rules());
-        expire.uploads().forEach(id -> order.addUploads(id.number()));
+        expire.uploads().forEach(id -> message.addUploads(id.number()));
     }
 
     private static Command.ExpireUploads read(ExpireUploadsOrder expire) {

@@ -83,8 +83,8 @@ final class UserSpecs {
     }
 
     private static void write(Command.CreateUser create, Operation.Builder to) {
-        CreateUserOrder.Builder order = to.getCreateUserBuilder().setProfile(UserCodec.encode(create.profile()));
-        create.key().ifPresent(key -> order.setKey(UserCodec.encode(key)));
+        CreateUserOrder.Builder message = to.getCreateUserBuilder().setProfile(UserCodec.encode(create.profile()));
+        create.key().ifPresent(key -> message.setKey(UserCodec.encode(key)));
     }
 
     private static Command.CreateUser read(CreateUserOrder create) {
@@ -94,10 +94,10 @@ final class UserSpecs {
     }
 
     private static void write(Command.SetUserPolicy set, Operation.Builder to) {
-        SetUserPolicyOrder.Builder order = to.getSetUserPolicyBuilder()
+        SetUserPolicyOrder.Builder message = to.getSetUserPolicyBuilder()
                 .setUser(set.user().value())
                 .setName(set.name().value());
-        set.document().ifPresent(document -> order.setDocument(ByteString.copyFrom(document.bytes())));
+        set.document().ifPresent(document -> message.setDocument(ByteString.copyFrom(document.bytes())));
     }
 
     private static Command.SetUserPolicy read(SetUserPolicyOrder set) throws MalformedEntryException {

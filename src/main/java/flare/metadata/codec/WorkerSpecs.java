@@ -23,11 +23,11 @@ final class WorkerSpecs {
             CommandSpec.of(
                             Command.ControlWorker.class,
                             CommandCase.ORDER_WORKER,
-                            (order, to) -> to.getOrderWorkerBuilder()
-                                    .setWorker(order.worker())
-                                    .setOrder(order.action().name()),
+                            (message, to) -> to.getOrderWorkerBuilder()
+                                    .setWorker(message.worker())
+                                    .setOrder(message.action().name()),
                             from -> read(from.getOrderWorker()))
-                    .checked(order -> CommandCheck.worker(order.worker())),
+                    .checked(message -> CommandCheck.worker(message.worker())),
             CommandSpec.of(
                             Command.CountSpace.class,
                             CommandCase.COUNT_SPACE,
@@ -59,7 +59,7 @@ final class WorkerSpecs {
         cursor.numbers().keySet().forEach(CommandCheck::worker);
     }
 
-    private static Command.ControlWorker read(OrderWorkerOrder order) {
-        return new Command.ControlWorker(order.getWorker(), Command.WorkerAction.valueOf(order.getOrder()));
+    private static Command.ControlWorker read(OrderWorkerOrder message) {
+        return new Command.ControlWorker(message.getWorker(), Command.WorkerAction.valueOf(message.getOrder()));
     }
 }

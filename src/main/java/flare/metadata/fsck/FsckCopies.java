@@ -293,9 +293,9 @@ final class FsckCopies {
             long next = deadRow == null
                     ? Long.MAX_VALUE
                     : EntryBatch.parse(Family.DEAD, deadRow, DeadRow.parser()).getNextOrdinal();
-            boolean forgotten = located > 0 && (deadRow == null || firstLocated < next);
-            dead += deadRow != null || (forgotten && findings.repairs()) ? 1 : 0;
-            if (forgotten) {
+            boolean notQueued = located > 0 && (deadRow == null || firstLocated < next);
+            dead += deadRow != null || (notQueued && findings.repairs()) ? 1 : 0;
+            if (notQueued) {
                 findings.problem(
                         "blob " + id + " has no references, but the copies of its chunk " + firstLocated
                                 + " are not queued for deletion",
@@ -336,11 +336,11 @@ final class FsckCopies {
         int wanted = blobRow == null
                 ? 0
                 : EntryBatch.parse(Family.BLOB, blobRow, BlobRow.parser()).getWantedCopies();
-        int under = ByteBuffer.wrap(key).getInt();
-        if (wanted == 0 || copies == 0 || copies == wanted || copies != under) {
+        int queuedCopies = ByteBuffer.wrap(key).getInt();
+        if (wanted == 0 || copies == 0 || copies == wanted || copies != queuedCopies) {
             findings.problem(
                     "chunk " + chunk + " has " + copies + " of " + wanted
-                            + " copies, but is queued for repair as having " + under,
+                            + " copies, but is queued for repair as having " + queuedCopies,
                     batch -> batch.delete(Family.REPAIR, key));
         }
     }

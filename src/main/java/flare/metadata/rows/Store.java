@@ -111,9 +111,9 @@ public final class Store implements AutoCloseable {
         db = RocksDB.open(options, directory.toString(), descriptors, opened);
         ColumnFamilyHandle empty = opened.get(0);
         for (Family family : Family.values()) {
-            int place = families.indexOf(family);
-            handles.put(family, place < 0 ? empty : opened.get(place + 1));
-            if (place < 0) {
+            int index = families.indexOf(family);
+            handles.put(family, index < 0 ? empty : opened.get(index + 1));
+            if (index < 0) {
                 notCreated.add(family);
             }
         }

@@ -57,8 +57,8 @@ final class BucketQueries {
     Query.BucketPage list(Query.ListBuckets list) {
         CopyQueries.checkLimit(list.limit());
         byte[] prefix = Keys.name(list.prefix());
-        byte[] behind = Keys.after(Keys.name(list.after()));
-        byte[] from = !list.after().isEmpty() && Arrays.compareUnsigned(behind, prefix) > 0 ? behind : prefix;
+        byte[] following = Keys.after(Keys.name(list.after()));
+        byte[] from = !list.after().isEmpty() && Arrays.compareUnsigned(following, prefix) > 0 ? following : prefix;
         List<BucketInfo> found = new ArrayList<>();
         byte[] to = Keys.prefixEnd(prefix);
         if (Arrays.compareUnsigned(from, to) >= 0) {

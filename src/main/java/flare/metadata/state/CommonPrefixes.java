@@ -21,9 +21,9 @@ record CommonPrefixes(byte[] prefix, byte[] delimiter) {
     }
 
     /** Returns the common prefix that contains the marker, or null. As in S3, the listing continues after all of it. */
-    byte @Nullable [] enclosing(byte[] mark) {
+    byte @Nullable [] enclosing(byte[] marker) {
         boolean isInside =
-                mark.length >= prefix.length && Arrays.equals(mark, 0, prefix.length, prefix, 0, prefix.length);
-        return isInside ? prefixOf(mark) : null;
+                marker.length >= prefix.length && Arrays.equals(marker, 0, prefix.length, prefix, 0, prefix.length);
+        return isInside ? prefixOf(marker) : null;
     }
 }

@@ -81,10 +81,10 @@ final class DueVersions {
 
     private List<Range> ranges(LifecycleRules rules) {
         List<Range> ranges = new ArrayList<>();
-        byte[] none = {};
+        byte[] noKey = {};
         ranges.add(new Range(
-                Keys.recheck(bucket, 0, 0, none),
-                Keys.recheck(bucket, list.midnight().toEpochMilli() + 1, 0, none)));
+                Keys.recheck(bucket, 0, 0, noKey),
+                Keys.recheck(bucket, list.midnight().toEpochMilli() + 1, 0, noKey)));
         for (Window window : LifecycleWindows.of(rules, processedUntil, list.midnight(), list.days())) {
             ranges.add(new Range(Keys.ages(bucket, window.fromMillis()), Keys.ages(bucket, window.toMillis())));
         }

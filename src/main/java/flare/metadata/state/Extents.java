@@ -47,12 +47,12 @@ final class Extents {
     }
 
     private static Extent encrypted(SliceRow slice, List<WrappedKey> keys) {
-        SealRow seal = slice.getSeal();
+        SealRow encryption = slice.getSeal();
         return new Extent.EncryptedSlice(
-                stored(slice, 0, CiphertextSize.of(seal.getSize())),
-                keys.get(seal.getKey()),
-                KeyCodec.decode(seal.getSalt()),
-                seal.getSize(),
+                stored(slice, 0, CiphertextSize.of(encryption.getSize())),
+                keys.get(encryption.getKey()),
+                KeyCodec.decode(encryption.getSalt()),
+                encryption.getSize(),
                 slice.getOffset(),
                 slice.getLength());
     }

@@ -240,10 +240,10 @@ final class ObjectCommands {
      * @param counted true if the row that will hold the extents is included in the byte totals
      */
     ExtentsRow storeContent(Command.NewContent content, long size, Optional<WrappedKey> key, boolean counted) {
-        if (content instanceof Command.NewContent.Encrypted sealed) {
+        if (content instanceof Command.NewContent.Encrypted encrypted) {
             WrappedKeyValue wrapped = KeyCodec.encode(key.orElseThrow());
-            ExtentsRow stored = storeContent(sealed.stored(), CiphertextSize.of(size), counted);
-            return Extents.withEncryption(stored, sealed.salt(), size, wrapped);
+            ExtentsRow stored = storeContent(encrypted.stored(), CiphertextSize.of(size), counted);
+            return Extents.withEncryption(stored, encrypted.salt(), size, wrapped);
         }
         return storeContent(content, size, counted);
     }

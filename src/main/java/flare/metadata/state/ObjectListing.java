@@ -71,8 +71,8 @@ final class ObjectListing {
             return prefix;
         }
         byte[] group = groups.enclosing(list.after());
-        byte[] behind = group == null ? Keys.after(row(list.after())) : Keys.prefixEnd(row(group));
-        return Arrays.compareUnsigned(behind, prefix) > 0 ? behind : prefix;
+        byte[] following = group == null ? Keys.after(row(list.after())) : Keys.prefixEnd(row(group));
+        return Arrays.compareUnsigned(following, prefix) > 0 ? following : prefix;
     }
 
     private byte[] row(byte[] key) {

@@ -200,7 +200,7 @@ final class StateQueries {
     }
 
     private static Extent stored(Extent extent) {
-        return extent instanceof Extent.EncryptedSlice sealed ? sealed.stored() : extent;
+        return extent instanceof Extent.EncryptedSlice encrypted ? encrypted.stored() : extent;
     }
 
     /** Starts with point reads, because most objects have a single chunk and then need no iterator. */

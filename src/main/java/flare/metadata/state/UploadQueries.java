@@ -118,21 +118,21 @@ final class UploadQueries {
 
     private static byte[] from(Query.ListUploads list, CommonPrefixes groups) {
         byte[] prefix = Keys.object(list.bucket(), list.prefix());
-        byte[] mark = list.after().key();
-        if (mark.length == 0) {
+        byte[] marker = list.after().key();
+        if (marker.length == 0) {
             return prefix;
         }
-        byte[] group = groups.enclosing(mark);
-        byte[] behind;
+        byte[] group = groups.enclosing(marker);
+        byte[] following;
         if (group != null) {
-            behind = Keys.prefixEnd(Keys.object(list.bucket(), group));
+            following = Keys.prefixEnd(Keys.object(list.bucket(), group));
         } else if (list.after().upload().isPresent()) {
-            behind = Keys.after(Keys.upload(
-                    list.bucket(), ObjectKey.of(mark), list.after().upload().get()));
+            following = Keys.after(Keys.upload(
+                    list.bucket(), ObjectKey.of(marker), list.after().upload().get()));
         } else {
-            behind = Keys.prefixEnd(Keys.versions(list.bucket(), mark));
+            following = Keys.prefixEnd(Keys.versions(list.bucket(), marker));
         }
-        return Arrays.compareUnsigned(behind, prefix) > 0 ? behind : prefix;
+        return Arrays.compareUnsigned(following, prefix) > 0 ? following : prefix;
     }
 
     /**

@@ -69,9 +69,9 @@ final class VersionListing {
             if (group != null) {
                 commonPrefixes.add(group);
                 last = new Query.VersionsMarker(group, Optional.empty());
-                byte[] behind = Keys.prefixEnd(Keys.object(bucket, group));
-                inNewest = inNewest && newest.seek(behind);
-                inOlder = inOlder && older.seek(behind);
+                byte[] following = Keys.prefixEnd(Keys.object(bucket, group));
+                inNewest = inNewest && newest.seek(following);
+                inOlder = inOlder && older.seek(following);
                 continue;
             }
             ObjectKey objectKey = ObjectKey.of(key);
@@ -101,23 +101,23 @@ final class VersionListing {
 
     private byte[] newestFrom() {
         byte[] prefix = Keys.object(bucket, list.prefix());
-        byte[] mark = list.after().key();
-        if (mark.length == 0) {
+        byte[] marker = list.after().key();
+        if (marker.length == 0) {
             return prefix;
         }
-        byte[] group = groups.enclosing(mark);
+        byte[] group = groups.enclosing(marker);
         if (group != null) {
             return later(prefix, Keys.prefixEnd(Keys.object(bucket, group)));
         }
-        byte[] row = Keys.object(bucket, mark);
-        return later(prefix, isNewestAfterMarker(mark) ? row : Keys.after(row));
+        byte[] row = Keys.object(bucket, marker);
+        return later(prefix, isNewestAfterMarker(marker) ? row : Keys.after(row));
     }
 
     /**
      * Returns true if the current version is older than the marker, as when a client deletes each page that it lists.
      */
-    private boolean isNewestAfterMarker(byte[] mark) {
-        ObjectKey key = ObjectKey.of(mark);
+    private boolean isNewestAfterMarker(byte[] marker) {
+        ObjectKey key = ObjectKey.of(marker);
         return list.after()
                 .version()
                 .filter(id -> versions.isNewestBefore(bucket, key, versions.number(bucket, key, id)))
@@ -126,19 +126,19 @@ final class VersionListing {
 
     private byte[] olderFrom() {
         byte[] prefix = Keys.object(bucket, list.prefix());
-        byte[] mark = list.after().key();
-        if (mark.length == 0) {
+        byte[] marker = list.after().key();
+        if (marker.length == 0) {
             return prefix;
         }
-        byte[] group = groups.enclosing(mark);
+        byte[] group = groups.enclosing(marker);
         if (group != null) {
             return later(prefix, Keys.prefixEnd(Keys.object(bucket, group)));
         }
         Optional<VersionId> version = list.after().version();
-        long number = version.map(id -> versions.number(bucket, ObjectKey.of(mark), id))
+        long number = version.map(id -> versions.number(bucket, ObjectKey.of(marker), id))
                 .orElse(0L);
         // Version numbers start at 1, so number 0 sorts after all versions of the marker's key.
-        return later(prefix, Keys.after(Keys.version(bucket, mark, number)));
+        return later(prefix, Keys.after(Keys.version(bucket, marker, number)));
     }
 
     private static byte[] later(byte[] one, byte[] other) {

@@ -44,7 +44,7 @@ class CommandSpecsTest {
         assertThatThrownBy(() -> CommandSpecs.of(drain).allowedAt(1, drain))
                 .isInstanceOfSatisfying(
                         FlareException.class,
-                        refusal -> assertThat(refusal.fault()).isEqualTo(Fault.NOT_IMPLEMENTED))
+                        rejection -> assertThat(rejection.fault()).isEqualTo(Fault.NOT_IMPLEMENTED))
                 .hasMessageContaining("DrainNode needs feature level 2, but the cluster is at level 1")
                 .hasMessageContaining("'flare settings set feature-level=2'");
         assertThat(CommandSpecs.of(drain).allowedAt(2, drain)).isEqualTo(drain);

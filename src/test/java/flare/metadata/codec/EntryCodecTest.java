@@ -133,8 +133,8 @@ final class EntryCodecTest {
             damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
             try {
                 EntryCodec.decode(damaged);
-            } catch (IOException told) {
-                assertThat(told.getMessage()).isNotBlank();
+            } catch (IOException reported) {
+                assertThat(reported.getMessage()).isNotBlank();
             }
         }
     }

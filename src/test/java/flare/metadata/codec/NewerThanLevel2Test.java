@@ -81,10 +81,10 @@ class NewerThanLevel2Test {
 
     @Test
     void newFaultsOfTheStateMachineDeclareAHigherLevel() {
-        JavaClasses answering = new ClassFileImporter()
+        JavaClasses thrown = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .importPackages("flare.metadata.codec", "flare.metadata.state");
-        Set<String> faults = answering.stream()
+        Set<String> faults = thrown.stream()
                 .flatMap(type -> type.getFieldAccessesFromSelf().stream())
                 .filter(access -> access.getTargetOwner().isEquivalentTo(Fault.class))
                 .map(JavaFieldAccess::getName)

@@ -40,7 +40,7 @@ class FsckRepairTest {
     private static final int ENTRIES = 60;
     private static final int TRIES = 8;
     /** Small, so that most repairs need several writes. */
-    private static final int REMEDIES_AT_ONCE = 3;
+    private static final int REPAIR_BATCH_SIZE = 3;
 
     @TempDir
     private Path directory;
@@ -299,7 +299,7 @@ class FsckRepairTest {
 
     private static FsckReport repair(Replica replica, FsckRepair repair) throws IOException {
         FsckReport found = replica.fsck(2);
-        Fsck.repair(replica.state(), repair, 2, REMEDIES_AT_ONCE);
+        Fsck.repair(replica.state(), repair, 2, REPAIR_BATCH_SIZE);
         return found;
     }
 

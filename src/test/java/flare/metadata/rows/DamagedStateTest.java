@@ -71,9 +71,9 @@ class DamagedStateTest {
         try (RocksState state = States.open(sound)) {
             fill(state);
         }
-        List<String> right;
+        List<String> expectedResults;
         try (RocksState state = States.open(sound)) {
-            right = answers(state);
+            expectedResults = queryResults(state);
         }
         Random random = new Random(7);
         int errors = 0;
@@ -86,10 +86,11 @@ class DamagedStateTest {
             long at = (long) (random.nextDouble() * Files.size(table));
             flip(table, at);
             try (RocksState state = States.open(damaged)) {
-                assertThat(answers(state)).as("byte %d of %s", at, table).isEqualTo(right);
+                assertThat(queryResults(state)).as("byte %d of %s", at, table).isEqualTo(expectedResults);
             } catch (UncheckedIOException | IOException e) {
-                IOException told = e instanceof UncheckedIOException unchecked ? unchecked.getCause() : (IOException) e;
-                assertThat(told)
+                IOException reported =
+                        e instanceof UncheckedIOException unchecked ? unchecked.getCause() : (IOException) e;
+                assertThat(reported)
                         .as("byte %d of %s", at, table)
                         .isInstanceOf(DamagedStateException.class)
                         .hasMessageContaining(table.getFileName().toString())
@@ -112,17 +113,17 @@ class DamagedStateTest {
                     assertThat(table).doesNotExist();
                 }
             }
-            int refused = 0;
-            for (int i = 0; i < KEYS && refused < 5; i++) {
+            int rejected = 0;
+            for (int i = 0; i < KEYS && rejected < 5; i++) {
                 CompletableFuture<ObjectInfo> read = stat(metadata, bucket, i);
                 try {
                     assertThat(read.get(10, SECONDS).size()).isEqualTo(100);
                 } catch (ExecutionException e) {
                     assertThat(e).hasCauseInstanceOf(FlareException.class);
-                    refused++;
+                    rejected++;
                 }
             }
-            assertThat(refused).isPositive();
+            assertThat(rejected).isPositive();
             assertThat(failure.get()).isInstanceOf(DamagedStateException.class).hasMessageContaining(".sst");
             assertThat(metadata.status().leadingTerm()).isEmpty();
         }
@@ -242,18 +243,18 @@ class DamagedStateTest {
                 WriteCondition.NONE);
     }
 
-    private static List<String> answers(RocksState state) {
-        List<String> answers = new ArrayList<>();
+    private static List<String> queryResults(RocksState state) {
+        List<String> results = new ArrayList<>();
         byte[] none = {};
         for (int i = 0; i < KEYS; i++) {
-            answers.add(state.query(new Query.StatObject(new BucketId(1), ObjectKey.of("key-" + i)))
+            results.add(state.query(new Query.StatObject(new BucketId(1), ObjectKey.of("key-" + i)))
                     .toString());
         }
-        answers.add(state.query(new Query.ListObjects(new BucketId(1), none, none, none, KEYS))
+        results.add(state.query(new Query.ListObjects(new BucketId(1), none, none, none, KEYS))
                 .objects()
                 .toString());
-        answers.add(state.query(new Query.GetCounts()).toString());
-        return answers;
+        results.add(state.query(new Query.GetCounts()).toString());
+        return results;
     }
 
     /** Writes objects and stops the peer cleanly, so that all rows are in table files. */

@@ -117,8 +117,8 @@ public final class Replica implements AutoCloseable {
     }
 
     /** Runs a consistency check and returns its report. */
-    public FsckReport fsck(int blobsAPass) {
-        return Fsck.run(state, blobsAPass);
+    public FsckReport fsck(int blobsPerPass) {
+        return Fsck.run(state, blobsPerPass);
     }
 
     /** Deletes a row to simulate damage. */

@@ -32,7 +32,7 @@ final class BucketRulesTest extends VersionRulesFixture {
         assertThat(bucket.documents()).containsExactly(Map.entry(DocumentKind.POLICY, policy));
         assertThat(bucket.versioning()).isEqualTo(Versioning.UNVERSIONED);
         Document huge = new Document(new byte[DocumentKind.POLICY.maxBytes() + 1]);
-        refuse(Fault.INVALID_ARGUMENT, new Command.SetDocument(BUCKET, DocumentKind.POLICY, Optional.of(huge)));
+        reject(Fault.INVALID_ARGUMENT, new Command.SetDocument(BUCKET, DocumentKind.POLICY, Optional.of(huge)));
         accept(new Command.DeleteBucket(BUCKET));
         accept(new Command.CreateBucket(new BucketName("object"), "me"));
         assertThat(state.query(new Query.GetBucket(new BucketName("object")))
@@ -48,11 +48,11 @@ final class BucketRulesTest extends VersionRulesFixture {
                 DocumentKind.ACL, new Document(new byte[] {2}));
         Command.CreateBucket create = new Command.CreateBucket(new BucketName("made"), "me", documents);
         BucketId id = accept(create);
-        refuse(Fault.BUCKET_ALREADY_OWNED, new Command.CreateBucket(create.name(), "me"));
+        reject(Fault.BUCKET_ALREADY_OWNED, new Command.CreateBucket(create.name(), "me"));
         assertThat(state.query(new Query.GetBucket(create.name())).orElseThrow().documents())
                 .isEqualTo(documents);
         Document huge = new Document(new byte[DocumentKind.ACL.maxBytes() + 1]);
-        refuse(
+        reject(
                 Fault.INVALID_ARGUMENT,
                 new Command.CreateBucket(new BucketName("huge"), "me", Map.of(DocumentKind.ACL, huge)));
         accept(new Command.DeleteBucket(id));
@@ -66,8 +66,8 @@ final class BucketRulesTest extends VersionRulesFixture {
         for (int i = 0; i < 6; i++) {
             accept(new Command.CreateBucket(new BucketName("bucket-" + i), i % 2 == 0 ? "even" : "odd"));
         }
-        refuse(Fault.BUCKET_ALREADY_OWNED, new Command.CreateBucket(new BucketName("bucket-1"), "odd"));
-        refuse(Fault.BUCKET_ALREADY_EXISTS, new Command.CreateBucket(new BucketName("bucket-1"), "even"));
+        reject(Fault.BUCKET_ALREADY_OWNED, new Command.CreateBucket(new BucketName("bucket-1"), "odd"));
+        reject(Fault.BUCKET_ALREADY_EXISTS, new Command.CreateBucket(new BucketName("bucket-1"), "even"));
         assertThat(names(Set.of("odd"), "", "", 2)).containsExactly("bucket-1", "bucket-3", "bucket-3");
         assertThat(names(Set.of("odd"), "", "bucket-3", 2)).containsExactly("bucket-5", "-");
         assertThat(names(Set.of("odd", ""), "", "", 9)).contains("object").hasSize(5);

@@ -25,8 +25,8 @@ final class CopyRulesTest extends ChunkRulesFixture {
     void i2AReferenceCountNeverRisesFromZero() throws Exception {
         BlobId blob = putBlob(1, NODE_1);
         delete();
-        refuse(Fault.CONFLICT, put(blob(1, NODE_1), 10));
-        refuse(Fault.CONFLICT, new Command.PlanCopy(new ChunkId(blob, 0), NODE_2, TERM));
+        reject(Fault.CONFLICT, put(blob(1, NODE_1), 10));
+        reject(Fault.CONFLICT, new Command.PlanCopy(new ChunkId(blob, 0), NODE_2, TERM));
         assertThat(counts().deadBlobs()).isEqualTo(1);
     }
 
@@ -37,7 +37,7 @@ final class CopyRulesTest extends ChunkRulesFixture {
         accept(new Command.RenewSession(session, 2, index, List.of(blob(1, NODE_1, NODE_3))));
         assertThat(freed(NODE_1)).isEmpty();
         assertThat(freed(NODE_3)).extracting(Command.FreedCopy::chunk).containsExactly(chunk);
-        refuse(Fault.CONFLICT, new Command.PlanCopy(chunk, NODE_3, TERM));
+        reject(Fault.CONFLICT, new Command.PlanCopy(chunk, NODE_3, TERM));
         accept(new Command.ClearFreed(freed(NODE_3)));
         assertThat(chunks(blob).get(0).nodes()).containsExactly(NODE_1, NODE_2);
 
@@ -50,14 +50,14 @@ final class CopyRulesTest extends ChunkRulesFixture {
     void i12PendingFreedAndLocatedAreMutuallyExclusive() throws Exception {
         BlobId blob = putBlob(1, NODE_1, NODE_2);
         ChunkId chunk = new ChunkId(blob, 0);
-        refuse(Fault.CONFLICT, new Command.PlanCopy(chunk, NODE_1, TERM));
+        reject(Fault.CONFLICT, new Command.PlanCopy(chunk, NODE_1, TERM));
         long pending = accept(new Command.PlanCopy(chunk, NODE_3, TERM));
-        refuse(Fault.CONFLICT, new Command.PlanCopy(chunk, NODE_3, TERM));
-        refuse(Fault.CONFLICT, new Command.CommitCopy(chunk, NODE_3, pending + 1));
+        reject(Fault.CONFLICT, new Command.PlanCopy(chunk, NODE_3, TERM));
+        reject(Fault.CONFLICT, new Command.CommitCopy(chunk, NODE_3, pending + 1));
         accept(new Command.AbandonCopy(chunk, NODE_3, pending));
         assertThat(freed(NODE_3).get(0).index()).isGreaterThan(pending);
-        refuse(Fault.CONFLICT, new Command.PlanCopy(chunk, NODE_3, TERM));
-        refuse(Fault.CONFLICT, new Command.CommitCopy(chunk, NODE_3, pending));
+        reject(Fault.CONFLICT, new Command.PlanCopy(chunk, NODE_3, TERM));
+        reject(Fault.CONFLICT, new Command.CommitCopy(chunk, NODE_3, pending));
         accept(new Command.ClearFreed(freed(NODE_3)));
         long again = accept(new Command.PlanCopy(chunk, NODE_3, TERM));
         accept(new Command.CommitCopy(chunk, NODE_3, again));
@@ -129,7 +129,7 @@ final class CopyRulesTest extends ChunkRulesFixture {
         accept(new Command.ClearFreed(freed(NODE_2)));
         long pending = accept(new Command.PlanCopy(chunk, NODE_2, TERM));
         accept(new Command.CommitCopy(chunk, NODE_2, pending));
-        refuse(Fault.CONFLICT, new Command.DropCopy(chunk, NODE_2, checkedAt));
+        reject(Fault.CONFLICT, new Command.DropCopy(chunk, NODE_2, checkedAt));
         accept(new Command.DropCopy(chunk, NODE_2, OptionalLong.of(index)));
     }
 
@@ -138,17 +138,17 @@ final class CopyRulesTest extends ChunkRulesFixture {
     void copyIsNotRetiredIfOneOfItsReplacementsIsGone() throws Exception {
         ChunkId chunk = new ChunkId(putBlob(1, NODE_1, NODE_2, NODE_3), 0);
         accept(new Command.RetireCopy(chunk, NODE_1, List.of(NODE_2, NODE_3), TERM));
-        refuse(Fault.CONFLICT, new Command.RetireCopy(chunk, NODE_3, List.of(NODE_1, NODE_2), TERM));
+        reject(Fault.CONFLICT, new Command.RetireCopy(chunk, NODE_3, List.of(NODE_1, NODE_2), TERM));
     }
 
     @Test
     void theLastCopyIsNeverDropped() throws Exception {
         ChunkId chunk = new ChunkId(putBlob(1, NODE_1, NODE_2), 0);
-        refuse(Fault.CONFLICT, new Command.DropCopy(chunk, NODE_3, OptionalLong.empty()));
-        refuse(Fault.CONFLICT, new Command.RetireCopy(chunk, NODE_1, List.of(), TERM + 1));
+        reject(Fault.CONFLICT, new Command.DropCopy(chunk, NODE_3, OptionalLong.empty()));
+        reject(Fault.CONFLICT, new Command.RetireCopy(chunk, NODE_1, List.of(), TERM + 1));
         accept(new Command.RetireCopy(chunk, NODE_1, List.of(NODE_2), TERM));
-        refuse(Fault.CONFLICT, new Command.RetireCopy(chunk, NODE_2, List.of(), TERM));
-        refuse(Fault.CONFLICT, new Command.DropCopy(chunk, NODE_2, OptionalLong.empty()));
+        reject(Fault.CONFLICT, new Command.RetireCopy(chunk, NODE_2, List.of(), TERM));
+        reject(Fault.CONFLICT, new Command.DropCopy(chunk, NODE_2, OptionalLong.empty()));
         assertThat(state.query(new Query.ListRepairs(Optional.empty(), 10))
                         .get(0)
                         .chunk()

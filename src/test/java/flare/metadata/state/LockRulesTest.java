@@ -40,29 +40,29 @@ final class LockRulesTest extends VersionRulesFixture {
     @Test
     void objectLockRequiresVersioning() throws Exception {
         Command.SetObjectLock lock = new Command.SetObjectLock(BUCKET, new BucketLock(Optional.empty()));
-        refuse(Fault.INVALID_BUCKET_STATE, lock);
+        reject(Fault.INVALID_BUCKET_STATE, lock);
         put("a");
-        refuse(Fault.INVALID_REQUEST, retention(Mode.GOVERNANCE, 10, false));
-        refuse(Fault.INVALID_REQUEST, new Command.SetLegalHold(BUCKET, KEY, NEWEST, true));
-        refuse(Fault.INVALID_REQUEST, locked("b", Mode.GOVERNANCE, 10));
+        reject(Fault.INVALID_REQUEST, retention(Mode.GOVERNANCE, 10, false));
+        reject(Fault.INVALID_REQUEST, new Command.SetLegalHold(BUCKET, KEY, NEWEST, true));
+        reject(Fault.INVALID_REQUEST, locked("b", Mode.GOVERNANCE, 10));
         versioning(true);
         accept(lock);
         accept(retention(Mode.GOVERNANCE, 10, false));
-        refuse(Fault.INVALID_BUCKET_STATE, new Command.SetVersioning(BUCKET, false));
+        reject(Fault.INVALID_BUCKET_STATE, new Command.SetVersioning(BUCKET, false));
     }
 
     @Test
     void complianceRetentionCannotBeBypassed() throws Exception {
         lockable(Optional.empty());
         VersionId version = accept(locked("a", Mode.COMPLIANCE, 60)).versionId();
-        refuse(Fault.ACCESS_DENIED, deletion(version, false));
-        refuse(Fault.ACCESS_DENIED, deletion(version, true));
-        refuse(Fault.ACCESS_DENIED, retention(Mode.COMPLIANCE, 59, true));
-        refuse(Fault.ACCESS_DENIED, retention(Mode.GOVERNANCE, 90, true));
-        refuse(Fault.ACCESS_DENIED, new Command.SetRetention(BUCKET, KEY, NEWEST, Optional.empty(), true));
+        reject(Fault.ACCESS_DENIED, deletion(version, false));
+        reject(Fault.ACCESS_DENIED, deletion(version, true));
+        reject(Fault.ACCESS_DENIED, retention(Mode.COMPLIANCE, 59, true));
+        reject(Fault.ACCESS_DENIED, retention(Mode.GOVERNANCE, 90, true));
+        reject(Fault.ACCESS_DENIED, new Command.SetRetention(BUCKET, KEY, NEWEST, Optional.empty(), true));
         accept(retention(Mode.COMPLIANCE, 90, false));
         pass(Duration.ofSeconds(89));
-        refuse(Fault.ACCESS_DENIED, deletion(version, true));
+        reject(Fault.ACCESS_DENIED, deletion(version, true));
         pass(Duration.ofSeconds(2));
         assertThat(accept(deletion(version, false)).removed()).isTrue();
     }
@@ -71,9 +71,9 @@ final class LockRulesTest extends VersionRulesFixture {
     void governanceRetentionIsBypassedOnlyOnRequest() throws Exception {
         lockable(Optional.empty());
         VersionId version = accept(locked("a", Mode.GOVERNANCE, 60)).versionId();
-        refuse(Fault.ACCESS_DENIED, deletion(version, false));
-        refuse(Fault.ACCESS_DENIED, retention(Mode.GOVERNANCE, 30, false));
-        refuse(Fault.ACCESS_DENIED, retention(Mode.COMPLIANCE, 90, false));
+        reject(Fault.ACCESS_DENIED, deletion(version, false));
+        reject(Fault.ACCESS_DENIED, retention(Mode.GOVERNANCE, 30, false));
+        reject(Fault.ACCESS_DENIED, retention(Mode.COMPLIANCE, 90, false));
         accept(retention(Mode.GOVERNANCE, 60, false));
         accept(retention(Mode.GOVERNANCE, 30, true));
         assertThat(accept(deletion(version, true)).removed()).isTrue();
@@ -83,10 +83,10 @@ final class LockRulesTest extends VersionRulesFixture {
     void untrustedClockDoesNotEndALock() throws Exception {
         lockable(Optional.empty());
         VersionId version = accept(locked("a", Mode.COMPLIANCE, 60)).versionId();
-        long surely = now().toEpochMilli();
+        long earliest = now().toEpochMilli();
         pass(Duration.ofDays(3650));
         Envelope deletion = new Envelope(0, 0, 0, deletion(version, false));
-        LogTime jumped = new LogTime(now().toEpochMilli(), surely);
+        LogTime jumped = new LogTime(now().toEpochMilli(), earliest);
         index++;
         Outcome outcome = state.apply(new Position(TERM, index), jumped, List.of(deletion))
                 .get(0);
@@ -99,7 +99,7 @@ final class LockRulesTest extends VersionRulesFixture {
         VersionId version = put("a").versionId();
         accept(new Command.SetLegalHold(BUCKET, KEY, NEWEST, true));
         pass(Duration.ofDays(36_500));
-        refuse(Fault.ACCESS_DENIED, deletion(version, true));
+        reject(Fault.ACCESS_DENIED, deletion(version, true));
         accept(new Command.SetLegalHold(BUCKET, KEY, NEWEST, false));
         assertThat(accept(deletion(version, false)).removed()).isTrue();
     }
@@ -111,7 +111,7 @@ final class LockRulesTest extends VersionRulesFixture {
         put("b");
         VersionId marker = delete().versionId().orElseThrow();
         assertThat(accept(deletion(marker, false)).removed()).isTrue();
-        refuse(Fault.ACCESS_DENIED, deletion(first, true));
+        reject(Fault.ACCESS_DENIED, deletion(first, true));
     }
 
     @Test
@@ -124,8 +124,8 @@ final class LockRulesTest extends VersionRulesFixture {
         assertThat(retention.mode()).isEqualTo(Mode.GOVERNANCE);
         assertThat(Duration.between(byDefault.lastModified(), retention.until()).toDays())
                 .isBetween(365L, 366L);
-        ObjectInfo asked = accept(locked("c", Mode.COMPLIANCE, 5));
-        assertThat(asked.extras().lock().retention().orElseThrow().mode()).isEqualTo(Mode.COMPLIANCE);
+        ObjectInfo requested = accept(locked("c", Mode.COMPLIANCE, 5));
+        assertThat(requested.extras().lock().retention().orElseThrow().mode()).isEqualTo(Mode.COMPLIANCE);
     }
 
     private void lockable(Optional<DefaultRetention> byDefault) throws Exception {

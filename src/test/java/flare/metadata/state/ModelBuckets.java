@@ -27,14 +27,14 @@ final class ModelBuckets {
             throw new FlareException(own ? Fault.BUCKET_ALREADY_OWNED : Fault.BUCKET_ALREADY_EXISTS, "name");
         });
         last++;
-        ModelBucket made = new ModelBucket(new BucketId(last), create.name(), create.owner(), entry.now());
-        made.documents.putAll(create.documents());
+        ModelBucket created = new ModelBucket(new BucketId(last), create.name(), create.owner(), entry.now());
+        created.documents.putAll(create.documents());
         if (create.objectLock()) {
-            made.versioning = Versioning.ENABLED;
-            made.lock = Optional.of(new BucketLock(Optional.empty()));
+            created.versioning = Versioning.ENABLED;
+            created.lock = Optional.of(new BucketLock(Optional.empty()));
         }
-        all.put(last, made);
-        return made.id;
+        all.put(last, created);
+        return created.id;
     }
 
     Command.Done delete(Command.DeleteBucket delete) {

@@ -35,7 +35,7 @@ final class ModelCluster {
     }
 
     Command.Done raise(int level, ModelSessions sessions) {
-        ClusterState old = founded();
+        ClusterState old = initialized();
         if (level != old.featureLevel()) {
             ModelEntry.require(level == old.featureLevel() + 1 && sessions.support(level), Fault.CONFLICT, "level");
             state = new ClusterState(old.clusterId(), level, old.epoch(), old.settings());
@@ -44,7 +44,7 @@ final class ModelCluster {
     }
 
     ClusterState set(Command.SetClusterSettings set, ModelNodes nodes) {
-        ClusterState cluster = founded();
+        ClusterState cluster = initialized();
         ClusterSettings old = cluster.settings();
         int copies = set.copies().orElse(old.wantedCopies());
         String strategy = set.strategy().orElse(old.placementStrategy());
@@ -66,7 +66,7 @@ final class ModelCluster {
         return state;
     }
 
-    private ClusterState founded() {
+    private ClusterState initialized() {
         if (state == null) {
             throw new FlareException(Fault.CONFLICT, "no cluster");
         }
@@ -74,7 +74,7 @@ final class ModelCluster {
     }
 
     /** Restarts the policy worker if a new blob has an outdated number of wanted copies. */
-    void created(int wantedCopies) {
+    void onBlobCreated(int wantedCopies) {
         if (state != null && state.settings().wantedCopies() != wantedCopies) {
             workers.otherCopies();
         }

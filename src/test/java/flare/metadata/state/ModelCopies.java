@@ -52,7 +52,7 @@ final class ModelCopies {
 
     /** Records the initial copies of a new blob. */
     void create(Command.NewContent.Blob content, long size) {
-        ModelEntry.require(sessions.mayCreate(content.id()), Fault.UNAVAILABLE, "blob below the mark");
+        ModelEntry.require(sessions.checkNewBlob(content.id()), Fault.UNAVAILABLE, "blob below the mark");
         ModelEntry.require(!blobs.all.containsKey(content.id()), Fault.CONFLICT, "blob exists");
         for (Copy copy : copies(content.chunks())) {
             ModelEntry.require(nodes.isMember(copy.node), Fault.UNAVAILABLE, "node gone");
@@ -63,7 +63,7 @@ final class ModelCopies {
         blob.wanted = content.wantedCopies();
         blob.count = 1;
         blob.chunks.addAll(content.chunks());
-        cluster.created(blob.wanted);
+        cluster.onBlobCreated(blob.wanted);
         blobs.all.put(content.id(), blob);
     }
 
@@ -93,7 +93,7 @@ final class ModelCopies {
     }
 
     boolean freeBlob(Command.FreeBlob free) {
-        entry.fence(free.term());
+        entry.requireTerm(free.term());
         Blob blob = blobs.all.get(free.blob());
         if (blob == null) {
             return false;
@@ -110,33 +110,33 @@ final class ModelCopies {
     }
 
     List<Command.FreedCopy> freeOrphans(Command.FreeOrphans orphans) {
-        entry.fence(orphans.term());
+        entry.requireTerm(orphans.term());
         nodes.get(orphans.node());
-        List<Command.FreedCopy> made = new ArrayList<>();
+        List<Command.FreedCopy> created = new ArrayList<>();
         for (ChunkId chunk : orphans.chunks()) {
             Copy copy = new Copy(orphans.node(), chunk);
-            if (standing(copy) == CopyStatus.ORPHAN && free(copy)) {
-                made.add(new Command.FreedCopy(copy.node, chunk, entry.index()));
-                found(copy.node);
+            if (recordedStatus(copy) == CopyStatus.ORPHAN && free(copy)) {
+                created.add(new Command.FreedCopy(copy.node, chunk, entry.index()));
+                reduceLeftBehind(copy.node);
             }
         }
-        return made;
+        return created;
     }
 
-    private void found(NodeId node) {
+    private void reduceLeftBehind(NodeId node) {
         leftBehind.computeIfPresent(node, (any, left) -> Math.max(0, left - 1));
     }
 
     long adopt(Command.AdoptCopies adopt) {
-        entry.fence(adopt.term());
+        entry.requireTerm(adopt.term());
         NodeState state = nodes.get(adopt.node()).state();
         long adopted = 0;
         for (ChunkId chunk : adopt.chunks()) {
             if ((state == NodeState.ACTIVE || state == NodeState.DRAINING)
                     && blobs.isLive(chunk)
-                    && standing(new Copy(adopt.node(), chunk)) == CopyStatus.ORPHAN) {
+                    && recordedStatus(new Copy(adopt.node(), chunk)) == CopyStatus.ORPHAN) {
                 locate(blobs.live(chunk), adopt.node());
-                found(adopt.node());
+                reduceLeftBehind(adopt.node());
                 adopted++;
             }
         }
@@ -172,7 +172,7 @@ final class ModelCopies {
     }
 
     long plan(Command.PlanCopy plan) {
-        entry.fence(plan.term());
+        entry.requireTerm(plan.term());
         NodeInfo target = nodes.get(plan.target());
         Copy copy = new Copy(plan.target(), plan.chunk());
         ChunkRecord chunk = blobs.live(plan.chunk());
@@ -230,7 +230,7 @@ final class ModelCopies {
     }
 
     long align(Command.AlignChunks align) {
-        entry.fence(align.term());
+        entry.requireTerm(align.term());
         long changed = 0;
         for (ChunkId chunk : align.chunks()) {
             Blob blob = blobs.all.get(chunk.blob());
@@ -246,7 +246,7 @@ final class ModelCopies {
     }
 
     /** Returns true if any record refers to a copy on the node. */
-    boolean isNamed(NodeId node) {
+    boolean hasRecords(NodeId node) {
         return freed.keySet().stream().anyMatch(copy -> copy.node.equals(node))
                 || pending.keySet().stream().anyMatch(copy -> copy.node.equals(node))
                 || blobs.all.values().stream()
@@ -254,7 +254,7 @@ final class ModelCopies {
                         .anyMatch(chunk -> chunk.nodes().contains(node));
     }
 
-    private CopyStatus standing(Copy copy) {
+    private CopyStatus recordedStatus(Copy copy) {
         ModelSessions.Row session = sessions.all.get(copy.chunk.blob().session());
         if (located(copy)) {
             return CopyStatus.LOCATED;
@@ -271,8 +271,8 @@ final class ModelCopies {
     }
 
     /** Returns the status that a query reports, which also depends on whether the chunk is in use. */
-    CopyStatus explained(Copy copy) {
-        CopyStatus standing = standing(copy);
+    CopyStatus reportedStatus(Copy copy) {
+        CopyStatus standing = recordedStatus(copy);
         return standing == CopyStatus.ORPHAN && blobs.isLive(copy.chunk) ? CopyStatus.UNLOCATED : standing;
     }
 

@@ -28,7 +28,7 @@ final class ModelEntry {
     }
 
     /** Returns the lower bound on the real time, which is used for locks and lifecycle expiry. */
-    Instant surelyNow() {
+    Instant earliestNow() {
         return Instant.ofEpochMilli(Math.min(nowMillis, surelyMillis));
     }
 
@@ -36,8 +36,8 @@ final class ModelEntry {
         position = next;
     }
 
-    void at(int commandPlace) {
-        place = commandPlace;
+    void startCommand(int commandIndex) {
+        place = commandIndex;
     }
 
     Position position() {
@@ -61,7 +61,7 @@ final class ModelEntry {
         return position.index() * 65536 + place;
     }
 
-    void fence(long term) {
+    void requireTerm(long term) {
         require(term == position.term(), Fault.CONFLICT, "term");
     }
 

@@ -38,11 +38,11 @@ final class ModelKeys {
         return new Command.Done();
     }
 
-    Query.MasterKeys answer() {
+    Query.MasterKeys masterKeys() {
         return new Query.MasterKeys(masterKeys, revision);
     }
 
-    static Extent.EncryptedSlice seal(ModelBucket.Content stored, Salt salt, long size, WrappedKey key) {
+    static Extent.EncryptedSlice encrypt(ModelBucket.Content stored, Salt salt, long size, WrappedKey key) {
         byte[] inline = stored.inline();
         return new Extent.EncryptedSlice(
                 inline == null ? stored.extents().get(0) : new Extent.InlineBytes(inline), key, salt, size, 0, size);
@@ -52,8 +52,8 @@ final class ModelKeys {
     static List<WrappedKey> of(ModelBucket.Content content) {
         LinkedHashSet<WrappedKey> keys = new LinkedHashSet<>();
         content.extents().forEach(extent -> {
-            if (extent instanceof Extent.EncryptedSlice sealed) {
-                keys.add(sealed.key());
+            if (extent instanceof Extent.EncryptedSlice encrypted) {
+                keys.add(encrypted.key());
             }
         });
         return List.copyOf(keys);
@@ -62,26 +62,26 @@ final class ModelKeys {
     static ModelBucket.Content with(ModelBucket.Content content, List<WrappedKey> keys) {
         List<WrappedKey> old = of(content);
         ModelEntry.require(old.size() == keys.size(), Fault.INVALID_ARGUMENT, "other keys");
-        Map<WrappedKey, WrappedKey> anew = new HashMap<>();
+        Map<WrappedKey, WrappedKey> newKeys = new HashMap<>();
         for (int i = 0; i < old.size(); i++) {
-            anew.put(old.get(i), keys.get(i));
+            newKeys.put(old.get(i), keys.get(i));
         }
         List<Extent> extents = content.extents().stream()
-                .map(extent -> extent instanceof Extent.EncryptedSlice sealed
+                .map(extent -> extent instanceof Extent.EncryptedSlice encrypted
                         ? new Extent.EncryptedSlice(
-                                sealed.stored(),
-                                Objects.requireNonNull(anew.get(sealed.key())),
-                                sealed.salt(),
-                                sealed.size(),
-                                sealed.offset(),
-                                sealed.length())
+                                encrypted.stored(),
+                                Objects.requireNonNull(newKeys.get(encrypted.key())),
+                                encrypted.salt(),
+                                encrypted.size(),
+                                encrypted.offset(),
+                                encrypted.length())
                         : extent)
                 .map(Extent.class::cast)
                 .toList();
         return new ModelBucket.Content(content.inline(), extents, content.parts());
     }
 
-    static void requireAlike(Optional<WrappedKey> ofUpload, ModelBucket.Content part) {
+    static void requireMatchingEncryption(Optional<WrappedKey> ofUpload, ModelBucket.Content part) {
         byte[] inline = part.inline();
         boolean anyPlain = (inline != null && inline.length > 0)
                 || part.extents().stream().anyMatch(extent -> !(extent instanceof Extent.EncryptedSlice));
@@ -90,9 +90,10 @@ final class ModelKeys {
 
     /** Returns the blob range that is needed to read an extent, or empty for inline bytes. */
     static Optional<Extent.Slice> slice(Extent extent) {
-        if (extent instanceof Extent.EncryptedSlice sealed) {
-            ByteRange pieces = CiphertextSize.framesOf(new ByteRange(sealed.offset(), sealed.length()), sealed.size());
-            return slice(sealed.stored())
+        if (extent instanceof Extent.EncryptedSlice encrypted) {
+            ByteRange pieces =
+                    CiphertextSize.framesOf(new ByteRange(encrypted.offset(), encrypted.length()), encrypted.size());
+            return slice(encrypted.stored())
                     .map(whole -> new Extent.Slice(whole.blob(), pieces.offset(), pieces.length()));
         }
         return extent instanceof Extent.Slice slice ? Optional.of(slice) : Optional.empty();

@@ -63,7 +63,7 @@ final class ModelLifecycle {
 
     /** Indexes the whole bucket in one step. */
     boolean index(Command.IndexAges index) {
-        entry.fence(index.term());
+        entry.requireTerm(index.term());
         Rules of = buckets.get(index.bucket()).lifecycle;
         of.complete = of.number != 0;
         of.aged = of.number != 0;
@@ -71,40 +71,40 @@ final class ModelLifecycle {
     }
 
     Command.Expired expire(Command.ExpireVersions expire) {
-        entry.fence(expire.term());
+        entry.requireTerm(expire.term());
         ModelBucket bucket = buckets.get(expire.bucket());
         Rules of = bucket.lifecycle;
         ModelEntry.require(of.number != 0 && of.number == expire.rules(), Fault.CONFLICT, "other rules");
-        ModelEntry.require(!expire.midnight().isAfter(entry.surelyNow()), Fault.UNAVAILABLE, "not yet");
+        ModelEntry.require(!expire.midnight().isAfter(entry.earliestNow()), Fault.UNAVAILABLE, "not yet");
         List<Integer> places = new ArrayList<>();
         for (int place = 0; place < expire.expiries().size(); place++) {
-            if (goes(bucket, expire.expiries().get(place))) {
+            if (expireIfDue(bucket, expire.expiries().get(place))) {
                 places.add(place);
             }
         }
         if (expire.last()) {
-            handled(of, expire.midnight());
+            markProcessed(of, expire.midnight());
         }
         return new Command.Expired(places);
     }
 
-    private static void handled(Rules of, Instant midnight) {
+    private static void markProcessed(Rules of, Instant midnight) {
         if (of.handled.map(midnight::isAfter).orElse(true)) {
             of.handled = Optional.of(midnight);
         }
     }
 
     Command.Done pass(Command.PassMidnight pass) {
-        entry.fence(pass.term());
-        ModelEntry.require(!pass.midnight().isAfter(entry.surelyNow()), Fault.UNAVAILABLE, "not yet");
+        entry.requireTerm(pass.term());
+        ModelEntry.require(!pass.midnight().isAfter(entry.earliestNow()), Fault.UNAVAILABLE, "not yet");
         buckets.all.values().stream()
                 .filter(bucket -> bucket.lifecycle.number != 0
                         && pass.buckets().contains(new Command.BucketRules(bucket.id, bucket.lifecycle.number)))
-                .forEach(bucket -> handled(bucket.lifecycle, pass.midnight()));
+                .forEach(bucket -> markProcessed(bucket.lifecycle, pass.midnight()));
         return new Command.Done();
     }
 
-    private boolean goes(ModelBucket bucket, Command.Expiry expiry) {
+    private boolean expireIfDue(ModelBucket bucket, Command.Expiry expiry) {
         List<Version> versions = bucket.all().stream()
                 .filter(version -> version.info().key().equals(expiry.key()))
                 .toList();
@@ -153,7 +153,7 @@ final class ModelLifecycle {
     }
 
     /** Returns true if a lifecycle rule of the upload's bucket covers the upload. */
-    boolean isRuled(ModelUploads.Upload upload) {
+    boolean isCoveredByRule(ModelUploads.Upload upload) {
         ModelBucket bucket = buckets.all.get(upload.ref.bucket().value());
         return bucket != null
                 && bucket.lifecycle

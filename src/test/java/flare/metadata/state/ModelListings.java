@@ -25,14 +25,14 @@ final class ModelListings {
         List<ObjectInfo> found = new ArrayList<>();
         TreeSet<byte[]> rolled = new TreeSet<>(Arrays::compareUnsigned);
         Query.VersionsMarker last = Query.VersionsMarker.START;
-        byte[] passed = passed(list.after().key(), list.prefix(), list.delimiter());
+        byte[] passed = enclosingPrefix(list.after().key(), list.prefix(), list.delimiter());
         ModelBucket bucket = state.buckets.get(list.bucket());
         for (ModelBucket.Version version : bucket.all()) {
             ObjectInfo info = version.info();
             byte[] key = info.key().bytes();
             byte[] group = group(key, list.prefix(), list.delimiter());
             boolean skipped = !startsWith(key, list.prefix())
-                    || isNotBehind(bucket, info, list.after())
+                    || isNotAfter(bucket, info, list.after())
                     || (group != null && (Arrays.equals(group, passed) || rolled.contains(group)));
             if (skipped) {
                 continue;
@@ -61,13 +61,13 @@ final class ModelListings {
                 .toList();
         List<UploadInfo> found = new ArrayList<>();
         TreeSet<byte[]> rolled = new TreeSet<>(Arrays::compareUnsigned);
-        byte[] passed = passed(list.after().key(), list.prefix(), list.delimiter());
+        byte[] passed = enclosingPrefix(list.after().key(), list.prefix(), list.delimiter());
         Query.UploadsMarker last = Query.UploadsMarker.START;
         for (UploadInfo info : open) {
             byte[] key = info.key().bytes();
             byte[] group = group(key, list.prefix(), list.delimiter());
             boolean skipped = !startsWith(key, list.prefix())
-                    || isNotBehind(info, list.after())
+                    || isNotAfter(info, list.after())
                     || (group != null && (Arrays.equals(group, passed) || rolled.contains(group)));
             if (skipped) {
                 continue;
@@ -86,7 +86,7 @@ final class ModelListings {
         return new Query.UploadPage(found, List.copyOf(rolled), Optional.empty());
     }
 
-    private static boolean isNotBehind(UploadInfo info, Query.UploadsMarker after) {
+    private static boolean isNotAfter(UploadInfo info, Query.UploadsMarker after) {
         int order = Arrays.compareUnsigned(info.key().bytes(), after.key());
         return order < 0
                 || (order == 0
@@ -95,7 +95,7 @@ final class ModelListings {
                                 .orElse(true));
     }
 
-    private static boolean isNotBehind(ModelBucket bucket, ObjectInfo info, Query.VersionsMarker after) {
+    private static boolean isNotAfter(ModelBucket bucket, ObjectInfo info, Query.VersionsMarker after) {
         int order = Arrays.compareUnsigned(info.key().bytes(), after.key());
         if (order != 0 || after.version().isEmpty()) {
             return order <= 0;
@@ -111,7 +111,7 @@ final class ModelListings {
     Query.ObjectPage list(Query.ListObjects list) {
         List<ObjectInfo> found = new ArrayList<>();
         TreeSet<byte[]> rolled = new TreeSet<>(Arrays::compareUnsigned);
-        byte[] passed = passed(list.after(), list.prefix(), list.delimiter());
+        byte[] passed = enclosingPrefix(list.after(), list.prefix(), list.delimiter());
         byte[] last = new byte[0];
         boolean more = false;
         for (ModelBucket.Version version : state.buckets.get(list.bucket()).objects()) {
@@ -139,7 +139,7 @@ final class ModelListings {
     }
 
     /** Returns the common prefix that contains the marker, which the listing must skip. */
-    private static byte @Nullable [] passed(byte[] mark, byte[] prefix, byte[] delimiter) {
+    private static byte @Nullable [] enclosingPrefix(byte[] mark, byte[] prefix, byte[] delimiter) {
         return startsWith(mark, prefix) ? group(mark, prefix, delimiter) : null;
     }
 

@@ -28,25 +28,26 @@ final class ModelLocks {
         return new Command.Done();
     }
 
-    void require(ModelBucket bucket, VersionLock asked) {
-        ModelEntry.require(asked.isNone() || bucket.lock.isPresent(), Fault.INVALID_REQUEST, "no object lock");
-        requireToCome(asked.retention());
+    void require(ModelBucket bucket, VersionLock requested) {
+        ModelEntry.require(requested.isNone() || bucket.lock.isPresent(), Fault.INVALID_REQUEST, "no object lock");
+        requireFuture(requested.retention());
     }
 
-    private void requireToCome(Optional<Retention> asked) {
+    private void requireFuture(Optional<Retention> requested) {
         ModelEntry.require(
-                asked.isEmpty() || asked.get().until().compareTo(entry.surelyNow()) > 0,
+                requested.isEmpty() || requested.get().until().compareTo(entry.earliestNow()) > 0,
                 Fault.INVALID_ARGUMENT,
                 "past");
     }
 
-    VersionLock ofNew(ModelBucket bucket, VersionLock asked) {
-        if (asked.retention().isPresent()
+    VersionLock lockForNewVersion(ModelBucket bucket, VersionLock requested) {
+        if (requested.retention().isPresent()
                 || bucket.lock.flatMap(lock -> lock.defaultRetention()).isEmpty()) {
-            return asked;
+            return requested;
         }
         return new VersionLock(
-                Optional.of(bucket.lock.get().defaultRetention().get().from(entry.surelyNow())), asked.legalHold());
+                Optional.of(bucket.lock.get().defaultRetention().get().from(entry.earliestNow())),
+                requested.legalHold());
     }
 
     void requireFree(Version version, boolean bypass) {
@@ -57,11 +58,11 @@ final class ModelLocks {
 
     private boolean inForce(VersionLock lock) {
         return lock.retention().isPresent()
-                && entry.surelyNow().isBefore(lock.retention().get().until());
+                && entry.earliestNow().isBefore(lock.retention().get().until());
     }
 
     ObjectInfo retain(Command.SetRetention set) {
-        requireToCome(set.retention());
+        requireFuture(set.retention());
         ModelBucket bucket = lockable(buckets.get(set.bucket()));
         Version old = bucket.readable(set.key(), set.version());
         VersionLock lock = old.info().extras().lock();

@@ -67,7 +67,7 @@ final class ModelNodes {
     }
 
     Command.Done markLost(Command.MarkLost mark) {
-        mark.term().ifPresent(entry::fence);
+        mark.term().ifPresent(entry::requireTerm);
         NodeInfo node = member(mark.node());
         if (node.state() == NodeState.LOST) {
             if (mark.term().isEmpty()) {
@@ -88,18 +88,18 @@ final class ModelNodes {
         return put(node, node.incarnation(), NodeState.LOST);
     }
 
-    Command.Done takeBack(Command.ReturnNode back) {
-        entry.fence(back.term());
-        NodeInfo node = get(back.node());
+    Command.Done returnNode(Command.ReturnNode command) {
+        entry.requireTerm(command.term());
+        NodeInfo node = get(command.node());
         ModelEntry.require(node.state() == NodeState.LOST, Fault.CONFLICT, "not lost");
         ModelEntry.require(lostByCoordinator.contains(node.id()), Fault.CONFLICT, "an operator's");
-        ModelEntry.require(back.incarnation() >= node.incarnation(), Fault.CONFLICT, "restored");
+        ModelEntry.require(command.incarnation() >= node.incarnation(), Fault.CONFLICT, "restored");
         lostByCoordinator.remove(node.id());
-        return put(node, back.incarnation(), NodeState.ACTIVE);
+        return put(node, command.incarnation(), NodeState.ACTIVE);
     }
 
     Command.Done drain(Command.DrainNode drain) {
-        entry.fence(drain.term());
+        entry.requireTerm(drain.term());
         NodeInfo node = get(drain.node());
         ModelEntry.require(node.state() == NodeState.ACTIVE, Fault.CONFLICT, "not active");
         return order(node, NodeState.DRAINING);

@@ -47,14 +47,14 @@ final class ModelObjects {
 
     ObjectInfo put(Command.PutObject put) {
         ModelBucket bucket = buckets.get(put.bucket());
-        holds(put.condition(), bucket.current(put.key()));
+        checkCondition(put.condition(), bucket.current(put.key()));
         locks.require(bucket, put.extras().lock());
         ModelEntry.require(
                 put.extras().encryption().isPresent() || !bucket.documents.containsKey(DocumentKind.ENCRYPTION),
                 Fault.ENCRYPTION_WANTED,
                 "plain");
-        quotas.requireRoom(bucket, put.key(), put.size());
-        VersionLock lock = locks.ofNew(bucket, put.extras().lock());
+        quotas.check(bucket, put.key(), put.size());
+        VersionLock lock = locks.lockForNewVersion(bucket, put.extras().lock());
         ObjectInfo info =
                 new ObjectInfo(put.key(), entry.version(), put.size(), put.etag(), entry.now(), put.attributes());
         return add(
@@ -65,9 +65,9 @@ final class ModelObjects {
 
     /** Converts new content. It adds no references, except that a new blob starts with one. */
     ModelBucket.Content content(Command.NewContent content, long size, Optional<WrappedKey> key) {
-        if (content instanceof Command.NewContent.Encrypted sealed) {
-            ModelBucket.Content stored = content(sealed.stored(), CiphertextSize.of(size), key);
-            Extent all = ModelKeys.seal(stored, sealed.salt(), size, key.orElseThrow());
+        if (content instanceof Command.NewContent.Encrypted encrypted) {
+            ModelBucket.Content stored = content(encrypted.stored(), CiphertextSize.of(size), key);
+            Extent all = ModelKeys.encrypt(stored, encrypted.salt(), size, key.orElseThrow());
             return new ModelBucket.Content(null, List.of(all), List.of());
         }
         if (content instanceof Command.NewContent.Inline inline) {
@@ -82,27 +82,27 @@ final class ModelObjects {
     ObjectInfo add(ModelBucket bucket, ObjectInfo info, ModelBucket.Content content) {
         boolean named = bucket.versioning == Versioning.ENABLED;
         VersionId id = named ? new VersionId(info.version()) : VersionId.NULL;
-        ObjectInfo made = info.withMark(new VersionMark(id, true, info.mark().deleteMarker()));
-        bucket.add(new Version(made, content)).forEach(gone -> blobs.count(gone.content(), -1));
-        return made.withRulesRevision(bucket.lifecycle.number);
+        ObjectInfo created = info.withMark(new VersionMark(id, true, info.mark().deleteMarker()));
+        bucket.add(new Version(created, content)).forEach(gone -> blobs.count(gone.content(), -1));
+        return created.withRulesRevision(bucket.lifecycle.number);
     }
 
     ObjectInfo copy(Command.CopyObject copy) {
         ModelBucket bucket = buckets.get(copy.bucket());
         Version from = source(copy.source());
-        holds(copy.condition(), bucket.current(copy.key()));
+        checkCondition(copy.condition(), bucket.current(copy.key()));
         locks.require(bucket, copy.lock());
-        quotas.requireRoom(bucket, copy.key(), from.info().size());
+        quotas.check(bucket, copy.key(), from.info().size());
         ModelBucket.Content content = copy.keys()
                 .map(keys -> ModelKeys.with(from.content(), keys.content()))
                 .orElse(from.content());
-        ModelKeys.requireAlike(copy.keys().flatMap(Command.NewKeys::own), content);
+        ModelKeys.requireMatchingEncryption(copy.keys().flatMap(Command.NewKeys::own), content);
         ObjectExtras extras = new ObjectExtras(
                 copy.tags().orElse(from.info().extras().tags()),
                 copy.checksum().or(() -> from.info().extras().checksum()),
                 copy.owner(),
                 copy.acl(),
-                locks.ofNew(bucket, copy.lock()),
+                locks.lockForNewVersion(bucket, copy.lock()),
                 copy.keys().isPresent()
                         ? copy.keys().get().own()
                         : from.info().extras().encryption());
@@ -146,13 +146,13 @@ final class ModelObjects {
                 return new Deletion(false, Optional.of(id), false);
             }
             boolean marker = version.info().mark().deleteMarker();
-            holds(delete.condition(), marker ? null : version);
+            checkCondition(delete.condition(), marker ? null : version);
             locks.requireFree(version, delete.bypass());
             remove(bucket, version);
             return new Deletion(true, Optional.of(id), marker);
         }
         Version current = bucket.current(delete.key());
-        holds(delete.condition(), current);
+        checkCondition(delete.condition(), current);
         if (bucket.versioning == Versioning.UNVERSIONED) {
             if (current != null) {
                 blobs.count(bucket.remove(current).content(), -1);
@@ -161,23 +161,23 @@ final class ModelObjects {
         }
         ObjectInfo marker = new ObjectInfo(delete.key(), entry.version(), 0, "", entry.now(), ObjectAttributes.NONE)
                 .withMark(new VersionMark(VersionId.NULL, true, true));
-        ObjectInfo made = add(bucket, marker, ModelBucket.Content.NONE);
-        return new Deletion(current != null, Optional.of(made.versionId()), true);
+        ObjectInfo created = add(bucket, marker, ModelBucket.Content.NONE);
+        return new Deletion(current != null, Optional.of(created.versionId()), true);
     }
 
     void remove(ModelBucket bucket, Version version) {
         blobs.count(bucket.remove(version).content(), -1);
     }
 
-    static void holds(WriteCondition condition, @Nullable Version version) {
-        boolean match = condition.ifMatch().isEmpty() || (version != null && names(condition.ifMatch(), version));
+    static void checkCondition(WriteCondition condition, @Nullable Version version) {
+        boolean match = condition.ifMatch().isEmpty() || (version != null && matches(condition.ifMatch(), version));
         boolean noneMatch =
-                condition.ifNoneMatch().isEmpty() || version == null || !names(condition.ifNoneMatch(), version);
+                condition.ifNoneMatch().isEmpty() || version == null || !matches(condition.ifNoneMatch(), version);
         Fault fault = match || version != null ? Fault.PRECONDITION_FAILED : Fault.NO_SUCH_KEY;
         ModelEntry.require(match && noneMatch, fault, "condition");
     }
 
-    private static boolean names(List<String> etags, Version version) {
+    private static boolean matches(List<String> etags, Version version) {
         return etags.contains("*") || etags.contains(version.info().etag());
     }
 }

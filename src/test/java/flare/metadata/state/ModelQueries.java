@@ -37,11 +37,11 @@ final class ModelQueries {
     }
 
     @SuppressWarnings("unchecked")
-    <R> R answer(Query<R> query) {
-        return (R) ask(query);
+    <R> R execute(Query<R> query) {
+        return (R) run(query);
     }
 
-    private Object ask(Query<?> query) {
+    private Object run(Query<?> query) {
         if (query instanceof Query.GetCluster) {
             return Optional.ofNullable(state.cluster.state);
         } else if (query instanceof Query.GetTime) {
@@ -53,11 +53,11 @@ final class ModelQueries {
         } else if (query instanceof Query.GetCounts) {
             return counts();
         } else if (query instanceof Query.GetSpace) {
-            return state.space.answer();
+            return state.space.totals();
         } else if (query instanceof Query.ListBucketSpace list) {
             return state.space.buckets(list);
         } else if (query instanceof Query.GetMasterKeys) {
-            return state.keys.answer();
+            return state.keys.masterKeys();
         } else if (query instanceof Query.ListContentKeys list) {
             ModelBucket.Version version = state.buckets.get(list.bucket()).read(list.key(), list.version());
             return new Query.ContentKeys(version.info().version(), ModelKeys.of(version.content()));
@@ -102,7 +102,7 @@ final class ModelQueries {
                                                             - list.maxAge().toMillis()
                                             || !state.buckets.all.containsKey(
                                                     upload.ref.bucket().value())))
-                            .filter(upload -> !state.lifecycle.isRuled(upload))
+                            .filter(upload -> !state.lifecycle.isCoveredByRule(upload))
                             .map(upload -> new Query.OldUpload(
                                     upload.info.id(),
                                     Optional.ofNullable(state.buckets.all.get(
@@ -114,11 +114,11 @@ final class ModelQueries {
                     Optional.empty());
         } else if (query instanceof Query.ListObjectParts list) {
             ModelBucket.Version version = state.buckets.get(list.bucket()).read(list.key(), list.version());
-            List<ObjectPart> behind = version.content().parts().stream()
+            List<ObjectPart> following = version.content().parts().stream()
                     .filter(part -> part.number() > list.after())
                     .toList();
             return new Query.ObjectParts(
-                    version.info(), behind.stream().limit(list.limit()).toList(), behind.size() > list.limit());
+                    version.info(), following.stream().limit(list.limit()).toList(), following.size() > list.limit());
         } else if (query instanceof Query.GetLifecycle get) {
             return state.lifecycle.rules(get.bucket());
         } else if (query instanceof Query.ListLifecycleBuckets list) {
@@ -133,10 +133,10 @@ final class ModelQueries {
         } else if (query instanceof Query.ListObjects list) {
             return listings.list(list);
         }
-        return ModelUsers.isAsked(query) ? state.users.answer(query) : askCopies(query);
+        return ModelUsers.handles(query) ? state.users.query(query) : runCopyQuery(query);
     }
 
-    private Object askCopies(Query<?> query) {
+    private Object runCopyQuery(Query<?> query) {
         if (query instanceof Query.ListChunks list) {
             ModelBlobs.Blob blob = state.blobs.all.get(list.blob());
             return blob == null
@@ -155,7 +155,7 @@ final class ModelQueries {
         } else if (query instanceof Query.ListFreed list) {
             return state.copies.freed.entrySet().stream()
                     .filter(entry -> entry.getKey().node().equals(list.node()))
-                    .filter(entry -> isBehind(list.after(), entry.getKey().chunk()))
+                    .filter(entry -> isAfter(list.after(), entry.getKey().chunk()))
                     .map(entry -> new Command.FreedCopy(
                             entry.getKey().node(),
                             entry.getKey().chunk(),
@@ -177,7 +177,7 @@ final class ModelQueries {
                     .limit(list.limit())
                     .toList();
         } else if (query instanceof Query.ListRepairs list) {
-            return lacking()
+            return repairQueue()
                     .map(item -> blob(item).count > 0 ? item : new Query.RepairItem(item.chunk(), 0))
                     .filter(item -> list.after().isEmpty()
                             || FEWEST_COPIES_FIRST.compare(item, list.after().get()) > 0)
@@ -186,17 +186,17 @@ final class ModelQueries {
                     .toList();
         } else if (query instanceof Query.ExplainCopies explain) {
             return explain.chunks().stream()
-                    .map(chunk -> state.copies.explained(new ModelCopies.Copy(explain.node(), chunk)))
+                    .map(chunk -> state.copies.reportedStatus(new ModelCopies.Copy(explain.node(), chunk)))
                     .toList();
         } else if (query instanceof Query.ScanChunks scan) {
-            return chunks().filter(chunk -> isBehind(scan.after(), chunk.id()))
+            return chunks().filter(chunk -> isAfter(scan.after(), chunk.id()))
                     .limit(scan.limit())
                     .toList();
         }
         throw new AssertionError(query);
     }
 
-    private static boolean isBehind(Optional<ChunkId> after, ChunkId chunk) {
+    private static boolean isAfter(Optional<ChunkId> after, ChunkId chunk) {
         return after.map(mark -> chunk.compareTo(mark) > 0).orElse(true);
     }
 
@@ -235,7 +235,7 @@ final class ModelQueries {
     }
 
     /** Includes the chunks of dead blobs, which only leave the repair queue when they are freed. */
-    private Stream<Query.RepairItem> lacking() {
+    private Stream<Query.RepairItem> repairQueue() {
         return state.blobs.all.values().stream()
                 .flatMap(blob -> blob.chunks.stream()
                         .filter(chunk ->
@@ -271,21 +271,21 @@ final class ModelQueries {
                 state.blobs.all.values().stream().filter(ModelQueries::isDead).count(),
                 state.copies.freed.size(),
                 state.copies.pending.size(),
-                lacking().count());
+                repairQueue().count());
     }
 
     private Query.BucketPage buckets(Query.ListBuckets list) {
-        List<BucketInfo> behind = state.buckets.all.values().stream()
+        List<BucketInfo> following = state.buckets.all.values().stream()
                 .filter(bucket -> list.owners().isEmpty() || list.owners().contains(bucket.owner))
                 .filter(bucket -> bucket.name.value().startsWith(list.prefix()))
                 .filter(bucket -> bucket.name.value().compareTo(list.after()) > 0)
                 .map(bucket -> bucket.info(false))
                 .sorted(Comparator.comparing(bucket -> bucket.name().value()))
                 .toList();
-        List<BucketInfo> page = behind.stream().limit(list.limit()).toList();
+        List<BucketInfo> page = following.stream().limit(list.limit()).toList();
         return new Query.BucketPage(
                 page,
-                behind.size() > page.size()
+                following.size() > page.size()
                         ? Optional.of(page.get(page.size() - 1).name().value())
                         : Optional.empty());
     }

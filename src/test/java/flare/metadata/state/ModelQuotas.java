@@ -27,7 +27,7 @@ final class ModelQuotas {
         return new Command.Done();
     }
 
-    void requireRoom(ModelBucket bucket, ObjectKey key, long bytes) {
+    void check(ModelBucket bucket, ObjectKey key, long bytes) {
         Version replaced = bucket.versioning == Versioning.ENABLED
                 ? null
                 : bucket.all().stream()
@@ -35,10 +35,10 @@ final class ModelQuotas {
                                 && one.info().versionId().isNull())
                         .findFirst()
                         .orElse(null);
-        requireRoom(bucket, bytes - (replaced == null ? 0 : replaced.info().size()), replaced == null ? 1 : 0);
+        check(bucket, bytes - (replaced == null ? 0 : replaced.info().size()), replaced == null ? 1 : 0);
     }
 
-    void requireRoom(ModelBucket bucket, long bytes, long versions) {
+    void check(ModelBucket bucket, long bytes, long versions) {
         Quota quota = bucket.quota;
         if (quota.isNone()) {
             return;

@@ -42,7 +42,7 @@ final class ModelSessions {
     }
 
     /** Runs the effect once per operation, and returns the first outcome for retries. */
-    Outcome once(Envelope envelope, Supplier<Outcome> effect) {
+    Outcome applyOnce(Envelope envelope, Supplier<Outcome> effect) {
         Row session = all.get(envelope.session());
         if (session == null || !session.live) {
             return new Outcome.Rejected(Fault.UNAVAILABLE, "session");
@@ -110,7 +110,7 @@ final class ModelSessions {
         return new Command.Done();
     }
 
-    boolean mayCreate(BlobId blob) {
+    boolean checkNewBlob(BlobId blob) {
         Row session = all.get(blob.session());
         return session != null
                 && session.live

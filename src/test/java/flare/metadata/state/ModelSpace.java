@@ -41,7 +41,7 @@ final class ModelSpace {
     }
 
     boolean count(Command.CountSpace count) {
-        entry.fence(count.term());
+        entry.requireTerm(count.term());
         int left = count.limit();
         while (left > 0 && !isCounted()) {
             phase = Math.max(1, phase);
@@ -91,7 +91,7 @@ final class ModelSpace {
         return older;
     }
 
-    Query.Space answer() {
+    Query.Space totals() {
         Map<NodeId, Query.FreedSpace> nodes = new TreeMap<>();
         copies.freed.forEach((copy, freed) -> nodes.merge(
                 copy.node(),
@@ -146,16 +146,16 @@ final class ModelSpace {
     }
 
     Query.BucketSpacePage buckets(Query.ListBucketSpace list) {
-        List<Query.BucketSpace> behind = buckets.all.values().stream()
+        List<Query.BucketSpace> following = buckets.all.values().stream()
                 .filter(bucket -> bucket.name.value().compareTo(list.after()) > 0)
                 .map(this::space)
                 .sorted(Comparator.comparing(bucket -> bucket.name().value()))
                 .toList();
-        List<Query.BucketSpace> page = behind.stream().limit(list.limit()).toList();
+        List<Query.BucketSpace> page = following.stream().limit(list.limit()).toList();
         return new Query.BucketSpacePage(
                 isCounted(),
                 page,
-                behind.size() > page.size()
+                following.size() > page.size()
                         ? Optional.of(page.get(page.size() - 1).name().value())
                         : Optional.empty());
     }

@@ -49,8 +49,8 @@ public final class ModelState implements ReplicatedState {
         entry.begin(position, time);
         List<Outcome> outcomes = new ArrayList<>();
         for (int i = 0; i < commands.size(); i++) {
-            entry.at(i);
-            outcomes.add(once(commands.get(i)));
+            entry.startCommand(i);
+            outcomes.add(applyOnce(commands.get(i)));
         }
         return outcomes;
     }
@@ -62,7 +62,7 @@ public final class ModelState implements ReplicatedState {
 
     @Override
     public <R> R query(Query<R> query) {
-        return new ModelQueries(this).answer(query);
+        return new ModelQueries(this).execute(query);
     }
 
     @Override
@@ -78,14 +78,14 @@ public final class ModelState implements ReplicatedState {
     @Override
     public void close() {}
 
-    private Outcome once(Envelope envelope) {
+    private Outcome applyOnce(Envelope envelope) {
         Command<?> command = envelope.command();
         if (envelope.session() == 0
                 || command instanceof Command.CloseSession
                 || command instanceof Command.ExpireSession) {
             return attempt(command);
         }
-        return sessions.once(envelope, () -> attempt(command));
+        return sessions.applyOnce(envelope, () -> attempt(command));
     }
 
     private Outcome attempt(Command<?> command) {
@@ -97,9 +97,9 @@ public final class ModelState implements ReplicatedState {
                 workers.nodesChanged();
             }
             return new Outcome.Accepted(result);
-        } catch (FlareException refusal) {
+        } catch (FlareException rejection) {
             int level = cluster.state == null ? 1 : cluster.state.featureLevel();
-            return new Outcome.Rejected(refusal.fault().at(level), String.valueOf(refusal.getMessage()));
+            return new Outcome.Rejected(rejection.fault().at(level), String.valueOf(rejection.getMessage()));
         }
     }
 
@@ -175,11 +175,11 @@ public final class ModelState implements ReplicatedState {
         } else if (command instanceof Command.MarkLost mark) {
             return nodes.markLost(mark);
         } else if (command instanceof Command.ReturnNode back) {
-            return nodes.takeBack(back);
+            return nodes.returnNode(back);
         } else if (command instanceof Command.PlaceNode place) {
             return nodes.place(place);
         } else if (command instanceof Command.SetNodeState set) {
-            return nodes.setState(set, copies.isNamed(set.node()));
+            return nodes.setState(set, copies.hasRecords(set.node()));
         } else if (command instanceof Command.DrainNode drain) {
             return nodes.drain(drain);
         } else if (command instanceof Command.CountSpace count) {
@@ -189,7 +189,7 @@ public final class ModelState implements ReplicatedState {
         } else if (command instanceof Command.SetMasterKeys set) {
             return keys.set(set);
         } else if (command instanceof Command.ControlWorker order) {
-            return workers.order(order);
+            return workers.control(order);
         }
         return executeOnSessions(command);
     }
@@ -204,7 +204,7 @@ public final class ModelState implements ReplicatedState {
         } else if (command instanceof Command.CloseSession close) {
             return sessions.close(close.session());
         } else if (command instanceof Command.ExpireSession expire) {
-            entry.fence(expire.term());
+            entry.requireTerm(expire.term());
             return sessions.close(expire.session());
         }
         return executeOnCopies(command);
@@ -226,7 +226,7 @@ public final class ModelState implements ReplicatedState {
         } else if (command instanceof Command.AbandonCopy abandon) {
             return copies.abandon(abandon);
         } else if (command instanceof Command.RetireCopy retire) {
-            entry.fence(retire.term());
+            entry.requireTerm(retire.term());
             return copies.drop(new Copy(retire.node(), retire.chunk()), retire.others(), OptionalLong.empty());
         } else if (command instanceof Command.DropCopy drop) {
             return copies.drop(new Copy(drop.node(), drop.chunk()), List.of(), drop.checkedAt());

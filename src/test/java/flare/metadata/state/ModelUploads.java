@@ -101,13 +101,13 @@ final class ModelUploads {
             ModelBucket bucket = buckets.get(put.upload().bucket());
             Upload upload = open(put.upload());
             Optional<WrappedKey> key = upload.info.extras().encryption();
-            boolean sealed = put.content() instanceof Command.NewContent.Encrypted;
-            ModelEntry.require(key.isPresent() == sealed || put.size() == 0, Fault.INVALID_REQUEST, "not alike");
-            requireRoom(bucket, upload, put.number(), put.size());
+            boolean encrypted = put.content() instanceof Command.NewContent.Encrypted;
+            ModelEntry.require(key.isPresent() == encrypted || put.size() == 0, Fault.INVALID_REQUEST, "not alike");
+            checkQuota(bucket, upload, put.number(), put.size());
             ModelBucket.Content content = objects.content(put.content(), put.size(), key);
             PartInfo info =
                     new PartInfo(put.number(), entry.version(), put.size(), put.etag(), entry.now(), put.checksum());
-            return keep(upload, new Part(info, content));
+            return storePart(upload, new Part(info, content));
         } else if (command instanceof Command.CopyPart copy) {
             return copy(copy);
         } else if (command instanceof Command.CompleteUpload complete) {
@@ -117,7 +117,7 @@ final class ModelUploads {
             return abort(open(abort.upload()));
         }
         Command.ExpireUploads expire = (Command.ExpireUploads) command;
-        entry.fence(expire.term());
+        entry.requireTerm(expire.term());
         for (UploadId id : expire.uploads()) {
             Upload upload = all.get(id);
             // These tests never run long enough for the result of a completed upload to expire.
@@ -135,7 +135,7 @@ final class ModelUploads {
                         && bucket.lifecycle.number == expire.rules());
     }
 
-    private PartInfo keep(Upload upload, Part part) {
+    private PartInfo storePart(Upload upload, Part part) {
         Part old = upload.parts.put(part.info().number(), part);
         if (old != null) {
             blobs.count(old.content(), -1);
@@ -157,12 +157,12 @@ final class ModelUploads {
         ModelBucket.Content all =
                 copy.keys().isEmpty() ? source.content() : ModelKeys.with(source.content(), copy.keys());
         ModelBucket.Content cut = cut(all, copy.range());
-        ModelKeys.requireAlike(upload.info.extras().encryption(), cut);
-        requireRoom(bucket, upload, copy.number(), copy.range().length());
+        ModelKeys.requireMatchingEncryption(upload.info.extras().encryption(), cut);
+        checkQuota(bucket, upload, copy.number(), copy.range().length());
         blobs.count(cut, 1);
         PartInfo info =
                 new PartInfo(copy.number(), entry.version(), copy.range().length(), etag, entry.now(), copy.checksum());
-        return keep(upload, new Part(info, cut));
+        return storePart(upload, new Part(info, cut));
     }
 
     private static ModelBucket.Content cut(ModelBucket.Content content, ByteRange range) {
@@ -178,13 +178,13 @@ final class ModelUploads {
             long until = Math.min(range.end(), start + extent.length());
             if (from < until && extent instanceof Extent.Slice slice) {
                 cut.add(new Extent.Slice(slice.blob(), slice.offset() + from - start, until - from));
-            } else if (from < until && extent instanceof Extent.EncryptedSlice sealed) {
+            } else if (from < until && extent instanceof Extent.EncryptedSlice encrypted) {
                 cut.add(new Extent.EncryptedSlice(
-                        sealed.stored(),
-                        sealed.key(),
-                        sealed.salt(),
-                        sealed.size(),
-                        sealed.offset() + from - start,
+                        encrypted.stored(),
+                        encrypted.key(),
+                        encrypted.salt(),
+                        encrypted.size(),
+                        encrypted.offset() + from - start,
                         until - from));
             } else if (from < until && extent instanceof Extent.InlineBytes run) {
                 cut.add(new Extent.InlineBytes(
@@ -201,7 +201,7 @@ final class ModelUploads {
             return upload.completed;
         }
         ModelBucket bucket = buckets.get(complete.upload().bucket());
-        ModelObjects.holds(
+        ModelObjects.checkCondition(
                 complete.condition(), bucket.current(complete.upload().key()));
         List<Part> used = new ArrayList<>();
         for (Command.PartRef ref : complete.parts()) {
@@ -211,16 +211,16 @@ final class ModelUploads {
             }
             used.add(part);
         }
-        quotas.requireRoom(bucket, upload.info.key(), 0);
+        quotas.check(bucket, upload.info.key(), 0);
         upload.parts.values().stream()
                 .filter(part -> !used.contains(part))
                 .forEach(part -> blobs.count(part.content(), -1));
         upload.parts.clear();
         bucket.uploads--;
         ModelBucket.Content content = join(used);
-        ObjectInfo made = objects.add(bucket, locked(bucket, info(upload.info, complete, content.parts())), content);
-        upload.completed = made.withRulesRevision(0);
-        return made;
+        ObjectInfo created = objects.add(bucket, locked(bucket, info(upload.info, complete, content.parts())), content);
+        upload.completed = created.withRulesRevision(0);
+        return created;
     }
 
     private ObjectInfo info(UploadInfo upload, Command.CompleteUpload complete, List<ObjectPart> parts) {
@@ -236,14 +236,14 @@ final class ModelUploads {
                 parts.size());
     }
 
-    private void requireRoom(ModelBucket bucket, Upload upload, int number, long bytes) {
+    private void checkQuota(ModelBucket bucket, Upload upload, int number, long bytes) {
         Part old = upload.parts.get(number);
-        quotas.requireRoom(bucket, bytes - (old == null ? 0 : old.info().size()), 0);
+        quotas.check(bucket, bytes - (old == null ? 0 : old.info().size()), 0);
     }
 
     private ObjectInfo locked(ModelBucket bucket, ObjectInfo info) {
-        return info.withExtras(
-                info.extras().withLock(locks.ofNew(bucket, info.extras().lock())));
+        return info.withExtras(info.extras()
+                .withLock(locks.lockForNewVersion(bucket, info.extras().lock())));
     }
 
     private static ModelBucket.Content join(List<Part> parts) {
@@ -266,8 +266,8 @@ final class ModelUploads {
                     part.info().checksum()));
             offset += part.info().size();
         }
-        boolean allHere = parts.stream().allMatch(part -> part.content().inline() != null);
-        return allHere && here.size() <= ObjectSettings.MAX_INLINE.bytes()
+        boolean allInline = parts.stream().allMatch(part -> part.content().inline() != null);
+        return allInline && here.size() <= ObjectSettings.MAX_INLINE.bytes()
                 ? new ModelBucket.Content(here.toByteArray(), List.of(), sizes)
                 : new ModelBucket.Content(null, extents, sizes);
     }

@@ -113,7 +113,7 @@ final class ModelUsers {
         return all.values().stream().filter(which).findFirst();
     }
 
-    static boolean isAsked(Query<?> query) {
+    static boolean handles(Query<?> query) {
         return query instanceof Query.FindAccessKey
                 || query instanceof Query.GetUser
                 || query instanceof Query.FindUser
@@ -122,7 +122,7 @@ final class ModelUsers {
                 || query instanceof Query.ListUsers;
     }
 
-    Object answer(Query<?> query) {
+    Object query(Query<?> query) {
         if (query instanceof Query.FindAccessKey find) {
             return find(user -> user.keys().containsKey(find.accessKey()));
         } else if (query instanceof Query.GetUser get) {
@@ -142,14 +142,14 @@ final class ModelUsers {
                     .collect(Collectors.toSet());
         }
         Query.ListUsers list = (Query.ListUsers) query;
-        List<UserInfo> behind = all.values().stream()
+        List<UserInfo> following = all.values().stream()
                 .filter(user -> user.name().value().compareTo(list.after()) > 0)
                 .sorted((a, b) -> a.name().compareTo(b.name()))
                 .toList();
-        List<UserInfo> page = behind.stream().limit(list.limit()).toList();
+        List<UserInfo> page = following.stream().limit(list.limit()).toList();
         return new Query.UserPage(
                 page,
-                page.size() < behind.size()
+                page.size() < following.size()
                         ? Optional.of(page.get(page.size() - 1).name().value())
                         : Optional.empty());
     }

@@ -23,7 +23,7 @@ final class ModelWorkers {
     }
 
     Command.Done save(Command.SaveCursor save) {
-        entry.fence(save.term());
+        entry.requireTerm(save.term());
         saved.add(save.worker());
         Query.WorkerState old = find(save.worker());
         all.put(save.worker(), new Query.WorkerState(save.cursor(), old.started(), old.paused()));
@@ -49,7 +49,7 @@ final class ModelWorkers {
         }
     }
 
-    Command.Done order(Command.ControlWorker order) {
+    Command.Done control(Command.ControlWorker order) {
         Query.WorkerState old = find(order.worker());
         Query.WorkerState changed = switch (order.action()) {
             case START -> new Query.WorkerState(old.cursor(), entry.version(), false);

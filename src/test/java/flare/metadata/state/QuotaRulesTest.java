@@ -29,7 +29,7 @@ final class QuotaRulesTest extends VersionRulesFixture {
         for (int level = 2; level <= FeatureLevel.SUPPORTED; level++) {
             accept(new Command.RaiseFeatureLevel(level));
         }
-        refuse(Fault.UNAVAILABLE, quota(100, 9));
+        reject(Fault.UNAVAILABLE, quota(100, 9));
         accept(new Command.CountSpace(10_000, TERM));
     }
 
@@ -37,9 +37,9 @@ final class QuotaRulesTest extends VersionRulesFixture {
     void quotaIsExactToTheByte() throws Exception {
         accept(quota(100, 9));
         accept(put(KEY, 60));
-        refuse(Fault.QUOTA_EXCEEDED, put(OTHER, 41));
+        reject(Fault.QUOTA_EXCEEDED, put(OTHER, 41));
         accept(put(OTHER, 40));
-        refuse(Fault.QUOTA_EXCEEDED, put(ObjectKey.of("third"), 1));
+        reject(Fault.QUOTA_EXCEEDED, put(ObjectKey.of("third"), 1));
         accept(put(ObjectKey.of("third"), 0));
     }
 
@@ -49,8 +49,8 @@ final class QuotaRulesTest extends VersionRulesFixture {
         accept(put(KEY, 100));
         accept(put(KEY, 90));
         accept(put(KEY, 100));
-        refuse(Fault.QUOTA_EXCEEDED, put(KEY, 101));
-        refuse(Fault.QUOTA_EXCEEDED, put(OTHER, 0));
+        reject(Fault.QUOTA_EXCEEDED, put(KEY, 101));
+        reject(Fault.QUOTA_EXCEEDED, put(OTHER, 0));
     }
 
     @Test
@@ -58,10 +58,10 @@ final class QuotaRulesTest extends VersionRulesFixture {
         versioning(true);
         accept(quota(100, 2));
         VersionId first = accept(put(KEY, 60)).versionId();
-        refuse(Fault.QUOTA_EXCEEDED, put(KEY, 60));
+        reject(Fault.QUOTA_EXCEEDED, put(KEY, 60));
         accept(put(KEY, 40));
         assertThat(delete().deleteMarker()).isTrue();
-        refuse(Fault.QUOTA_EXCEEDED, put(KEY, 0));
+        reject(Fault.QUOTA_EXCEEDED, put(KEY, 0));
         delete(first);
         accept(quota(1, 1));
         assertThat(delete().deleteMarker()).isTrue();
@@ -76,13 +76,13 @@ final class QuotaRulesTest extends VersionRulesFixture {
                 BUCKET, KEY, ObjectAttributes.NONE, ObjectExtras.NONE, Optional.empty(), Checksum.Type.FULL_OBJECT));
         UploadRef upload = new UploadRef(BUCKET, KEY, id);
         accept(part(upload, 60));
-        refuse(Fault.QUOTA_EXCEEDED, put(OTHER, 41));
+        reject(Fault.QUOTA_EXCEEDED, put(OTHER, 41));
         accept(part(upload, 100));
-        refuse(Fault.QUOTA_EXCEEDED, part(upload, 101));
+        reject(Fault.QUOTA_EXCEEDED, part(upload, 101));
         long version = accept(part(upload, 100)).version();
         accept(new Command.CompleteUpload(
                 upload, List.of(new Command.PartRef(1, version)), "e", Optional.empty(), WriteCondition.NONE));
-        refuse(Fault.QUOTA_EXCEEDED, put(OTHER, 1));
+        reject(Fault.QUOTA_EXCEEDED, put(OTHER, 1));
     }
 
     private static Command.SetQuota quota(long bytes, long objects) {

@@ -94,7 +94,7 @@ final class RandomCluster {
         ModelCopies.Copy copy = ids.copy();
         return switch (random.nextInt(14)) {
             case 0 -> new Command.DropCopy(copy.chunk(), copy.node(), checkedAt());
-            case 1 -> new Command.RetireCopy(copy.chunk(), copy.node(), ids.beside(copy), term);
+            case 1 -> new Command.RetireCopy(copy.chunk(), copy.node(), ids.otherNodes(copy), term);
             case 2 -> new Command.FreeOrphans(ids.node(), List.of(ids.chunk(), ids.chunk()), term);
             case 3 -> new Command.AdoptCopies(ids.node(), List.of(ids.chunk(), ids.chunk()), term);
             case 4, 5 -> new Command.FreeBlob(ids.blob(), 1 + random.nextInt(2), term);

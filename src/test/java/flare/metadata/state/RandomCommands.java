@@ -79,7 +79,7 @@ public final class RandomCommands {
         try {
             CommandSpecs.of(command).check(command);
             return true;
-        } catch (FlareException refused) {
+        } catch (FlareException rejected) {
             return false;
         }
     }
@@ -344,7 +344,7 @@ public final class RandomCommands {
     }
 
     /** Returns copies of an existing or deleted blob. Only some of them are recorded locations. */
-    private Command.NewContent.Blob leftOver(BlobId id) {
+    private Command.NewContent.Blob unusedCopies(BlobId id) {
         return new Command.NewContent.Blob(
                 id, 1, List.of(new ChunkRecord(new ChunkId(id, random.nextInt(3)), 1, 0, ids.nodes())));
     }
@@ -364,15 +364,15 @@ public final class RandomCommands {
 
     private Command.PutObject put(long size, Command.NewContent content) {
         ObjectExtras extras = size > CiphertextSize.TAG_BYTES ? keys.maybe(extras()) : extras();
-        boolean sealed = extras.encryption().isPresent();
+        boolean encrypted = extras.encryption().isPresent();
         return new Command.PutObject(
                 ids.bucket(),
                 ids.key(),
-                sealed ? size - CiphertextSize.TAG_BYTES : size,
+                encrypted ? size - CiphertextSize.TAG_BYTES : size,
                 "e" + random.nextInt(3),
                 attributes(),
                 extras,
-                sealed ? keys.sealed(content) : content,
+                encrypted ? keys.sealed(content) : content,
                 condition());
     }
 
@@ -387,9 +387,9 @@ public final class RandomCommands {
         List<Command.NewContent.Blob> abandoned = switch (random.nextInt(4)) {
             case 0, 1 -> List.of();
             case 2 -> List.of(newBlob(random.nextInt(20) == 0 ? 1 : session));
-            default -> List.of(leftOver(ids.blob()));
+            default -> List.of(unusedCopies(ids.blob()));
         };
         return new Command.RenewSession(
-                session, Math.max(0, ids.blobsMade() - random.nextInt(20)), random.nextInt(500), abandoned);
+                session, Math.max(0, ids.blobCount() - random.nextInt(20)), random.nextInt(500), abandoned);
     }
 }

@@ -35,7 +35,7 @@ final class RandomIds {
     }
 
     NodeId node() {
-        return known(List.copyOf(model.nodes.all.keySet()), new NodeId(1 + random.nextInt(NODES)));
+        return pick(List.copyOf(model.nodes.all.keySet()), new NodeId(1 + random.nextInt(NODES)));
     }
 
     /** Usually returns a LOST node, if there is one. */
@@ -44,19 +44,21 @@ final class RandomIds {
                 .filter(node -> node.state() == NodeState.LOST)
                 .map(NodeInfo::id)
                 .toList();
-        return known(lost, node());
+        return pick(lost, node());
     }
 
     /** Usually returns a node that has no copy of the chunk. */
     NodeId nodeWithout(ChunkId chunk) {
         List<NodeId> without = new ArrayList<>(model.nodes.all.keySet());
         without.removeAll(located(chunk));
-        return known(without, node());
+        return pick(without, node());
     }
 
     /** Usually returns an element of the list, and otherwise the fallback. */
-    private <T> T known(List<T> those, T any) {
-        return those.isEmpty() || random.nextInt(12) == 0 ? any : those.get(random.nextInt(those.size()));
+    private <T> T pick(List<T> candidates, T any) {
+        return candidates.isEmpty() || random.nextInt(12) == 0
+                ? any
+                : candidates.get(random.nextInt(candidates.size()));
     }
 
     /** Returns one to three nodes. */
@@ -70,7 +72,7 @@ final class RandomIds {
     }
 
     BucketId bucket() {
-        return known(
+        return pick(
                 model.buckets.all.keySet().stream().map(BucketId::new).toList(), new BucketId(1 + random.nextInt(4)));
     }
 
@@ -80,7 +82,7 @@ final class RandomIds {
                 .filter(bucket -> bucket.all().isEmpty())
                 .map(bucket -> bucket.id)
                 .toList();
-        return known(empty, bucket());
+        return pick(empty, bucket());
     }
 
     ObjectKey key() {
@@ -95,7 +97,7 @@ final class RandomIds {
                 .toList();
         List<Long> all = new ArrayList<>(model.sessions.all.keySet());
         all.add(999_999L);
-        return known(live, all.get(random.nextInt(all.size())));
+        return pick(live, all.get(random.nextInt(all.size())));
     }
 
     /** Returns a session's next sequence number, or one that may be acknowledged, in flight or out of order. */
@@ -104,7 +106,7 @@ final class RandomIds {
     }
 
     BlobId blob() {
-        return known(List.copyOf(model.blobs.all.keySet()), new BlobId(session(), random.nextInt(20)));
+        return pick(List.copyOf(model.blobs.all.keySet()), new BlobId(session(), random.nextInt(20)));
     }
 
     /** Usually returns an unused blob id. */
@@ -113,7 +115,7 @@ final class RandomIds {
     }
 
     /** Returns an upper bound on the number of blobs created so far. */
-    long blobsMade() {
+    long blobCount() {
         return counter;
     }
 
@@ -130,7 +132,7 @@ final class RandomIds {
     }
 
     /** Returns the nodes with the chunk's other copies, and sometimes a node that may have no copy. */
-    List<NodeId> beside(ModelCopies.Copy copy) {
+    List<NodeId> otherNodes(ModelCopies.Copy copy) {
         List<NodeId> nodes = new ArrayList<>(located(copy.chunk()));
         nodes.remove(copy.node());
         if (random.nextInt(8) == 0) {

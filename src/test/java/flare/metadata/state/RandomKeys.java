@@ -25,13 +25,13 @@ final class RandomKeys {
 
     /** Usually returns a command with the existing master keys and one new key. */
     Command<?> command() {
-        List<MasterKey> keys = new ArrayList<>(model.keys.answer().keys());
+        List<MasterKey> keys = new ArrayList<>(model.keys.masterKeys().keys());
         if (!keys.isEmpty() && random.nextInt(4) == 0) {
             keys.remove(random.nextInt(keys.size()));
         }
         keys.add(new MasterKey(
                 "m" + random.nextInt(20), "f" + random.nextInt(2), "0".repeat(2 * WrappedKey.BYTES), Instant.EPOCH));
-        return new Command.SetMasterKeys(keys, model.keys.answer().revision() - random.nextInt(8) / 7);
+        return new Command.SetMasterKeys(keys, model.keys.masterKeys().revision() - random.nextInt(8) / 7);
     }
 
     WrappedKey key() {
@@ -59,10 +59,10 @@ final class RandomKeys {
                 .mapToInt(one -> ModelKeys.of(one.content()).size())
                 .findFirst()
                 .orElse(0);
-        List<WrappedKey> anew = new ArrayList<>();
+        List<WrappedKey> newKeys = new ArrayList<>();
         for (int i = random.nextInt(10) / 9; i < keys; i++) {
-            anew.add(key());
+            newKeys.add(key());
         }
-        return anew;
+        return newKeys;
     }
 }

@@ -62,13 +62,13 @@ final class RandomLifecycle {
                 .toList();
         ModelBucket bucket = ruled.isEmpty() ? null : ruled.get(random.nextInt(ruled.size()));
         List<Command.Expiry> expiries = new ArrayList<>();
-        List<Command.Recheck> looks = new ArrayList<>();
+        List<Command.Recheck> rechecks = new ArrayList<>();
         if (bucket != null) {
             List<Version> versions = bucket.all();
             for (int i = 0; i < versions.size(); i++) {
                 if (random.nextInt(3) == 0) {
                     expiries.add(expiry(versions, i));
-                    looks.add(new Command.Recheck(
+                    rechecks.add(new Command.Recheck(
                             versions.get(i).info().key(),
                             0,
                             versions.get(i).info().version(),
@@ -81,7 +81,7 @@ final class RandomLifecycle {
                 bucket == null ? 5 : bucket.lifecycle.number - random.nextInt(8) / 7,
                 Instant.ofEpochMilli(model.entry.nowMillis() + (random.nextInt(8) == 0 ? 1 : 0)),
                 expiries,
-                looks,
+                rechecks,
                 random.nextBoolean(),
                 term);
     }

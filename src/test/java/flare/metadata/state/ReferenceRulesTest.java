@@ -35,7 +35,7 @@ final class ReferenceRulesTest extends VersionRulesFixture {
         assertThat(counts().deadBlobs()).isZero();
         accept(new Command.DeleteObject(BUCKET, other, WriteCondition.NONE));
         assertThat(counts().deadBlobs()).isEqualTo(1);
-        refuse(Fault.NO_SUCH_KEY, copy(source, other));
+        reject(Fault.NO_SUCH_KEY, copy(source, other));
     }
 
     @Test
@@ -51,8 +51,8 @@ final class ReferenceRulesTest extends VersionRulesFixture {
     void copyRequiresTheExpectedSourceVersion() throws Exception {
         ObjectInfo seen = put("a");
         put("b");
-        refuse(Fault.CONFLICT, copy(seen, ObjectKey.of("other")));
-        refuse(
+        reject(Fault.CONFLICT, copy(seen, ObjectKey.of("other")));
+        reject(
                 Fault.NO_SUCH_BUCKET,
                 new Command.CopyObject(
                         new Command.CopySource(new BucketId(9), KEY, Optional.empty(), 1),

@@ -78,11 +78,11 @@ abstract class RulesFixture {
         return (R) ((Outcome.Accepted) outcome).value();
     }
 
-    void refuse(Fault fault, Command<?> command) throws Exception {
+    void reject(Fault fault, Command<?> command) throws Exception {
         assertThat(apply(new Envelope(0, 0, 0, command)))
                 .as("%s", command)
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
-                        refused -> assertThat(refused.fault()).isEqualTo(fault));
+                        rejected -> assertThat(rejected.fault()).isEqualTo(fault));
     }
 }

@@ -149,7 +149,7 @@ final class SequenceTwin implements AutoCloseable {
 
     /** Ignores the messages of rejections, which the model does not reproduce. */
     private static Object comparable(Outcome outcome) {
-        return outcome instanceof Outcome.Rejected refused ? refused.fault() : outcome;
+        return outcome instanceof Outcome.Rejected rejected ? rejected.fault() : outcome;
     }
 
     @Override

@@ -28,12 +28,12 @@ final class SessionRulesTest extends ChunkRulesFixture {
     @Test
     void i7RejectsBlobBelowTheWriteMarkOrOfAnEndedOrUnknownSession() throws Exception {
         accept(new Command.RenewSession(session, 5, index, List.of()));
-        refuse(Fault.UNAVAILABLE, put(blob(4, NODE_1), 10));
+        reject(Fault.UNAVAILABLE, put(blob(4, NODE_1), 10));
         accept(put(blob(5, NODE_1), 10));
         accept(new Command.ExpireSession(session, TERM));
-        refuse(Fault.UNAVAILABLE, put(blob(6, NODE_1), 10));
+        reject(Fault.UNAVAILABLE, put(blob(6, NODE_1), 10));
         session = 9_999;
-        refuse(Fault.UNAVAILABLE, put(blob(6, NODE_1), 10));
+        reject(Fault.UNAVAILABLE, put(blob(6, NODE_1), 10));
     }
 
     /**
@@ -43,12 +43,12 @@ final class SessionRulesTest extends ChunkRulesFixture {
     @Test
     void i4CanceledCommandHasNoEffectAfterItsOperationIdIsUsed() throws Exception {
         Envelope given = new Envelope(session, 1, 1, put(blob(1, NODE_1), 10));
-        Outcome refusal = apply(given.with(Envelope.NO_EFFECT));
-        assertThat(refusal)
+        Outcome rejection = apply(given.with(Envelope.NO_EFFECT));
+        assertThat(rejection)
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
-                        refused -> assertThat(refused.fault()).isEqualTo(Fault.CONFLICT));
-        assertThat(apply(given)).isEqualTo(refusal);
+                        rejected -> assertThat(rejected.fault()).isEqualTo(Fault.CONFLICT));
+        assertThat(apply(given)).isEqualTo(rejection);
         assertThat(accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE))
                         .removed())
                 .isFalse();
@@ -67,7 +67,7 @@ final class SessionRulesTest extends ChunkRulesFixture {
         List<Command.FreedCopy> freed = freed(NODE_1);
         assertThat(freed).hasSize(1);
         accept(new Command.ClearFreed(freed));
-        refuse(Fault.UNAVAILABLE, put(blob(3, NODE_1), 10));
+        reject(Fault.UNAVAILABLE, put(blob(3, NODE_1), 10));
     }
 
     @Test
@@ -110,17 +110,17 @@ final class SessionRulesTest extends ChunkRulesFixture {
     void theFeatureLevelRisesOnlyWhenEveryLiveSessionSupportsIt() throws Exception {
         int above = FeatureLevel.SUPPORTED + 1;
         accept(new Command.RaiseFeatureLevel(1));
-        refuse(Fault.CONFLICT, new Command.RaiseFeatureLevel(3));
+        reject(Fault.CONFLICT, new Command.RaiseFeatureLevel(3));
         long older = accept(new Command.OpenSession(new UUID(3, 8), Optional.empty(), 1));
-        refuse(Fault.CONFLICT, new Command.RaiseFeatureLevel(2));
+        reject(Fault.CONFLICT, new Command.RaiseFeatureLevel(2));
         accept(new Command.CloseSession(older));
         for (int level = 2; level < above; level++) {
             accept(new Command.RaiseFeatureLevel(level));
         }
-        refuse(Fault.CONFLICT, new Command.RaiseFeatureLevel(1));
-        refuse(Fault.CONFLICT, new Command.RaiseFeatureLevel(above));
+        reject(Fault.CONFLICT, new Command.RaiseFeatureLevel(1));
+        reject(Fault.CONFLICT, new Command.RaiseFeatureLevel(above));
         accept(new Command.CloseSession(session));
-        refuse(Fault.CONFLICT, new Command.RaiseFeatureLevel(above));
+        reject(Fault.CONFLICT, new Command.RaiseFeatureLevel(above));
         accept(new Command.OpenSession(new UUID(3, 9), Optional.empty(), above));
         index++;
         Envelope raise = new Envelope(0, 0, 0, new Command.RaiseFeatureLevel(above));

@@ -88,7 +88,7 @@ final class SpaceRulesTest {
         return (R) ((Outcome.Accepted) outcome).value();
     }
 
-    private void refuse(Fault fault, Command<?> command) throws Exception {
+    private void reject(Fault fault, Command<?> command) throws Exception {
         assertThat(apply(command))
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class, e -> assertThat(e.fault()).isEqualTo(fault));
@@ -298,9 +298,9 @@ final class SpaceRulesTest {
 
     @Test
     void countingChecksItsTermAndLimit() throws Exception {
-        refuse(Fault.CONFLICT, new Command.CountSpace(1, TERM - 1));
-        refuse(Fault.INVALID_ARGUMENT, new Command.CountSpace(0, TERM));
-        refuse(Fault.INVALID_ARGUMENT, new Command.CountSpace(CommandCheck.MAX_ROWS + 1, TERM));
+        reject(Fault.CONFLICT, new Command.CountSpace(1, TERM - 1));
+        reject(Fault.INVALID_ARGUMENT, new Command.CountSpace(0, TERM));
+        reject(Fault.INVALID_ARGUMENT, new Command.CountSpace(CommandCheck.MAX_ROWS + 1, TERM));
         assertThat(space().counted()).isFalse();
     }
 

@@ -74,12 +74,12 @@ final class StateDump {
             queries.add(new Query.GetWorker(worker));
         }
         users(state, dump, queries);
-        queries.forEach(query -> dump.put(query.toString(), answer(state, query)));
+        queries.forEach(query -> dump.put(query.toString(), result(state, query)));
         repairs(state, dump);
         for (int bucket = 1; bucket <= 4; bucket++) {
             byte[] none = {};
             Query.ListObjects list = new Query.ListObjects(new BucketId(bucket), none, none, none, ALL);
-            dump.put("objects of " + bucket, answer(state, list));
+            dump.put("objects of " + bucket, result(state, list));
             versions(state, new BucketId(bucket), dump);
             uploads(state, new BucketId(bucket), dump);
         }
@@ -126,7 +126,7 @@ final class StateDump {
     /** Dumps all open uploads and their parts in small pages. */
     private static void uploads(ReplicatedState state, BucketId bucket, Map<String, String> dump) {
         byte[] none = {};
-        dump.put("old uploads", answer(state, new Query.ListOldUploads(Optional.empty(), Duration.ofMillis(300), ALL)));
+        dump.put("old uploads", result(state, new Query.ListOldUploads(Optional.empty(), Duration.ofMillis(300), ALL)));
         Query.@Nullable UploadsMarker after = Query.UploadsMarker.START;
         for (int page = 0; after != null; page++) {
             Query.ListUploads list = new Query.ListUploads(bucket, none, none, after, 1 + page % 3);
@@ -138,12 +138,12 @@ final class StateDump {
                         found.uploads().toString());
                 found.uploads().forEach(info -> {
                     UploadRef ref = new UploadRef(bucket, info.key(), info.id());
-                    dump.put("upload " + ref, answer(state, new Query.StatUpload(ref)));
-                    dump.put("parts of " + ref, answer(state, new Query.ListParts(ref, 1, 2)));
+                    dump.put("upload " + ref, result(state, new Query.StatUpload(ref)));
+                    dump.put("parts of " + ref, result(state, new Query.ListParts(ref, 1, 2)));
                 });
                 after = found.next().orElse(null);
-            } catch (FlareException refused) {
-                dump.put("uploads of " + bucket, refused.fault().toString());
+            } catch (FlareException rejected) {
+                dump.put("uploads of " + bucket, rejected.fault().toString());
             }
         }
     }
@@ -154,17 +154,17 @@ final class StateDump {
         Query.@Nullable VersionsMarker after = Query.VersionsMarker.START;
         for (int page = 0; after != null; page++) {
             Query.ListVersions list = new Query.ListVersions(bucket, none, none, after, 1 + page % 3);
-            dump.put("versions of " + bucket + ", page " + page, answer(state, list));
+            dump.put("versions of " + bucket + ", page " + page, result(state, list));
             after = null;
             try {
                 Query.VersionPage found = state.query(list);
                 found.versions().forEach(info -> {
                     Query<?> stat = new Query.StatObject(bucket, info.key(), Optional.of(info.versionId()));
-                    dump.put(stat.toString(), answer(state, stat));
+                    dump.put(stat.toString(), result(state, stat));
                 });
                 after = found.next().orElse(null);
-            } catch (FlareException refused) {
-                dump.put("versions of " + bucket, refused.fault().toString());
+            } catch (FlareException rejected) {
+                dump.put("versions of " + bucket, rejected.fault().toString());
             }
         }
     }
@@ -177,11 +177,11 @@ final class StateDump {
         return last;
     }
 
-    private static String answer(ReplicatedState state, Query<?> query) {
+    private static String result(ReplicatedState state, Query<?> query) {
         try {
             return text(state.query(query));
-        } catch (FlareException refused) {
-            return refused.fault() + " " + refused.deleteMarker();
+        } catch (FlareException rejected) {
+            return rejected.fault() + " " + rejected.deleteMarker();
         }
     }
 
@@ -196,35 +196,35 @@ final class StateDump {
                             .map(one -> one + HexFormat.of().formatHex(one.wrapped()))
                             .toList()
                             .toString();
-        } catch (FlareException refused) {
-            return refused.fault().toString();
+        } catch (FlareException rejected) {
+            return rejected.fault().toString();
         }
     }
 
     private static String text(Extent extent) {
-        if (extent instanceof Extent.EncryptedSlice sealed) {
-            return text(sealed.stored()) + sealed.key() + sealed.salt() + sealed.size() + " " + sealed.offset() + " "
-                    + sealed.length();
+        if (extent instanceof Extent.EncryptedSlice encrypted) {
+            return text(encrypted.stored()) + encrypted.key() + encrypted.salt() + encrypted.size() + " "
+                    + encrypted.offset() + " " + encrypted.length();
         }
         return extent instanceof Extent.InlineBytes run ? Arrays.toString(run.bytes()) : extent.toString();
     }
 
-    private static String text(Object answer) {
-        if (answer instanceof Query.OpenedObject opened && opened.content() instanceof StoredContent.Inline inline) {
+    private static String text(Object result) {
+        if (result instanceof Query.OpenedObject opened && opened.content() instanceof StoredContent.Inline inline) {
             return opened.info() + Arrays.toString(inline.bytes());
-        } else if (answer instanceof Query.OpenedObject opened
+        } else if (result instanceof Query.OpenedObject opened
                 && opened.content() instanceof StoredContent.Extents content) {
             List<String> extents = new ArrayList<>();
             content.extents().forEach(extent -> extents.add(text(extent)));
             return opened.info() + " " + extents + content.firstChunks() + opened.part();
-        } else if (answer instanceof Query.VersionPage page) {
+        } else if (result instanceof Query.VersionPage page) {
             return page.versions()
                     + texts(page.commonPrefixes())
                     + page.next().map(mark -> Arrays.toString(mark.key()) + mark.version());
-        } else if (answer instanceof Query.ObjectPage page) {
+        } else if (result instanceof Query.ObjectPage page) {
             return page.objects() + texts(page.commonPrefixes()) + page.next().map(Arrays::toString);
         }
-        return String.valueOf(answer);
+        return String.valueOf(result);
     }
 
     private static String texts(List<byte[]> prefixes) {

@@ -69,54 +69,54 @@ final class StateRulesTest extends ChunkRulesFixture {
     @Test
     void rejectsCoordinatorCommandsFromAnotherTerm() throws Exception {
         ChunkId chunk = new ChunkId(putBlob(1, NODE_1), 0);
-        refuse(Fault.CONFLICT, new Command.PlanCopy(chunk, NODE_2, TERM - 1));
-        refuse(Fault.CONFLICT, new Command.FreeBlob(chunk.blob(), 1, TERM + 1));
-        refuse(Fault.CONFLICT, new Command.FreeOrphans(NODE_1, List.of(), TERM - 1));
-        refuse(Fault.CONFLICT, new Command.ExpireSession(session, TERM - 1));
+        reject(Fault.CONFLICT, new Command.PlanCopy(chunk, NODE_2, TERM - 1));
+        reject(Fault.CONFLICT, new Command.FreeBlob(chunk.blob(), 1, TERM + 1));
+        reject(Fault.CONFLICT, new Command.FreeOrphans(NODE_1, List.of(), TERM - 1));
+        reject(Fault.CONFLICT, new Command.ExpireSession(session, TERM - 1));
     }
 
     @Test
     void conditionsAreDecidedByTheCurrentVersion() throws Exception {
-        refuse(Fault.NO_SUCH_KEY, put(List.of("*"), List.of()));
+        reject(Fault.NO_SUCH_KEY, put(List.of("*"), List.of()));
         accept(put(List.of(), List.of("*")));
-        refuse(Fault.PRECONDITION_FAILED, put(List.of(), List.of("*")));
-        refuse(Fault.PRECONDITION_FAILED, put(List.of("other"), List.of()));
-        refuse(Fault.PRECONDITION_FAILED, put(List.of(), List.of("etag")));
+        reject(Fault.PRECONDITION_FAILED, put(List.of(), List.of("*")));
+        reject(Fault.PRECONDITION_FAILED, put(List.of("other"), List.of()));
+        reject(Fault.PRECONDITION_FAILED, put(List.of(), List.of("etag")));
         accept(put(List.of("other", "etag"), List.of("different")));
-        refuse(
+        reject(
                 Fault.PRECONDITION_FAILED,
                 new Command.DeleteObject(BUCKET, KEY, new WriteCondition(List.of("other"), List.of())));
     }
 
     @Test
     void bucketsAreFoundByTheIdThatWasAuthorized() throws Exception {
-        refuse(Fault.BUCKET_ALREADY_OWNED, new Command.CreateBucket(new BucketName("object")));
+        reject(Fault.BUCKET_ALREADY_OWNED, new Command.CreateBucket(new BucketName("object")));
         accept(put(List.of(), List.of()));
-        refuse(Fault.BUCKET_NOT_EMPTY, new Command.DeleteBucket(BUCKET));
+        reject(Fault.BUCKET_NOT_EMPTY, new Command.DeleteBucket(BUCKET));
         delete();
         accept(new Command.DeleteBucket(BUCKET));
-        refuse(Fault.NO_SUCH_BUCKET, new Command.DeleteBucket(BUCKET));
-        BucketId anew = accept(new Command.CreateBucket(new BucketName("object")));
-        assertThat(anew).isNotEqualTo(BUCKET);
-        refuse(Fault.NO_SUCH_BUCKET, put(List.of(), List.of()));
-        refuse(Fault.NO_SUCH_BUCKET, new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
+        reject(Fault.NO_SUCH_BUCKET, new Command.DeleteBucket(BUCKET));
+        BucketId newKeys = accept(new Command.CreateBucket(new BucketName("object")));
+        assertThat(newKeys).isNotEqualTo(BUCKET);
+        reject(Fault.NO_SUCH_BUCKET, put(List.of(), List.of()));
+        reject(Fault.NO_SUCH_BUCKET, new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
     }
 
     @Test
     void applyRejectsInvalidCommands() throws Exception {
-        refuse(Fault.INVALID_ARGUMENT, put(new Command.NewContent.Inline(new byte[3]), Long.MIN_VALUE));
-        refuse(Fault.INVALID_ARGUMENT, put(new Command.NewContent.Inline(new byte[3]), 4));
-        refuse(Fault.INVALID_ARGUMENT, put(new Command.NewContent.Inline(new byte[70_000]), 70_000));
-        refuse(Fault.INVALID_ARGUMENT, put(blob(1, NODE_1), 11));
-        refuse(Fault.INVALID_ARGUMENT, put(blob(1), 10));
-        refuse(Fault.INVALID_ARGUMENT, put(blob(1, NODE_1, NODE_1), 10));
-        refuse(Fault.INVALID_ARGUMENT, put(new Command.NewContent.Blob(new BlobId(session, 1), 1, List.of()), 0));
+        reject(Fault.INVALID_ARGUMENT, put(new Command.NewContent.Inline(new byte[3]), Long.MIN_VALUE));
+        reject(Fault.INVALID_ARGUMENT, put(new Command.NewContent.Inline(new byte[3]), 4));
+        reject(Fault.INVALID_ARGUMENT, put(new Command.NewContent.Inline(new byte[70_000]), 70_000));
+        reject(Fault.INVALID_ARGUMENT, put(blob(1, NODE_1), 11));
+        reject(Fault.INVALID_ARGUMENT, put(blob(1), 10));
+        reject(Fault.INVALID_ARGUMENT, put(blob(1, NODE_1, NODE_1), 10));
+        reject(Fault.INVALID_ARGUMENT, put(new Command.NewContent.Blob(new BlobId(session, 1), 1, List.of()), 0));
         ChunkRecord huge = new ChunkRecord(new ChunkId(new BlobId(session, 1), 0), Long.MAX_VALUE, 0, List.of(NODE_1));
-        refuse(
+        reject(
                 Fault.INVALID_ARGUMENT,
                 put(new Command.NewContent.Blob(new BlobId(session, 1), 1, List.of(huge)), Long.MAX_VALUE));
-        refuse(Fault.INVALID_ARGUMENT, new Command.RenewSession(session, -1, 0, List.of()));
-        refuse(Fault.INVALID_ARGUMENT, new Command.FreeBlob(new BlobId(session, 1), 0, TERM));
+        reject(Fault.INVALID_ARGUMENT, new Command.RenewSession(session, -1, 0, List.of()));
+        reject(Fault.INVALID_ARGUMENT, new Command.FreeBlob(new BlobId(session, 1), 0, TERM));
     }
 
     @Test
@@ -158,6 +158,6 @@ final class StateRulesTest extends ChunkRulesFixture {
         assertThatThrownBy(() -> state.query(query))
                 .isInstanceOfSatisfying(
                         FlareException.class,
-                        refused -> assertThat(refused.fault()).isEqualTo(fault));
+                        rejected -> assertThat(rejected.fault()).isEqualTo(fault));
     }
 }

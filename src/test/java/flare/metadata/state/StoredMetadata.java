@@ -29,39 +29,40 @@ public final class StoredMetadata implements Metadata, AutoCloseable {
     public final RocksState state;
     public Instant now = Instant.parse("2026-01-01T10:00:00Z");
     /** The amount by which the lower bound on the real time lags behind the log time. */
-    public Duration doubt = Duration.ZERO;
+    public Duration clockUncertainty = Duration.ZERO;
     /** Runs once before the next command. */
-    public Runnable meanwhile = () -> {};
+    public Runnable beforeNextCommand = () -> {};
 
     private long index;
 
     public StoredMetadata(Path directory) throws IOException {
         state = States.open(directory);
-        order(new Command.InitCluster(new UUID(0, 1), new ClusterSettings(1, 64 * 1024, "round-robin")));
+        execute(new Command.InitCluster(new UUID(0, 1), new ClusterSettings(1, 64 * 1024, "round-robin")));
     }
 
     @Override
     public <R> CompletionStage<R> submit(Command<R> command, Duration limit) {
-        Runnable first = meanwhile;
-        meanwhile = () -> {};
+        Runnable first = beforeNextCommand;
+        beforeNextCommand = () -> {};
         first.run();
         try {
-            return CompletableFuture.completedFuture(order(command));
-        } catch (FlareException refused) {
-            return CompletableFuture.failedFuture(refused);
+            return CompletableFuture.completedFuture(execute(command));
+        } catch (FlareException rejected) {
+            return CompletableFuture.failedFuture(rejected);
         }
     }
 
     /** Applies a command, and throws if it is rejected. */
     @SuppressWarnings("unchecked") // The command determines the result type.
-    public <R> R order(Command<R> command) {
+    public <R> R execute(Command<R> command) {
         try {
             index++;
-            LogTime time = new LogTime(now.toEpochMilli(), now.minus(doubt).toEpochMilli());
+            LogTime time =
+                    new LogTime(now.toEpochMilli(), now.minus(clockUncertainty).toEpochMilli());
             Outcome outcome = state.apply(new Position(TERM, index), time, List.of(new Envelope(0, 0, 0, command)))
                     .get(0);
-            if (outcome instanceof Outcome.Rejected refused) {
-                throw new FlareException(refused.fault(), refused.message());
+            if (outcome instanceof Outcome.Rejected rejected) {
+                throw new FlareException(rejected.fault(), rejected.message());
             }
             return (R) ((Outcome.Accepted) outcome).value();
         } catch (IOException e) {
@@ -73,8 +74,8 @@ public final class StoredMetadata implements Metadata, AutoCloseable {
     public <R> CompletionStage<R> read(Query<R> query) {
         try {
             return CompletableFuture.completedFuture(state.query(query));
-        } catch (FlareException refused) {
-            return CompletableFuture.failedFuture(refused);
+        } catch (FlareException rejected) {
+            return CompletableFuture.failedFuture(rejected);
         }
     }
 

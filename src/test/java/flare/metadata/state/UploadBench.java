@@ -76,12 +76,12 @@ public final class UploadBench {
         byte[] entry = EntryBytes.of(1, List.of(new Envelope(0, 0, 0, complete)));
         System.out.println("entry of the completion: " + entry.length + " bytes");
         start = System.nanoTime();
-        ObjectInfo made = (ObjectInfo) apply(complete);
+        ObjectInfo created = (ObjectInfo) apply(complete);
         print("completed", start);
         start = System.nanoTime();
         ObjectKey copy = ObjectKey.of("copy");
         apply(new Command.CopyObject(
-                new Command.CopySource(BUCKET, KEY, Optional.empty(), made.version()),
+                new Command.CopySource(BUCKET, KEY, Optional.empty(), created.version()),
                 BUCKET,
                 copy,
                 Optional.empty(),

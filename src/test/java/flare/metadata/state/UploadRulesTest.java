@@ -69,10 +69,10 @@ final class UploadRulesTest {
     void uploadIdIsValidOnlyForItsBucketAndKey() throws Exception {
         UploadRef upload = begin();
         UploadRef otherKey = new UploadRef(BUCKET, ObjectKey.of("other"), upload.id());
-        refuse(Fault.NO_SUCH_UPLOAD, part(otherKey, 1, 1));
-        refuse(Fault.NO_SUCH_UPLOAD, new Command.AbortUpload(otherKey));
-        refuse(Fault.NO_SUCH_UPLOAD, part(new UploadRef(BUCKET, KEY, new UploadId(7)), 1, 1));
-        refuse(Fault.NO_SUCH_BUCKET, part(new UploadRef(new BucketId(9), KEY, upload.id()), 1, 1));
+        reject(Fault.NO_SUCH_UPLOAD, part(otherKey, 1, 1));
+        reject(Fault.NO_SUCH_UPLOAD, new Command.AbortUpload(otherKey));
+        reject(Fault.NO_SUCH_UPLOAD, part(new UploadRef(BUCKET, KEY, new UploadId(7)), 1, 1));
+        reject(Fault.NO_SUCH_BUCKET, part(new UploadRef(new BucketId(9), KEY, upload.id()), 1, 1));
         assertThatThrownBy(() -> state.query(new Query.ListParts(otherKey, 0, 1)))
                 .isInstanceOf(FlareException.class);
     }
@@ -84,9 +84,9 @@ final class UploadRulesTest {
         PartInfo one = accept(part(upload, 1, 2));
         accept(part(upload, 2, 3));
         assertThat(dead()).isEqualTo(1);
-        refuse(Fault.INVALID_PART, complete(upload, old));
-        ObjectInfo made = accept(complete(upload, one));
-        assertThat(made.parts()).isEqualTo(1);
+        reject(Fault.INVALID_PART, complete(upload, old));
+        ObjectInfo created = accept(complete(upload, one));
+        assertThat(created.parts()).isEqualTo(1);
         assertThat(dead()).isEqualTo(2);
         accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
         assertThat(dead()).isEqualTo(3);
@@ -96,13 +96,13 @@ final class UploadRulesTest {
     void repeatedCompletionReturnsTheSameResultForADay() throws Exception {
         UploadRef upload = begin();
         PartInfo one = accept(part(upload, 1, 1));
-        ObjectInfo made = accept(complete(upload, one));
+        ObjectInfo created = accept(complete(upload, one));
         accept(new Command.DeleteObject(BUCKET, KEY, WriteCondition.NONE));
-        assertThat(accept(complete(upload, one))).isEqualTo(made);
-        refuse(Fault.NO_SUCH_UPLOAD, part(upload, 2, 2));
-        refuse(Fault.NO_SUCH_UPLOAD, new Command.AbortUpload(upload));
+        assertThat(accept(complete(upload, one))).isEqualTo(created);
+        reject(Fault.NO_SUCH_UPLOAD, part(upload, 2, 2));
+        reject(Fault.NO_SUCH_UPLOAD, new Command.AbortUpload(upload));
         nowMillis += Duration.ofDays(1).toMillis() + 1;
-        refuse(Fault.NO_SUCH_UPLOAD, complete(upload, one));
+        reject(Fault.NO_SUCH_UPLOAD, complete(upload, one));
         assertThat(old()).containsExactly(upload.id());
         accept(new Command.ExpireUploads(old(), 0, TERM));
         assertThat(old()).isEmpty();
@@ -115,7 +115,7 @@ final class UploadRulesTest {
         accept(part(upload, 10_000, 2));
         accept(new Command.AbortUpload(upload));
         assertThat(dead()).isEqualTo(2);
-        refuse(Fault.NO_SUCH_UPLOAD, new Command.AbortUpload(upload));
+        reject(Fault.NO_SUCH_UPLOAD, new Command.AbortUpload(upload));
         accept(new Command.DeleteBucket(BUCKET));
     }
 
@@ -125,9 +125,9 @@ final class UploadRulesTest {
         PartInfo one = accept(part(upload, 1, 1));
         assertThat(old()).isEmpty();
         accept(new Command.DeleteBucket(BUCKET));
-        refuse(Fault.NO_SUCH_BUCKET, part(upload, 2, 2));
-        refuse(Fault.NO_SUCH_BUCKET, complete(upload, one));
-        refuse(Fault.NO_SUCH_BUCKET, new Command.AbortUpload(upload));
+        reject(Fault.NO_SUCH_BUCKET, part(upload, 2, 2));
+        reject(Fault.NO_SUCH_BUCKET, complete(upload, one));
+        reject(Fault.NO_SUCH_BUCKET, new Command.AbortUpload(upload));
         assertThat(old()).containsExactly(upload.id());
         accept(new Command.ExpireUploads(old(), 0, TERM));
         assertThat(old()).isEmpty();
@@ -139,15 +139,15 @@ final class UploadRulesTest {
         UploadRef upload = begin();
         PartInfo one = accept(part(upload, 1, 1));
         PartInfo two = accept(part(upload, 2, 2));
-        refuse(
+        reject(
                 Fault.NO_SUCH_KEY,
                 new Command.CompleteUpload(
                         upload, refs(one), "e", Optional.empty(), new WriteCondition(List.of("x"), List.of())));
-        refuse(Fault.INVALID_PART_ORDER, complete(upload, two, one));
-        refuse(Fault.INVALID_PART_ORDER, complete(upload, one, one));
-        refuse(Fault.INVALID_ARGUMENT, complete(upload));
-        refuse(Fault.INVALID_ARGUMENT, part(upload, 0, 3));
-        refuse(Fault.INVALID_ARGUMENT, part(upload, 10_001, 3));
+        reject(Fault.INVALID_PART_ORDER, complete(upload, two, one));
+        reject(Fault.INVALID_PART_ORDER, complete(upload, one, one));
+        reject(Fault.INVALID_ARGUMENT, complete(upload));
+        reject(Fault.INVALID_ARGUMENT, part(upload, 0, 3));
+        reject(Fault.INVALID_ARGUMENT, part(upload, 10_001, 3));
         accept(complete(upload, one, two));
     }
 
@@ -157,8 +157,8 @@ final class UploadRulesTest {
         ObjectInfo source = accept(complete(upload, accept(part(upload, 1, 1))));
         UploadRef second = begin();
         Command.CopySource from = new Command.CopySource(BUCKET, KEY, Optional.empty(), source.version());
-        refuse(Fault.RANGE_NOT_SATISFIABLE, copy(second, from, new ByteRange(5, 6)));
-        refuse(
+        reject(Fault.RANGE_NOT_SATISFIABLE, copy(second, from, new ByteRange(5, 6)));
+        reject(
                 Fault.CONFLICT,
                 copy(
                         second,
@@ -166,7 +166,7 @@ final class UploadRulesTest {
                         new ByteRange(0, 1)));
         PartInfo part = accept(copy(second, from, new ByteRange(5, 5)));
         assertThat(part.size()).isEqualTo(5);
-        refuse(Fault.CONFLICT, new Command.ExpireUploads(List.of(second.id()), Long.MAX_VALUE, TERM - 1));
+        reject(Fault.CONFLICT, new Command.ExpireUploads(List.of(second.id()), Long.MAX_VALUE, TERM - 1));
         accept(new Command.ExpireUploads(List.of(second.id()), nowMillis, TERM));
         assertThat(state.query(new Query.StatUpload(second)).open())
                 .as("the upload did not start before the cutoff")
@@ -226,12 +226,12 @@ final class UploadRulesTest {
         return (R) ((Outcome.Accepted) outcome).value();
     }
 
-    private void refuse(Fault fault, Command<?> command) throws Exception {
+    private void reject(Fault fault, Command<?> command) throws Exception {
         assertThat(apply(command))
                 .as("%s", command)
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
-                        refused -> assertThat(refused.fault()).isEqualTo(fault));
+                        rejected -> assertThat(rejected.fault()).isEqualTo(fault));
     }
 
     private Outcome apply(Command<?> command) throws Exception {

@@ -56,11 +56,11 @@ final class UserRulesTest {
         assertThat(apply(command)).isEqualTo(new Outcome.Accepted(new Command.Done()));
     }
 
-    private void refuse(Fault fault, String saying, Command<?> command) throws Exception {
+    private void reject(Fault fault, String description, Command<?> command) throws Exception {
         Outcome outcome = apply(command);
         assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
         assertThat(((Outcome.Rejected) outcome).fault()).isEqualTo(fault);
-        assertThat(((Outcome.Rejected) outcome).message()).contains(saying);
+        assertThat(((Outcome.Rejected) outcome).message()).contains(description);
     }
 
     private static AccessCredentials pair(String accessKey) {
@@ -105,12 +105,12 @@ final class UserRulesTest {
     @Test
     void idsNamesAndAccessKeysAreUnique() throws Exception {
         accept(create(ANNA, "anna", "A1"));
-        refuse(Fault.USER_ALREADY_EXISTS, ANNA.value(), create(ANNA, "other", "A2"));
-        refuse(Fault.USER_ALREADY_EXISTS, "user anna", create(BOB, "anna", "A2"));
-        refuse(Fault.ACCESS_KEY_ALREADY_EXISTS, "access key A1", create(BOB, "bob", "A1"));
+        reject(Fault.USER_ALREADY_EXISTS, ANNA.value(), create(ANNA, "other", "A2"));
+        reject(Fault.USER_ALREADY_EXISTS, "user anna", create(BOB, "anna", "A2"));
+        reject(Fault.ACCESS_KEY_ALREADY_EXISTS, "access key A1", create(BOB, "bob", "A1"));
         accept(create(BOB, "bob", "B1"));
-        refuse(Fault.ACCESS_KEY_ALREADY_EXISTS, "access key A1", new Command.AddUserKey(BOB, pair("A1")));
-        refuse(Fault.ACCESS_KEY_ALREADY_EXISTS, "access key B1", new Command.AddUserKey(BOB, pair("B1")));
+        reject(Fault.ACCESS_KEY_ALREADY_EXISTS, "access key A1", new Command.AddUserKey(BOB, pair("A1")));
+        reject(Fault.ACCESS_KEY_ALREADY_EXISTS, "access key B1", new Command.AddUserKey(BOB, pair("B1")));
         assertThat(holder("A1").orElseThrow().id()).isEqualTo(ANNA);
     }
 
@@ -123,7 +123,7 @@ final class UserRulesTest {
         assertThat(holder("A1")).isEmpty();
         assertThat(holder("A2")).isEmpty();
         assertThat(state.query(new Query.FindUser(new UserName("anna")))).isEmpty();
-        refuse(Fault.NO_SUCH_USER, ANNA.value(), new Command.RemoveUser(ANNA));
+        reject(Fault.NO_SUCH_USER, ANNA.value(), new Command.RemoveUser(ANNA));
         accept(create(ANNA, "anna", "A1"));
         assertThat(anna().keys()).containsOnlyKeys("A1");
         assertThat(anna().policies()).isEmpty();
@@ -137,10 +137,10 @@ final class UserRulesTest {
         accept(new Command.RemoveUserKey(ANNA, "A1"));
         assertThat(holder("A1")).isEmpty();
         assertThat(holder("A0")).isPresent();
-        refuse(Fault.NO_SUCH_ACCESS_KEY, "A1", new Command.RemoveUserKey(ANNA, "A1"));
+        reject(Fault.NO_SUCH_ACCESS_KEY, "A1", new Command.RemoveUserKey(ANNA, "A1"));
         accept(create(BOB, "bob", "A1"));
         assertThat(holder("A1").orElseThrow().id()).isEqualTo(BOB);
-        refuse(Fault.NO_SUCH_ACCESS_KEY, "A1", new Command.RemoveUserKey(ANNA, "A1"));
+        reject(Fault.NO_SUCH_ACCESS_KEY, "A1", new Command.RemoveUserKey(ANNA, "A1"));
     }
 
     @Test
@@ -156,9 +156,9 @@ final class UserRulesTest {
         accept(new Command.EnableUser(ANNA, true));
         assertThat(anna().enabled()).isTrue();
         assertThat(anna().key("A1").orElseThrow().enabled()).isTrue();
-        refuse(Fault.NO_SUCH_ACCESS_KEY, "A9", new Command.EnableUserKey(ANNA, "A9", true));
-        refuse(Fault.NO_SUCH_USER, BOB.value(), new Command.EnableUserKey(BOB, "A1", true));
-        refuse(Fault.NO_SUCH_USER, BOB.value(), new Command.EnableUser(BOB, true));
+        reject(Fault.NO_SUCH_ACCESS_KEY, "A9", new Command.EnableUserKey(ANNA, "A9", true));
+        reject(Fault.NO_SUCH_USER, BOB.value(), new Command.EnableUserKey(BOB, "A1", true));
+        reject(Fault.NO_SUCH_USER, BOB.value(), new Command.EnableUser(BOB, true));
     }
 
     @Test
@@ -172,8 +172,8 @@ final class UserRulesTest {
                         Map.of(POLICY, new Document(new byte[7]), new PolicyName("other"), new Document(new byte[1])));
         accept(new Command.SetUserPolicy(ANNA, POLICY, Optional.empty()));
         assertThat(anna().policies()).containsOnlyKeys(new PolicyName("other"));
-        refuse(Fault.NO_SUCH_USER_POLICY, "policy", new Command.SetUserPolicy(ANNA, POLICY, Optional.empty()));
-        refuse(Fault.NO_SUCH_USER, BOB.value(), new Command.SetUserPolicy(BOB, POLICY, Optional.empty()));
+        reject(Fault.NO_SUCH_USER_POLICY, "policy", new Command.SetUserPolicy(ANNA, POLICY, Optional.empty()));
+        reject(Fault.NO_SUCH_USER, BOB.value(), new Command.SetUserPolicy(BOB, POLICY, Optional.empty()));
     }
 
     @Test
@@ -199,7 +199,7 @@ final class UserRulesTest {
         for (int key = 1; key < UserInfo.MAX_KEYS; key++) {
             accept(new Command.AddUserKey(ANNA, pair("K" + key)));
         }
-        refuse(Fault.LIMIT_EXCEEDED, "user anna has 16 access keys", new Command.AddUserKey(ANNA, pair("more")));
+        reject(Fault.LIMIT_EXCEEDED, "user anna has 16 access keys", new Command.AddUserKey(ANNA, pair("more")));
         accept(new Command.RemoveUserKey(ANNA, "K3"));
         accept(new Command.AddUserKey(ANNA, pair("more")));
     }
@@ -207,15 +207,15 @@ final class UserRulesTest {
     @Test
     void policiesAreBounded() throws Exception {
         accept(create(ANNA, "anna", "A1"));
-        refuse(Fault.INVALID_ARGUMENT, "bytes of policy policy", policy("policy", UserInfo.MAX_POLICY_BYTES + 1));
+        reject(Fault.INVALID_ARGUMENT, "bytes of policy policy", policy("policy", UserInfo.MAX_POLICY_BYTES + 1));
         for (int one = 0; one < 3; one++) {
             accept(policy("long" + one, UserInfo.MAX_POLICY_BYTES));
         }
-        refuse(Fault.LIMIT_EXCEEDED, "bytes together", policy("long3", UserInfo.MAX_POLICY_BYTES));
+        reject(Fault.LIMIT_EXCEEDED, "bytes together", policy("long3", UserInfo.MAX_POLICY_BYTES));
         for (int one = 3; one < UserInfo.MAX_POLICIES; one++) {
             accept(policy("short" + one, 1));
         }
-        refuse(Fault.LIMIT_EXCEEDED, "user anna has 16 policies", policy("more", 1));
+        reject(Fault.LIMIT_EXCEEDED, "user anna has 16 policies", policy("more", 1));
         accept(policy("short5", 2));
     }
 
@@ -229,10 +229,10 @@ final class UserRulesTest {
         for (int from = 0; from < all.size(); from += 1_000) {
             state.apply(new Position(4, ++index), 1_000, all.subList(from, from + 1_000));
         }
-        refuse(Fault.LIMIT_EXCEEDED, "10000 users", create(ANNA, "anna", "A1"));
+        reject(Fault.LIMIT_EXCEEDED, "10000 users", create(ANNA, "anna", "A1"));
         accept(new Command.RemoveUser(new CanonicalId(String.format("%064x", 77))));
         accept(create(ANNA, "anna", "A1"));
-        refuse(Fault.LIMIT_EXCEEDED, "10000 users", create(BOB, "bob", "B1"));
+        reject(Fault.LIMIT_EXCEEDED, "10000 users", create(BOB, "bob", "B1"));
     }
 
     @Test

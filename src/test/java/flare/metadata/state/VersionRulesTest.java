@@ -100,9 +100,9 @@ final class VersionRulesTest extends VersionRulesFixture {
         versioning(true);
         put("a");
         delete();
-        refuse(Fault.NO_SUCH_KEY, put(KEY, "b", new WriteCondition(List.of("*"), List.of())));
+        reject(Fault.NO_SUCH_KEY, put(KEY, "b", new WriteCondition(List.of("*"), List.of())));
         accept(put(KEY, "b", new WriteCondition(List.of(), List.of("*"))));
-        refuse(
+        reject(
                 Fault.PRECONDITION_FAILED,
                 new Command.DeleteObject(BUCKET, KEY, new WriteCondition(List.of("a"), List.of())));
         accept(new Command.DeleteObject(BUCKET, KEY, new WriteCondition(List.of("b"), List.of())));
@@ -113,9 +113,9 @@ final class VersionRulesTest extends VersionRulesFixture {
         versioning(true);
         VersionId first = put("a").versionId();
         VersionId marker = delete().versionId().orElseThrow();
-        refuse(Fault.BUCKET_NOT_EMPTY, new Command.DeleteBucket(BUCKET));
+        reject(Fault.BUCKET_NOT_EMPTY, new Command.DeleteBucket(BUCKET));
         delete(first);
-        refuse(Fault.BUCKET_NOT_EMPTY, new Command.DeleteBucket(BUCKET));
+        reject(Fault.BUCKET_NOT_EMPTY, new Command.DeleteBucket(BUCKET));
         delete(marker);
         accept(new Command.DeleteBucket(BUCKET));
     }
@@ -211,18 +211,18 @@ final class VersionRulesTest extends VersionRulesFixture {
         assertThat(tagged.extras().tags()).containsExactly(Map.entry("a", "1"), Map.entry("b", "2"));
         assertThat(stat(Optional.empty())).isEqualTo(tagged);
         assertThat(accept(tags(Map.of())).extras().tags()).isEmpty();
-        refuse(Fault.INVALID_TAG, tags(Map.of("", "no name")));
-        refuse(Fault.INVALID_TAG, tags(Map.of("k".repeat(129), "")));
-        refuse(Fault.INVALID_TAG, tags(Map.of("k", "v".repeat(257))));
+        reject(Fault.INVALID_TAG, tags(Map.of("", "no name")));
+        reject(Fault.INVALID_TAG, tags(Map.of("k".repeat(129), "")));
+        reject(Fault.INVALID_TAG, tags(Map.of("k", "v".repeat(257))));
         Map<String, String> eleven = new java.util.HashMap<>();
         for (int i = 0; i < 11; i++) {
             eleven.put("k" + i, "");
         }
-        refuse(Fault.INVALID_TAG, tags(eleven));
+        reject(Fault.INVALID_TAG, tags(eleven));
         versioning(true);
         VersionId marker = delete().versionId().orElseThrow();
-        refuse(Fault.NO_SUCH_KEY, tags(Map.of()));
-        refuse(
+        reject(Fault.NO_SUCH_KEY, tags(Map.of()));
+        reject(
                 Fault.METHOD_NOT_ALLOWED,
                 new Command.AmendVersion(BUCKET, KEY, Optional.of(marker), Optional.empty(), Optional.empty()));
     }
@@ -238,8 +238,8 @@ final class VersionRulesTest extends VersionRulesFixture {
     private FlareException fault(Optional<VersionId> version) {
         try {
             throw new AssertionError(stat(version));
-        } catch (FlareException refused) {
-            return refused;
+        } catch (FlareException rejected) {
+            return rejected;
         }
     }
 

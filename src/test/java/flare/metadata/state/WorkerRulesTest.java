@@ -48,11 +48,11 @@ final class WorkerRulesTest {
         assertThat(apply(command)).isEqualTo(new Outcome.Accepted(new Command.Done()));
     }
 
-    private void refuse(Fault fault, String saying, Command<?> command) throws Exception {
+    private void reject(Fault fault, String description, Command<?> command) throws Exception {
         Outcome outcome = apply(command);
         assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
         assertThat(((Outcome.Rejected) outcome).fault()).isEqualTo(fault);
-        assertThat(((Outcome.Rejected) outcome).message()).contains(saying);
+        assertThat(((Outcome.Rejected) outcome).message()).contains(description);
     }
 
     private Query.WorkerState worker(String name) {
@@ -74,7 +74,7 @@ final class WorkerRulesTest {
 
     @Test
     void rejectsCursorFromAnotherTerm() throws Exception {
-        refuse(Fault.CONFLICT, "term 3", new Command.SaveCursor("scrub", CURSOR, TERM - 1));
+        reject(Fault.CONFLICT, "term 3", new Command.SaveCursor("scrub", CURSOR, TERM - 1));
         assertThat(worker("scrub").cursor()).isEqualTo(WorkerCursor.NONE);
     }
 
@@ -99,7 +99,7 @@ final class WorkerRulesTest {
     void rejectsOversizedValues() throws Exception {
         String longest = "p".repeat(CommandCheck.MAX_POSITION_LENGTH);
         accept(new Command.SaveCursor("scrub", new WorkerCursor(longest, Map.of()), TERM));
-        refuse(
+        reject(
                 Fault.INVALID_ARGUMENT,
                 "position",
                 new Command.SaveCursor("scrub", new WorkerCursor(longest + "p", Map.of()), TERM));
@@ -107,13 +107,13 @@ final class WorkerRulesTest {
         for (int i = 0; i <= CommandCheck.MAX_NUMBERS; i++) {
             many.put("n".repeat(i + 1), 1L);
         }
-        refuse(
+        reject(
                 Fault.INVALID_ARGUMENT,
                 "number of numbers",
                 new Command.SaveCursor("scrub", new WorkerCursor("", many), TERM));
         for (String name : List.of("", "Scrub", "a/b", "n".repeat(CommandCheck.MAX_NAME_LENGTH + 1))) {
-            refuse(Fault.INVALID_ARGUMENT, "name of a worker", new Command.SaveCursor(name, CURSOR, TERM));
-            refuse(Fault.INVALID_ARGUMENT, "name of a worker", new Command.ControlWorker(name, WorkerAction.PAUSE));
+            reject(Fault.INVALID_ARGUMENT, "name of a worker", new Command.SaveCursor(name, CURSOR, TERM));
+            reject(Fault.INVALID_ARGUMENT, "name of a worker", new Command.ControlWorker(name, WorkerAction.PAUSE));
             assertThatThrownBy(() -> worker(name)).isInstanceOf(FlareException.class);
         }
     }

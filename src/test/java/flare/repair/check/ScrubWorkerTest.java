@@ -267,9 +267,9 @@ class ScrubWorkerTest {
         assertThat(go()).isTrue();
         corrupt(2, chunk(5));
         for (int i = 0; i < 3; i++) {
-            world.metadata.refuse(true);
+            world.metadata.setUnavailable(true);
             assertThatThrownBy(scrub::step).isInstanceOf(FlareException.class);
-            world.metadata.refuse(false);
+            world.metadata.setUnavailable(false);
             assertThat(go()).isTrue();
         }
         untilIdle();

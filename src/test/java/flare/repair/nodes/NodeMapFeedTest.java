@@ -35,14 +35,14 @@ class NodeMapFeedTest {
                         new ClusterSettings(1, 64 * 1024, "consistent-hash"), System::currentTimeMillis)
                 .withNodes(2);
         List<ClusterSettings> choices = new CopyOnWriteArrayList<>();
-        metadata.refuse(true);
+        metadata.setUnavailable(true);
         kit.spawn(NodeMapFeed.create(
                 metadata,
                 new NodeMapFeed.Targets(
                         nodeMap.ref(), placement.ref(), nodes -> {}, known -> choices.add(known.settings())),
                 Duration.ofMillis(20)));
         nodeMap.expectNoMessage(Duration.ofMillis(60));
-        metadata.refuse(false);
+        metadata.setUnavailable(false);
         assertThat(placement
                         .expectMessageClass(PlacementActor.StrategyChanged.class)
                         .strategy())

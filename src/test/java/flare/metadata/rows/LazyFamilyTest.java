@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a new column family is created only for its first row, so that older releases can open the store. */
-class LateFamilyTest {
+class LazyFamilyTest {
 
     private static final byte[] KEY = Keys.number(7);
     private static final byte[] ROW = {1};
